@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.agents.model.Model;
 import io.signalbox.agents.model.ModelRequest;
+import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
 import io.signalbox.protocol.quota.Limited;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -83,13 +83,11 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
 
   /** Doubles with every try; the jitter keeps many sessions from coming back at once. */
   Duration pause(ModelAnswer answer, int tries) {
-    Duration grown = settings.retryBase().multipliedBy(1L << Math.min(tries - 1, 10));
-    Duration capped = grown.compareTo(settings.retryMax()) > 0 ? settings.retryMax() : grown;
-    long jittered = (long) (capped.toMillis() * ThreadLocalRandom.current().nextDouble(0.5, 1.0));
+
     Duration asked =
         answer instanceof ModelAnswer.Failed failed
             ? failed.retryAfter().orElse(Duration.ZERO)
             : Duration.ZERO;
-    return asked.plusMillis(Math.max(1, jittered));
+    return asked.plus(new Backoff(settings.retryBase(), settings.retryMax()).after(tries));
   }
 }

@@ -1,11 +1,11 @@
 package io.signalbox.runtime.access;
 
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,14 +20,7 @@ final class Bearers {
   private static final int MOST = 10_000;
 
   private final Map<String, Remembered> remembered =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Remembered> eldest) {
-          return size() > MOST;
-        }
-      };
+      CacheBuilder.newBuilder().maximumSize(MOST).<String, Remembered>build().asMap();
   private final Map<String, List<ActorRef<Reply>>> asked = new HashMap<>();
   private long epoch;
 
@@ -66,7 +59,7 @@ final class Bearers {
    */
   List<ActorRef<Reply>> answer(String hash, Reply reply, long at, Instant since) {
     if (at == epoch && !(reply instanceof Reply.Refused)) {
-      remembered.remove(hash);
+
       remembered.put(hash, new Remembered(reply, since));
     }
     List<ActorRef<Reply>> waiting = asked.remove(hash);

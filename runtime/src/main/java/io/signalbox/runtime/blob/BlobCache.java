@@ -1,12 +1,11 @@
 package io.signalbox.runtime.blob;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.blob.Claim;
 import io.signalbox.protocol.blob.Weight;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,46 +13,38 @@ import java.util.Optional;
  * be erased meanwhile; safe for any thread.
  */
 final class BlobCache {
-  private final long most;
-  private static final long LONGEST = Duration.ofMinutes(5).toNanos();
+  private static final Duration LONGEST = Duration.ofMinutes(5);
 
-  private final Map<Key, Known> values = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private final Cache<Key, Known> values;
 
   private record Key(String tenant, Claim claim) {}
 
-  private record Known(JsonNode value, long weight, long since) {}
+  /** Weighed beforehand: the cache asks while nobody else can write to it. */
+  private record Known(JsonNode value, int weight) {}
 
   BlobCache(long most) {
-    this.most = most;
+    this.values =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1) // or each of its parts would take only a part of the bytes
+            .maximumWeight(most)
+            .<Key, Known>weigher((_, known) -> known.weight())
+            .expireAfterWrite(LONGEST)
+            .build();
   }
 
-  synchronized Optional<JsonNode> get(String tenant, Claim claim) {
-    return Optional.ofNullable(values.get(new Key(tenant, claim)))
-        .filter(known -> System.nanoTime() - known.since() < LONGEST)
-        .map(Known::value);
+  Optional<JsonNode> get(String tenant, Claim claim) {
+    return Optional.ofNullable(values.getIfPresent(new Key(tenant, claim))).map(Known::value);
   }
 
   void put(String tenant, Claim claim, JsonNode value) {
-    if (claim.bytes() > 0 && claim.bytes() <= most) { // one without a size is of an old kind
+    if (claim.bytes() > 0) { // one without a size is of an old kind
       long weight = Math.max(claim.bytes(), Weight.of(value));
-      if (weight <= most) {
-        put(new Key(tenant, claim), new Known(value, weight, System.nanoTime()));
-      }
+      values.put(
+          new Key(tenant, claim), new Known(value, Math.clamp(weight, 0, Integer.MAX_VALUE)));
     }
   }
 
-  private synchronized void put(Key key, Known known) {
-    Known before = values.put(key, known);
-    bytes += known.weight() - (before == null ? 0 : before.weight());
-    Iterator<Known> oldest = values.values().iterator();
-    while (bytes > most && oldest.hasNext()) {
-      bytes -= oldest.next().weight();
-      oldest.remove();
-    }
-  }
-
-  synchronized long bytes() {
-    return bytes;
+  long bytes() {
+    return values.asMap().values().stream().mapToLong(Known::weight).sum();
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.lifecycle;
 
+import io.signalbox.protocol.Backoff;
 import io.signalbox.runtime.lifecycle.LifecycleSettings.Sink;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,7 +45,7 @@ public final class LifecyclePublisher {
   private final LifecycleSettings settings;
   private final Post post = new Post();
   private final String holder = UUID.randomUUID().toString();
-  private final SplittableRandom chance = new SplittableRandom();
+
   private final Map<String, Stuck> stuck = new HashMap<>();
 
   private LifecyclePublisher(
@@ -151,9 +151,7 @@ public final class LifecyclePublisher {
     context
         .getLog()
         .warn("{} does not take event {} ({}): {}", sink, no.event().id(), attempts, no.why());
-    Duration doubled = sink.shortest().multipliedBy(1L << Math.min(attempts - 1, 20));
-    Duration pause = doubled.compareTo(sink.longest()) > 0 ? sink.longest() : doubled;
-    later(sink, pause.plusMillis(chance.nextLong(pause.toMillis() / 4 + 1)));
+    later(sink, new Backoff(sink.shortest(), sink.longest()).after(attempts));
   }
 
   private void later(Sink sink, Duration pause) {

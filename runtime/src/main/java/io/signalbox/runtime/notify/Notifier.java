@@ -1,5 +1,6 @@
 package io.signalbox.runtime.notify;
 
+import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.notify.Errand;
 import io.signalbox.protocol.notify.Errand.Report;
 import io.signalbox.protocol.notify.LinkCommand;
@@ -11,7 +12,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -33,7 +33,7 @@ public final class Notifier {
   private final ActorRef<Report> reports;
   private final Links links;
   private final Preparing preparing;
-  private final SplittableRandom chance = new SplittableRandom();
+
   private final Map<String, Preparing.Ready> underWay = new HashMap<>();
   private boolean looking;
 
@@ -177,11 +177,8 @@ public final class Notifier {
         "a failed message is tried again when its lease is over");
   }
 
-  /** Doubled with each attempt, and up to a quarter more or less by chance. */
   private Duration pause(int attempts) {
-    Duration doubled = settings.retryShortest().multipliedBy(1L << Math.min(attempts - 1, 20));
-    long most = Math.min(doubled.toMillis(), settings.retryLongest().toMillis());
-    return Duration.ofMillis(most * 3 / 4 + chance.nextLong(most / 2 + 1));
+    return new Backoff(settings.retryShortest(), settings.retryLongest()).after(attempts);
   }
 
   private void link(LinkCommand command) {

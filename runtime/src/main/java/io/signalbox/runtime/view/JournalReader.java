@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.Backoff;
 import io.signalbox.runtime.audit.Ledger;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.wake;
 
+import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.Role;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.view.Backoff;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.run.RunStatus;

@@ -1,8 +1,7 @@
 package io.signalbox.agents.guard.injection;
 
+import com.google.common.cache.CacheBuilder;
 import dev.langchain4j.model.embedding.onnx.allminilml6v2q.AllMiniLmL6V2QuantizedEmbeddingModel;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +23,7 @@ public final class MiniLm implements Embedder {
    * @param remembered how many texts' vectors are kept
    */
   public MiniLm(int remembered) {
-    this.known =
-        Collections.synchronizedMap(
-            new LinkedHashMap<>(64, 0.75f, true) {
-              private static final long serialVersionUID = 1L;
-
-              @Override
-              protected boolean removeEldestEntry(Map.Entry<String, float[]> eldest) {
-                return size() > remembered;
-              }
-            });
+    this.known = CacheBuilder.newBuilder().maximumSize(remembered).<String, float[]>build().asMap();
   }
 
   /** Read once for the whole program. */

@@ -1,9 +1,9 @@
 package io.signalbox.agents.hands.auth;
 
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.web.Talk;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class Tokens {
   private final TokenSettings settings;
-  private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, Entry> entries;
 
   /** One token's place; whoever holds its lock is the one who asks. */
   private static final class Entry {
@@ -27,6 +27,8 @@ public final class Tokens {
 
   public Tokens(TokenSettings settings) {
     this.settings = settings;
+    this.entries =
+        CacheBuilder.newBuilder().maximumSize(settings.most()).<String, Entry>build().asMap();
   }
 
   /** A token that is good for now. */
@@ -40,7 +42,7 @@ public final class Tokens {
   }
 
   private String get(Talk talk, String key, TokenRequest request, String refused) throws Setback {
-    var entry = entry(key);
+    var entry = entries.computeIfAbsent(key, _ -> new Entry());
     talk.lock(entry.asking);
     try {
       var known = entry.grant.filter(it -> talk.now().isBefore(entry.until));
@@ -88,17 +90,5 @@ public final class Tokens {
       entry.endpointUntil = talk.now().plus(settings.discovery());
     }
     return entry.endpoint.get();
-  }
-
-  private Entry entry(String key) {
-    synchronized (entries) {
-      var entry = entries.computeIfAbsent(key, _ -> new Entry());
-      if (entries.size() > settings.most()) {
-        var oldest = entries.keySet().iterator();
-        oldest.next();
-        oldest.remove();
-      }
-      return entry;
-    }
   }
 }

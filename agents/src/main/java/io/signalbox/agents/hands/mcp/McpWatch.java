@@ -3,6 +3,7 @@ package io.signalbox.agents.hands.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -183,8 +184,7 @@ public final class McpWatch {
   }
 
   private Duration pause(int failures) {
-    Duration doubled = settings.retryShortest().multipliedBy(1L << Math.min(failures - 1, 20));
-    return doubled.compareTo(settings.retryLongest()) > 0 ? settings.retryLongest() : doubled;
+    return new Backoff(settings.retryShortest(), settings.retryLongest()).after(failures);
   }
 
   /** On a virtual thread. */

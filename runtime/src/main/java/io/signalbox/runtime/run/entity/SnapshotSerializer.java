@@ -4,16 +4,12 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.signalbox.protocol.blob.KeptJson;
+import io.signalbox.protocol.journal.JsonSnapshots;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.Work;
-import java.io.IOException;
-import java.io.NotSerializableException;
-import java.io.UncheckedIOException;
-import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /** Keeps snapshots of runs as JSON under a logical name; the state itself knows nothing of JSON. */
-public final class SnapshotSerializer extends SerializerWithStringManifest {
-  private static final String NAME = "run-state/1";
+public final class SnapshotSerializer extends JsonSnapshots {
 
   private static final ObjectMapper MAPPER =
       KeptJson.MAPPER.copy().addMixIn(Work.class, Works.class).addMixIn(Phase.class, Phases.class);
@@ -56,34 +52,7 @@ public final class SnapshotSerializer extends SerializerWithStringManifest {
   })
   private interface Phases {}
 
-  @Override
-  public int identifier() {
-    return 7002;
-  }
-
-  @Override
-  public String manifest(Object snapshot) {
-    return NAME;
-  }
-
-  @Override
-  public byte[] toBinary(Object snapshot) {
-    try {
-      return MAPPER.writeValueAsBytes(snapshot);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    if (!manifest.equals(NAME)) {
-      throw new NotSerializableException("unknown snapshot name " + manifest);
-    }
-    try {
-      return MAPPER.readValue(bytes, RunSnapshot.class);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  public SnapshotSerializer() {
+    super(7002, "run-state/1", MAPPER, RunSnapshot.class);
   }
 }

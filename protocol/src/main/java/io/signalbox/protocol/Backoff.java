@@ -1,4 +1,4 @@
-package io.signalbox.runtime.view;
+package io.signalbox.protocol;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -10,7 +10,8 @@ public record Backoff(Duration shortest, Duration longest) {
     return after(failures, ThreadLocalRandom.current().nextDouble());
   }
 
-  Duration after(int failures, double chance) {
+  /** The same, with {@code chance} from 0 to 1 drawn by the caller. */
+  public Duration after(int failures, double chance) {
     double doubled = (double) shortest.toMillis() * Math.pow(2, Math.max(0, failures - 1));
     double bounded = Math.min(doubled, (double) longest.toMillis());
     return Duration.ofMillis(Math.round(bounded * (1 + chance / 5)));

@@ -1,0 +1,58 @@
+package io.signalbox.protocol.journal;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
+import org.apache.pekko.serialization.SerializerWithStringManifest;
+
+/**
+ * Keeps snapshots of one kind of entity as JSON under a logical name. Pekko makes serializers by
+ * their class, so each kind has a subclass that says no more than which it is. What cannot be read
+ * is a {@link NotSerializableException}.
+ */
+public abstract class JsonSnapshots extends SerializerWithStringManifest {
+  private final int identifier;
+  private final String name;
+  private final ObjectMapper mapper;
+  private final Class<?> state;
+
+  /** {@code identifier} and {@code name} are stored with every snapshot, and never change. */
+  protected JsonSnapshots(int identifier, String name, ObjectMapper mapper, Class<?> state) {
+    this.identifier = identifier;
+    this.name = name;
+    this.mapper = mapper;
+    this.state = state;
+  }
+
+  @Override
+  public final int identifier() {
+    return identifier;
+  }
+
+  @Override
+  public final String manifest(Object snapshot) {
+    return name;
+  }
+
+  @Override
+  public final byte[] toBinary(Object snapshot) {
+    try {
+      return mapper.writeValueAsBytes(snapshot);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public final Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
+    if (!manifest.equals(name)) {
+      throw new NotSerializableException("unknown snapshot name " + manifest);
+    }
+    try {
+      return mapper.readValue(bytes, state);
+    } catch (IOException e) {
+      throw new NotSerializableException("unreadable snapshot " + name + ": " + e.getMessage());
+    }
+  }
+}
