@@ -157,6 +157,8 @@ public final class RuntimeRoom {
             new RunTurns(database, keys),
             new SlowLane(Aside.of(system.classicSystem())),
             LongTurns.watch(system, database),
+            settings.memory().holdings(),
+            settings.memory().turnMemory(),
             settings.runs());
     ClusterSharding.get(system)
         .init(

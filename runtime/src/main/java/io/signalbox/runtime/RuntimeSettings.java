@@ -16,6 +16,7 @@ import io.signalbox.runtime.retention.RetentionSettings;
 import io.signalbox.runtime.run.BeyondBounds;
 import io.signalbox.runtime.run.Interpreter;
 import io.signalbox.runtime.run.Limits;
+import io.signalbox.runtime.run.entity.MemoryShares;
 import io.signalbox.runtime.run.entity.RunParts;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.tokens.TokenSettings;
@@ -26,6 +27,7 @@ import java.time.Duration;
 public record RuntimeSettings(
     RunParts.Settings runs,
     Interpreter.Bounds bounds,
+    MemoryShares memory,
     ViewSettings views,
     EventSettings events,
     Duration refresh,
@@ -74,6 +76,7 @@ public record RuntimeSettings(
                 runtime.getDuration("approvals.claim"),
                 runtime.getInt("approvals.delegations")),
             beyond(runs.getConfig("beyond"))),
+        MemoryShares.from(runs.getConfig("memory")),
         ViewSettings.from(runtime.getConfig("views")),
         EventSettings.from(runtime.getConfig("events")),
         runtime.getDuration("catalog-refresh"),

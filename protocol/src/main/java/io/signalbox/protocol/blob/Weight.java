@@ -22,7 +22,22 @@ public final class Weight {
 
   private final Set<JsonNode> counted = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  private final boolean claimed;
   private long sum;
+
+  /** Nothing has been weighed yet. */
+  public Weight() {
+    this(true);
+  }
+
+  private Weight(boolean claimed) {
+    this.claimed = claimed;
+  }
+
+  /** Of the values that are in memory themselves: what a claim stands for is not. */
+  public static long resident(Object value) {
+    return new Weight(false).plus(value);
+  }
 
   /** Of all JSON values in a message, a fact or a state. */
   public static long of(Object value) {
@@ -46,7 +61,9 @@ public final class Weight {
     if (node.isNumber()) {
       return node.isBigDecimal() || node.isBigInteger() ? 80 : 24;
     }
-    return node.isPojo() ? Claim.of(node).map(Claim::bytes).orElse(LIGHT) : 0;
+    return node.isPojo()
+        ? Claim.of(node).map(it -> claimed ? it.bytes() : OBJECT).orElse(LIGHT)
+        : 0;
   }
 
   private long content(JsonNode node) {

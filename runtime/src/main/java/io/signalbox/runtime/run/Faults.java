@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.expression.ExpressionFailed;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.Interpreter.Decision;
+import io.signalbox.runtime.run.Stimulus.Overgrown.Bound;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -97,18 +98,32 @@ final class Faults {
   }
 
   /** The run holds more data than it may; no try of its own could mend that. */
-  Decision overgrown(long bytes) {
+  Decision overgrown(Stimulus.Overgrown it) {
     if (turn.state().phase() instanceof Phase.Running) {
-      if (!turn.compensations.wanted()) {
+      // one that gives way to others keeps what it has done, for a retry
+      if (it.bound() == Bound.RUN && !turn.compensations.wanted()) {
         turn.cancelBelow(RunState.ROOT, "the run holds too much data");
       }
+      String bound =
+          switch (it.bound()) {
+            case RUN ->
+                "more than %d MiB (signalbox.runtime.runs.held-bytes)".formatted(it.most() >> 20);
+            case TENANT -> crowd("its tenant's runs", it.most(), "tenant");
+            case NODE -> crowd("all runs", it.most(), "node");
+          };
       faultRun(
           runtime(
-              "the run's data take about %d MiB of memory, more than %d MiB (signalbox.runtime.runs.held-bytes)"
-                  .formatted(bytes >> 20, turn.bounds.limits().heldBytes() >> 20),
+              "the run's data take about %d MiB of memory, %s"
+                  .formatted(Math.max(1, it.bytes() >> 20), bound),
               ""));
     }
     return turn.drive();
+  }
+
+  private static String crowd(String whose, long most, String key) {
+    return ("and %s on this node together more than %d MiB (signalbox.runtime.runs.memory.%s);"
+            + " retry it when fewer are under way")
+        .formatted(whose, most >> 20, key);
   }
 
   /** The run faults; what waits or is in flight is given up, composites stay for a retry. */

@@ -162,7 +162,7 @@ public final class Interpreter {
       case Stimulus.Forked f -> new Forks(turn).forked(f);
       case Stimulus.ChildFound f -> turn.children.found(f);
       case Stimulus.ChildGone g -> turn.children.gone(g);
-      case Stimulus.Overgrown o -> turn.faults.overgrown(o.bytes());
+      case Stimulus.Overgrown o -> turn.faults.overgrown(o);
       case Stimulus.Tick _ -> turn.timers.tick();
       case Stimulus.Recovered r -> turn.unknowns.recovered(r.underWay());
     };

@@ -125,8 +125,18 @@ public sealed interface Stimulus {
   /** A child run whose task was abandoned will not go on; {@code how} is its status. */
   record ChildGone(String key, String how) implements Stimulus {}
 
-  /** The run's data take so much memory, which is more than they may. */
-  record Overgrown(long bytes) implements Stimulus {}
+  /**
+   * The run's data take so many bytes of memory, and with them this bound of {@code most} is
+   * passed.
+   */
+  record Overgrown(long bytes, Bound bound, long most) implements Stimulus {
+    /** Whose memory is too much. */
+    public enum Bound {
+      RUN,
+      TENANT,
+      NODE
+    }
+  }
 
   /** Time has passed: whatever is due happens. */
   record Tick() implements Stimulus {}

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView.WaitingFor;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.Stimulus.Overgrown.Bound;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +34,7 @@ class HeldDataTest {
                 "- careful: {try: [{hold: {wait: {hours: 1}}}], catch: {do: [{go: {set: {on:"
                     + " true}}}]}}")
             .start("{}");
-    play.give(new Stimulus.Overgrown(200L << 20));
+    play.give(new Stimulus.Overgrown(200L << 20, Bound.RUN, 128L << 20));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.view().error().orElseThrow().detail().orElseThrow())
         .contains("200 MiB", "more than 128 MiB", "held-bytes");
@@ -45,5 +48,22 @@ class HeldDataTest {
         .contains(new WaitingFor("resume", "", Optional.empty(), Optional.empty(), "lunch"));
     play.give(new Stimulus.Control(Verb.RESUME, "ada", Optional.empty(), Optional.empty()));
     assertThat(play.view().waitingFor()).extracting(WaitingFor::kind).containsExactly("timer");
+  }
+
+  @Test
+  void aRunThatGaveWayToOthersGoesOnWhereItWasWhenItIsRetried() {
+    Play play =
+        Play.of(
+                "- both: {do: [{pay: {call: tool, with: {tool: pay}}}, {hold: {wait: {hours: 1}}}]}")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}");
+    play.succeed(play.lastSent().key(), 1, "{}");
+    play.give(new Stimulus.Overgrown(20L << 20, Bound.TENANT, 64L << 20));
+    assertThat(play.view().error().orElseThrow().detail().orElseThrow())
+        .contains("64 MiB", "memory.tenant");
+    play.give(new Stimulus.Control(Verb.RETRY, "ada", Optional.empty(), Optional.empty()))
+        .pass(Duration.ofHours(2));
+    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+    assertThat(play.sent()).hasSize(1);
   }
 }

@@ -1,39 +1,105 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Weight;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.RunState;
+import io.signalbox.runtime.run.Stimulus;
+import io.signalbox.runtime.run.Stimulus.Overgrown.Bound;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Notices when a run has come to hold too much. All of it is weighed only where what came since the
- * last time could have made it too much.
+ * Notices when a run has come to hold too much, by itself or together with others. All of it is
+ * weighed only where what came since the last time could have made a difference.
  */
 final class Growth {
-  private final long most;
-  private long atMost;
+  /**
+   * A run that holds less is an ordinary one: it is not counted, and never has to go for others.
+   */
+  private static final long LITTLE = 256 << 10;
 
-  Growth(long most) {
+  /** No fact tells what a run lets go of, so one that is counted is weighed again after so long. */
+  private static final long STALE = Duration.ofSeconds(1).toNanos();
+
+  private final RunId run;
+  private final long most;
+  private final Holdings holdings;
+  private final Consumer<Stimulus.Overgrown> evict;
+  private long atMost;
+  private long counted;
+  private long uncounted;
+  private long countedAt;
+
+  Growth(RunId run, long most, Holdings holdings, Consumer<Stimulus.Overgrown> evict) {
+    this.run = run;
     this.most = most;
+    this.holdings = holdings;
+    this.evict = evict;
     this.atMost = most + 1; // what it held before it came into memory is not known
   }
 
   /**
-   * What the run holds now, if that is too much.
+   * Takes note of a turn, and says so if the run holds too much by itself.
    *
-   * @param state with all values
+   * @param whole the state with all values
+   * @param resting the same as it stays in memory, with claims
    * @param facts that led to it
    */
-  Optional<Long> beyond(RunState state, List<Fact> facts) {
-    atMost += Weight.of(facts);
+  Optional<Stimulus.Overgrown> after(RunState whole, RunState resting, List<Fact> facts) {
+    long more = Weight.of(facts);
+    uncounted += more;
+    if (uncounted > Math.max(LITTLE, counted / 8)
+        || (counted > 0 && System.nanoTime() - countedAt > STALE)) {
+      count(resting);
+    }
+    atMost += more;
     if (atMost <= most) {
       return Optional.empty();
     }
-    atMost = Weight.of(state);
-    return atMost > most && state.phase() instanceof Phase.Running && state.saga().cause().isEmpty()
-        ? Optional.of(atMost)
+    atMost = Weight.of(whole);
+    return atMost > most && canFault(whole)
+        ? Optional.of(new Stimulus.Overgrown(atMost, Bound.RUN, most))
         : Optional.empty();
+  }
+
+  /** One that is undoing its steps is left to finish that. */
+  static boolean canFault(RunState state) {
+    return state.phase() instanceof Phase.Running && state.saga().cause().isEmpty();
+  }
+
+  /** Tells the node what the run holds now. */
+  void count(RunState resting) {
+    long bytes = Weight.resident(resting);
+    uncounted = 0;
+    countedAt = System.nanoTime();
+    if (bytes < LITTLE) {
+      release();
+    } else {
+      counted = bytes;
+      holdings.hold(run, bytes, evict);
+    }
+  }
+
+  /**
+   * Whether it still holds about as much as when it was picked to go; if not, it is counted anew.
+   */
+  boolean stillHolds(RunState resting, long bytes) {
+    if (Weight.resident(resting) > bytes / 2) {
+      return true;
+    }
+    count(resting);
+    return false;
+  }
+
+  /** The run leaves memory. */
+  void release() {
+    if (counted > 0) {
+      counted = 0;
+      holdings.release(run);
+    }
   }
 }

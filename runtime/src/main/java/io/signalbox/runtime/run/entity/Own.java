@@ -13,6 +13,7 @@ import io.signalbox.runtime.catalog.Definitions;
 import io.signalbox.runtime.catalog.Rulebook;
 import io.signalbox.runtime.run.Effect;
 import io.signalbox.runtime.run.Replay;
+import io.signalbox.runtime.run.Stimulus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,9 @@ sealed interface Own extends RunCommand {
 
   /** One of the run's timers is due. */
   record Due() implements Own {}
+
+  /** The runs of this node hold too much, and this one is the largest. */
+  record Evicted(Stimulus.Overgrown why) implements Own {}
 
   /** Nothing has come for a while. */
   record Idle() implements Own {}

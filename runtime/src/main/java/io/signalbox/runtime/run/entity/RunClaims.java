@@ -152,7 +152,14 @@ final class RunClaims {
   /** The turn is stored: {@code decided} is what it left, with values, of the state with claims. */
   void stored(RunEntity.Kept kept, RunState decided, boolean resting) {
     whole = kept.claimed() ? Optional.of(new Whole(kept.state(), decided)) : Optional.empty();
-    if (resting || known.size() > MOST || bytes > MOST_BYTES) {
+    if (resting) {
+      rest();
+    }
+  }
+
+  /** A turn is over: lets go of all values, unless they are few and small. */
+  void trim() {
+    if (known.size() > MOST || bytes > MOST_BYTES) {
       rest();
     }
   }

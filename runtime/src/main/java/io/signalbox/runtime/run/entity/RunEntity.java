@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -89,6 +90,7 @@ public final class RunEntity
   private static final String STORE = "store";
   private static final String IDLE = "idle";
   private static final String THAW = "thaw";
+  private static final String EVICT = "evict";
   private static final String LEAVE = "leave";
 
   /** Pekko's scheduler takes no more than 248 days; what is due later is looked at again. */
@@ -125,6 +127,7 @@ public final class RunEntity
   private final RecentRows recent;
   private final RunClaims claims;
   private final Growth growth;
+  private final TurnMemory.Seat seat;
   private final Turning turning;
   private final EntitySeal seal;
   private final Unjournalled.News news;
@@ -189,7 +192,14 @@ public final class RunEntity
             parts.interpreter().bounds().limits().listed());
     this.recent = RecentRows.of(Adapter.toClassic(context.getSystem()));
     this.seal = new EntitySeal(Adapter.toClassic(context.getSystem()), persistenceId().id());
-    this.growth = new Growth(parts.interpreter().bounds().limits().heldBytes());
+    ActorRef<RunCommand> self = context.getSelf();
+    this.growth =
+        new Growth(
+            run,
+            parts.interpreter().bounds().limits().heldBytes(),
+            parts.holdings(),
+            why -> self.tell(new Own.Evicted(why)));
+    this.seat = parts.turnMemory().seat(run.tenant(), () -> self.tell(new Own.Flush()));
     this.claims =
         new RunClaims(
             run.tenant(), parts.blobs(), turn -> seal.close(turn, turn.previous().isEmpty()));
@@ -245,6 +255,7 @@ public final class RunEntity
               rest(parts.settings().idle());
               if (alive(kept.state())) {
                 revived = false;
+                growth.count(kept.state());
                 if (parts.longTurns().deadly(run)) {
                   parts.longTurns().forget(run);
                   arrive(deadly(), Optional.empty());
@@ -253,8 +264,19 @@ public final class RunEntity
                 arrive(new Stimulus.Recovered(news.underWay()), Optional.empty());
               }
             })
-        .onSignal(PostStop.instance(), _ -> news.close())
+        .onSignal(PreRestart.instance(), _ -> release())
+        .onSignal(
+            PostStop.instance(),
+            _ -> {
+              release();
+              news.close();
+            })
         .build();
+  }
+
+  private void release() {
+    seat.leave();
+    growth.release();
   }
 
   private static Stimulus deadly() {
@@ -370,6 +392,7 @@ public final class RunEntity
       case Own.ChildGone c ->
           take(kept, new Stimulus.ChildGone(c.key(), c.how()), Optional.empty());
       case Own.Noted _ -> Effect().noReply();
+      case Own.Evicted c -> evicted(kept.state(), c.why());
       case Own.Idle _ -> idle(kept.state());
       case Own.Stop _ -> leave(kept.state());
       default -> throw new IllegalArgumentException("unknown command " + command.getClass());
@@ -584,6 +607,7 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<Turn>, Kept> notReady(Throwable why) {
     loading = false;
+    seat.leave();
     context.getLog().warn("run {} cannot load what it needs", run, why);
     answerAll(
         new RunReply.Refused(
@@ -619,6 +643,13 @@ public final class RunEntity
     List<Stimulus> stimuli = arrived.stream().map(Pending::stimulus).toList();
     int most = claims.together(stimuli);
     Set<Claim> missing = claims.missing(kept, stimuli.subList(0, most));
+    long made =
+        parts.slow().heavy(pinned.digest(), use)
+            ? parts.interpreter().bounds().limits().turnBytes()
+            : 0;
+    if (!seat.take(made + missing.stream().mapToLong(Claim::bytes).sum())) {
+      return Effect().noReply(); // flushed again once there is room
+    }
     if (!missing.isEmpty()) {
       fetch(missing);
       return Effect().noReply();
@@ -670,6 +701,8 @@ public final class RunEntity
 
   /** What is left over, or came meanwhile, makes the next turn. */
   private void goOn(boolean unfinished) {
+    claims.trim();
+    seat.leave();
     if (unfinished) {
       arrive(new Stimulus.Tick(), Optional.empty());
     } else if (!arrived.isEmpty() && !flushing) {
@@ -723,8 +756,8 @@ public final class RunEntity
                 Summaries.ended(k.state().phase()).ifPresent(at -> traced(k.state(), at));
               }
               growth
-                  .beyond(decided.state(), facts)
-                  .ifPresent(bytes -> arrive(new Stimulus.Overgrown(bytes), Optional.empty()));
+                  .after(decided.state(), k.state(), facts)
+                  .ifPresent(why -> arrive(why, Optional.empty()));
               goOn(decided.goOn());
             })
         .thenNoReply();
@@ -989,6 +1022,23 @@ public final class RunEntity
     }
     claims.rest();
     if (arrived.isEmpty() && !soon(state) && !busy(state)) {
+      passivate();
+    }
+    return Effect().noReply();
+  }
+
+  /** One that only waits loses nothing by leaving memory: its timers are in the database too. */
+  private ReplyEffect<JournalRow<Turn>, Kept> evicted(RunState state, Stimulus.Overgrown why) {
+    if (!growth.stillHolds(state, why.bytes())) {
+      return Effect().noReply();
+    }
+    if (busy(state)) {
+      if (Growth.canFault(state)) {
+        arrive(why, Optional.empty());
+      }
+    } else if (engaged() || !arrived.isEmpty()) {
+      timers.startSingleTimer(EVICT, new Own.Evicted(why), THAW_EVERY); // the turn will tell which
+    } else {
       passivate();
     }
     return Effect().noReply();

@@ -33,6 +33,8 @@ public record RunParts(
     RunTurns turns,
     SlowLane slow,
     LongTurns longTurns,
+    Holdings holdings,
+    TurnMemory turnMemory,
     Settings settings) {
 
   /**

@@ -58,6 +58,11 @@ public final class SlowLane {
     return use.much() || averages.getOrDefault(digest, Long.MAX_VALUE) > QUICK;
   }
 
+  /** Whether that is for what was seen of it, and not just because it is new. */
+  boolean heavy(String digest, Use use) {
+    return use.much() || averages.getOrDefault(digest, 0L) > QUICK;
+  }
+
   /** On the caller's thread: what was quick so far is expected to be so. */
   <T> T here(String digest, Use use, Supplier<T> turn) {
     aside.quick();
