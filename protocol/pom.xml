@@ -8,5 +8,6 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding-typed_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala}</artifactId></dependency>
+    <dependency><groupId>io.kamon</groupId><artifactId>kamon-core_${scala}</artifactId></dependency>
   </dependencies>
 </project>

@@ -81,3 +81,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} will soon have no files and connections left to open"
+      - alert: SignalboxUnknownOutcome
+        expr: max by (job) (signalbox_runs_unsettled) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} run(s) of {{ $labels.job }} wait for somebody to say whether a call took effect"
+      - alert: SignalboxRunsFail
+        expr: sum by (job) (rate(signalbox_runs_ended_total{status="faulted"}[10m])) > 0.1 * sum by (job) (rate(signalbox_runs_ended_total[10m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "more than one in ten runs of {{ $labels.job }} fail"

@@ -123,7 +123,7 @@ final class Health implements AutoCloseable {
     try {
       return switch (asked.toCompletableFuture().join()) {
         case ViewQuery.Reply.Behind behind -> {
-          Vitals.behind(behind.rows());
+          Vitals.behind(behind.rows(), behind.unsettled());
           yield new HealthCheck("views", true, behind.rows() + " rows behind");
         }
         case ViewQuery.Reply.Refused refused ->

@@ -1,27 +1,33 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.deploy.Tools;
 import io.signalbox.protocol.Json;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Alerts and dashboard ask for what a working gateway really shows. */
 class MonitoringJourney {
   private static final Path MONITORING = Path.of("../deploy/monitoring");
 
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway("signalbox.agents.hands.egress.loopback = allowed");
 
-  @Test
-  void everyMetricOfAlertsAndDashboardIsThere() throws Exception {
+  @BeforeAll
+  static void work() throws Exception {
     Client client = GATEWAY.client();
     client
         .put(
@@ -40,6 +46,50 @@ class MonitoringJourney {
             """)
         .expect(201);
     client.post("/v1/agents/clerk/sessions/s/messages", "{content: Go}").expect(200);
+    try (Outside outside = Outside.open().on("/pay", _ -> Outside.Said.json(502, "{}"))) {
+      client
+          .put(
+              "/v1/tools/pay",
+              "{kind: http, description: P, risk: write, config: {method: post, url: '%s/pay'}}"
+                  .formatted(outside.url()))
+          .expect(201);
+      client.deploy("pays", "do: [{pay: {call: tool, with: {tool: pay}}}]");
+      client.waiting(client.start("pays", ""), "outcome");
+    }
+  }
+
+  @Test
+  void aRealPrometheusFillsEveryPanelAndNoticesTheUnknownOutcome(@TempDir Path folder)
+      throws Exception {
+    assumeTrue(Prometheus.installed(), "there is no prometheus on the PATH");
+    try (Prometheus prometheus =
+        Prometheus.start(folder, GATEWAY.client(), MONITORING.resolve("alerts.yaml"))) {
+      prometheus.shows("ALERTS{alertname='SignalboxUnknownOutcome'}");
+      List<String> alerts = alerts().findValuesAsText("expr");
+      for (String query : queries()) {
+        assertThat(prometheus.ask(query).path("status").asText()).as(query).isEqualTo("success");
+        if (!alerts.contains(query)) {
+          prometheus.shows(query);
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyAlertCanFire() throws Exception {
+    assumeTrue(Prometheus.installed(), "there is no prometheus on the PATH");
+    Process test =
+        new ProcessBuilder(
+                "promtool", "test", "rules", MONITORING.resolve("alerts.test.yaml").toString())
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(test.waitFor()).as(said).isZero();
+  }
+
+  @Test
+  void everyMetricOfAlertsAndDashboardIsThere() throws Exception {
+    Client client = GATEWAY.client();
     Set<String> wanted = new TreeSet<>();
     for (JsonNode query : Tools.queries(queries())) {
       assertThat(query.path("wrong").isNull()).as(query.toString()).isTrue();

@@ -3,12 +3,17 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.journey.Outside.Said;
 import io.signalbox.protocol.Json;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
+import kamon.Kamon;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** An OpenTelemetry collector gets metrics and traces, and tools learn which trace they are in. */
 class TelemetryJourney {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
+  private static final String SPANS = "/resourceSpans/0/scopeSpans/0/spans";
   private static final Outside OUTSIDE =
       open()
           .on("/v1/metrics", _ -> Said.json(200, "{}"))
@@ -67,11 +73,12 @@ class TelemetryJourney {
     }
   }
 
+  private static List<JsonNode> inTrace(String trace) throws Exception {
+    return found("/v1/traces", SPANS, it -> it.path("traceId").asText().equals(trace));
+  }
+
   private static List<JsonNode> spans(String name) throws Exception {
-    return found(
-        "/v1/traces",
-        "/resourceSpans/0/scopeSpans/0/spans",
-        it -> it.path("name").asText().equals(name));
+    return found("/v1/traces", SPANS, it -> it.path("name").asText().equals(name));
   }
 
   @Test
@@ -102,8 +109,15 @@ class TelemetryJourney {
         .contains(
             "00-%s-%s-01".formatted(call.path("traceId").asText(), call.path("spanId").asText()));
 
-    JsonNode request = spans("POST /v1/runs").getFirst();
-    assertThat(request.path("traceId").asText()).isEqualTo(TRACE);
+    JsonNode request =
+        found(
+                "/v1/traces",
+                SPANS,
+                it ->
+                    it.path("traceId").asText().equals(TRACE)
+                        && it.path("name").asText().equals("POST /v1/runs"))
+            .getFirst();
+    assertThat(call.path("traceId").asText()).isEqualTo(TRACE);
     assertThat(request.path("parentSpanId").asText()).isEqualTo("00f067aa0ba902b7");
 
     JsonNode whole = spans("invoke_workflow looks").getFirst();
@@ -164,5 +178,49 @@ class TelemetryJourney {
             "00-" + "f".repeat(4_000) + "-00f067aa0ba902b7-01")) {
       client.get("/v1/runs", "traceparent", odd, "tracestate", odd).expect(200);
     }
+  }
+
+  @Test
+  void requestRunsAgentModelAndToolAreOneTree() throws Exception {
+    String trace = "5bf92f3577b34da6a3ce929d0e0e4737";
+    client
+        .put(
+            "/v1/agents/clerk",
+            "{model: scripted/clerk, tools: [echo], script: [{tool: echo, arguments: {a: xyzzy}}, {reply: xyzzy}]}")
+        .expect(201);
+    client.deploy("inner", "do: [{ask: {call: agent, with: {agent: clerk, message: xyzzy}}}]");
+    client.deploy(
+        "outer",
+        "do: [{go: {run: {workflow: {namespace: journey, name: inner, version: '1.0.0'}}}}]");
+    client.begin("outer", "", "traceparent", "00-" + trace + "-00f067aa0ba902b7-01").expect(201);
+    List<JsonNode> all = Eventually.get("all spans", () -> inTrace(trace), it -> it.size() >= 7);
+    Map<String, String> names = new HashMap<>(Map.of("00f067aa0ba902b7", "the caller"));
+    all.forEach(it -> names.put(it.path("spanId").asText(), it.path("name").asText()));
+    assertThat(all)
+        .map(it -> names.get(it.path("parentSpanId").asText()) + " > " + it.path("name").asText())
+        .containsExactlyInAnyOrder(
+            "the caller > POST /v1/runs",
+            "POST /v1/runs > invoke_workflow outer",
+            "invoke_workflow outer > invoke_workflow inner",
+            "invoke_workflow inner > invoke_agent clerk",
+            "invoke_agent clerk > chat clerk",
+            "invoke_agent clerk > execute_tool echo",
+            "invoke_agent clerk > chat clerk");
+    assertThat(all.toString()).doesNotContain("xyzzy");
+  }
+
+  @Test
+  void contentIsSentWhereTheOperatorAsksForIt() throws Exception {
+    Config before = Kamon.config();
+    Kamon.reconfigure(
+        ConfigFactory.parseString("signalbox.telemetry.content = true").withFallback(before));
+    try {
+      client.put("/v1/agents/open", "{model: scripted/open, script: [{reply: Blue}]}").expect(201);
+      client.post("/v1/agents/open/sessions/s/messages", "{content: Which colour}").expect(200);
+    } finally {
+      Kamon.reconfigure(before);
+    }
+    assertThat(spans("chat open").toString())
+        .contains("gen_ai.input.messages", "Which colour", "gen_ai.output.messages", "Blue");
   }
 }

@@ -81,7 +81,7 @@ final class Pipeline {
     } catch (RuntimeException e) {
       return failed(request, e).thenApply(traffic::end);
     }
-    return enter(request, match)
+    return enter(traffic.traced(request), match)
         .exceptionallyCompose(failure -> failed(request, failure))
         .thenApply(response -> traffic.end(match.endpoint().pattern(), response));
   }

@@ -1,7 +1,8 @@
 package io.signalbox.http;
 
+import io.signalbox.http.wire.Call;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
-import java.time.Instant;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.metric.Metric;
@@ -24,31 +25,36 @@ final class Traffic {
   private final String method;
   private final long began = System.nanoTime();
 
-  private final HttpRequest request;
+  private final Span span;
 
   private Traffic(HttpRequest request) {
     this.method = request.method().value();
-    this.request = request;
+    // in the trace that the caller names, if it names one
+    this.span =
+        Kamon.serverSpanBuilder(method, "signalbox.http")
+            .context(TRACES.read(new TraceHeaders(request), Context.Empty()))
+            .start();
   }
 
   static Traffic begin(HttpRequest request) {
     return new Traffic(request);
   }
 
-  /** In the trace that the caller names, if it names one. */
-  private void span(String route, int status, Duration took) {
-    Instant now = Instant.now();
-    Span span =
-        Kamon.serverSpanBuilder(method + " " + route, "signalbox.http")
-            .context(TRACES.read(new TraceHeaders(request), Context.Empty()))
+  /** The request, which knows its span from here on: what it starts is told below that. */
+  HttpRequest traced(HttpRequest request) {
+    return Traces.sent(span).map(id -> request.addAttribute(Call.SPAN, id)).orElse(request);
+  }
+
+  private void finish(String route, int status) {
+    var _ =
+        span.name(method + " " + route)
             .tag("http.request.method", method)
             .tag("http.route", route)
-            .tag("http.response.status_code", status)
-            .start(now.minus(took));
+            .tag("http.response.status_code", status);
     if (status >= 500) {
       var _ = span.tag("error.type", Integer.toString(status)).fail("");
     }
-    span.finish(now);
+    span.finish();
   }
 
   /** Ends a request that no route took. */
@@ -61,7 +67,7 @@ final class Traffic {
     REQUESTS.withTags(tags.withTag("status", (long) response.status().intValue())).increment();
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     DURATION.withTags(tags).record(took);
-    span(route, response.status().intValue(), took);
+    finish(route, response.status().intValue());
     return response;
   }
 }

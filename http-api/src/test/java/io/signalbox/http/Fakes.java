@@ -270,7 +270,7 @@ final class Fakes {
                             "1-2"));
             case ViewQuery.Trace it ->
                 it.replyTo().tell(new ViewQuery.Reply.Spans(Json.object().put("name", "run")));
-            case ViewQuery.Lag it -> it.replyTo().tell(new ViewQuery.Reply.Behind(0));
+            case ViewQuery.Lag it -> it.replyTo().tell(new ViewQuery.Reply.Behind(0, 0));
           }
           return Behaviors.same();
         });

@@ -22,8 +22,8 @@ public record RunId(String tenant, String id) {
   }
 
   /**
-   * The W3C trace id of all that the run does: it follows from the run's, so that every node agrees
-   * on it, however long the run waits.
+   * The W3C trace id of a run that began in no trace: it follows from the run's, so that every node
+   * agrees on it, however long the run waits.
    */
   public String trace() {
     UUID id = UUID.nameUUIDFromBytes(text().getBytes(StandardCharsets.UTF_8));

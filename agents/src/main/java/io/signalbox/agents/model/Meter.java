@@ -3,11 +3,9 @@ package io.signalbox.agents.model;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
-import java.time.Instant;
 import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.tag.TagSet;
-import kamon.trace.Span;
 
 /** Counts and times model calls by provider, model and result. */
 final class Meter {
@@ -23,31 +21,13 @@ final class Meter {
   static void note(String provider, String model, Duration took, ModelAnswer answer) {
     TagSet tags = TagSet.of("provider", provider).withTag("model", model);
     DURATION.withTags(tags).record(took);
-    span(provider, model, took, answer);
+
     switch (answer) {
       case ModelAnswer.Text text -> count(tags, "text", text.usage());
       case ModelAnswer.ToolCalls calls -> count(tags, "tool_calls", calls.usage());
       case ModelAnswer.Failed failed ->
           count(tags, String.valueOf(failed.status()), failed.usage());
     }
-  }
-
-  /** By the semantic conventions for generative AI; what was asked and answered stays out. */
-  private static void span(String provider, String model, Duration took, ModelAnswer answer) {
-    Instant now = Instant.now();
-    Span span =
-        Kamon.clientSpanBuilder("chat " + model, "signalbox.model")
-            .tag("gen_ai.operation.name", "chat")
-            .tag("gen_ai.provider.name", provider)
-            .tag("gen_ai.request.model", model)
-            .start(now.minus(took));
-    if (answer instanceof ModelAnswer.Failed failed) {
-      var _ = span.tag("error.type", String.valueOf(failed.status())).fail("");
-    }
-    Usage usage = answer.usage();
-    span.tag("gen_ai.usage.input_tokens", usage.inputTokens())
-        .tag("gen_ai.usage.output_tokens", usage.outputTokens())
-        .finish(now);
   }
 
   private static void count(TagSet tags, String result, Usage usage) {

@@ -75,6 +75,7 @@ public final class Models implements Model {
     answer = answer.costing(prices.of(name).of(answer.usage()));
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     Meter.note(name.substring(0, slash), request.model(), took, answer);
+    ChatSpan.tell(name.substring(0, slash), request, took, answer);
     return answer;
   }
 

@@ -4,8 +4,10 @@ import io.signalbox.agents.model.Model;
 import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
 import io.signalbox.protocol.quota.Limited;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import kamon.Kamon;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +48,14 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
       ModelRequest request,
       CompletableFuture<ModelAnswer> said) {
     try {
-      said.complete(accounts.within(key, message, request, () -> model.ask(request)));
+      var parent =
+          message.origin().flatMap(Origin::trace).map(Traces::parent).orElseGet(Kamon::currentSpan);
+      said.complete(
+          accounts.within(
+              key,
+              message,
+              request,
+              () -> Kamon.runWithSpan(parent, false, () -> model.ask(request))));
     } catch (CancellationException e) {
       said.cancel(false);
     } catch (RuntimeException | Error e) {

@@ -5,9 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import java.util.UUID;
 import java.util.function.Supplier;
 import kamon.Kamon;
-import kamon.module.CombinedReporter;
 import kamon.module.MetricReporter;
-import kamon.module.SpanReporter;
 import kamon.prometheus.PrometheusReporter;
 
 /** What the gateway tells of itself; counted by explicit calls, nothing instrumented. */
@@ -26,9 +24,9 @@ public final class Metrics {
             ? config
             : config.withValue("kamon.trace.sampler", ConfigValueFactory.fromAnyRef("always")));
     if (collector.isPresent()) {
-      CombinedReporter otlp = new Otlp(collector.get());
-      var _ = Kamon.addReporter("otlp-metrics-" + UUID.randomUUID(), (MetricReporter) otlp);
-      var _ = Kamon.addReporter("otlp-spans-" + UUID.randomUUID(), (SpanReporter) otlp);
+      // once: Kamon gives it metrics and spans alike, whichever it is added as
+      MetricReporter otlp = new Otlp(collector.get());
+      var _ = Kamon.addReporter("otlp-" + UUID.randomUUID(), otlp);
     }
     // a name that is taken is not fed: in tests a process has more than one gateway
     var _ = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import kamon.metric.Distribution;
 import kamon.metric.Instrument;
 import kamon.metric.MetricSnapshot;
 import kamon.metric.PeriodSnapshot;
+import kamon.tag.Lookups;
 import kamon.tag.Tag;
 import kamon.tag.TagSet;
 import kamon.trace.Span;
@@ -55,13 +57,14 @@ final class OtlpJson {
     ArrayNode spans = scope(body, "resourceSpans", "scopeSpans").putArray("spans");
     for (Span.Finished it : CollectionConverters.asJava(finished)) {
       ObjectNode span = spans.addObject().put("traceId", it.trace().id().string());
-      span.put("spanId", it.id().string()).put("name", it.operationName());
+      span.put("spanId", it.tags().get(Lookups.optional(Traces.ID)).orElse(it.id().string()))
+          .put("name", it.operationName());
       if (!it.parentId().isEmpty()) {
         span.put("parentSpanId", it.parentId().string());
       }
       span.put("kind", kind(it.kind().toString().toLowerCase(Locale.ROOT)));
       span.put("startTimeUnixNano", nanos(it.from())).put("endTimeUnixNano", nanos(it.to()));
-      attributes(span, it.tags());
+      attributes(span, it.tags().without(Traces.ID));
       if (it.hasError()) {
         span.putObject("status").put("code", 2);
       }

@@ -27,6 +27,12 @@ public final class Vitals {
       Kamon.gauge("signalbox.views.behind", "Journal rows that lists do not show yet")
           .withoutTags();
 
+  private static final Gauge UNSETTLED =
+      Kamon.gauge(
+              "signalbox.runs.unsettled",
+              "Runs that wait for a person to settle an unknown outcome")
+          .withoutTags();
+
   private Vitals() {}
 
   /** Begins to watch; each value is read anew whenever metrics are collected. */
@@ -78,7 +84,9 @@ public final class Vitals {
     var _ = READY.withTag("check", check).update(up ? 1 : 0);
   }
 
-  public static void behind(long rows) {
+  /** What the views say of the whole cluster. */
+  public static void behind(long rows, long unsettled) {
+    var _ = UNSETTLED.update((double) unsettled);
     var _ = BEHIND.update((double) rows);
   }
 

@@ -74,7 +74,7 @@ final class Views implements AutoCloseable {
   }
 
   long behind() {
-    return ask(ViewQuery.Lag::new) instanceof Reply.Behind(long rows) ? rows : -1;
+    return ask(ViewQuery.Lag::new) instanceof Reply.Behind(long rows, long _) ? rows : -1;
   }
 
   /** Everything that the test wrote is in the views. */

@@ -88,7 +88,8 @@ public final class Starter {
             wanted.hidden(),
             Optional.empty(),
             Optional.of(call.by().caller()),
-            found.catalog());
+            found.catalog(),
+            call.request().getAttribute(Call.SPAN));
     // with an Idempotency-Key the id follows from it, so a crash in the middle cannot act twice
     Optional<String> derived = wanted.id().isPresent() ? Optional.empty() : call.seed();
     RunId run =

@@ -3,8 +3,10 @@ package io.signalbox.http.wire;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.trace.SpanId;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
@@ -24,6 +26,9 @@ public record Call(
     Optional<Principal> principal,
     ByteString body,
     Optional<String> seed) {
+  /** Of a request whose span is sent to a collector. */
+  public static final AttributeKey<SpanId> SPAN = AttributeKey.create("span", SpanId.class);
+
   public Call {
     path = Map.copyOf(path);
   }

@@ -19,6 +19,7 @@ import io.signalbox.protocol.seal.Content;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,7 @@ public sealed interface Fact {
    * @param secretTag what marks the run's markers of secrets as its own; absent where the
    *     definition has none
    * @param caller whose credential began it, and with what roles; absent where none did
+   * @param trace the span below which it is told; absent where it has a trace of its own
    */
   record RunStarted(
       WorkflowRef workflow,
@@ -117,7 +119,8 @@ public sealed interface Fact {
       Optional<Instant> deadline,
       Optional<Parent> parent,
       Optional<String> secretTag,
-      Optional<Caller> caller)
+      Optional<Caller> caller,
+      Optional<SpanId> trace)
       implements Fact {
     public RunStarted {
       labels = Map.copyOf(labels);
@@ -144,6 +147,7 @@ public sealed interface Fact {
           hidden,
           deadline,
           parent,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

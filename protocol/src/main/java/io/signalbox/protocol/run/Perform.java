@@ -7,6 +7,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guard.Guards;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param guards what looks at the arguments and at the result, if anything
  * @param doubted whether an earlier attempt of the same call may have taken effect
  * @param sentUntil of a probe: when the last attempt can no longer have been on its way
+ * @param trace the span below which the call is told
  */
 public record Perform(
     RunId run,
@@ -36,7 +38,8 @@ public record Perform(
     Optional<Bill> bill,
     Optional<Guards> guards,
     boolean doubted,
-    Optional<Instant> sentUntil)
+    Optional<Instant> sentUntil,
+    Optional<SpanId> trace)
     implements Sent {
   /** A call that nobody counts and nothing looks at. */
   public Perform(
@@ -60,6 +63,7 @@ public record Perform(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -77,13 +81,26 @@ public record Perform(
         whose,
         guards,
         doubted,
-        sentUntil);
+        sentUntil,
+        trace);
   }
 
   /** The same call, looked at by these. */
   public Perform guarded(Optional<Guards> by) {
     return new Perform(
-        run, key, attempt, mode, kind, arguments, tool, leaseUntil, bill, by, doubted, sentUntil);
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        arguments,
+        tool,
+        leaseUntil,
+        bill,
+        by,
+        doubted,
+        sentUntil,
+        trace);
   }
 
   /** The same call, of which an earlier attempt may have taken effect, or not. */
@@ -100,19 +117,62 @@ public record Perform(
         bill,
         guards,
         whether,
-        sentUntil);
+        sentUntil,
+        trace);
   }
 
   /** The same call, the last attempt of which may have been on its way until then. */
   public Perform sentUntil(Optional<Instant> then) {
     return new Perform(
-        run, key, attempt, mode, kind, arguments, tool, leaseUntil, bill, guards, doubted, then);
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        arguments,
+        tool,
+        leaseUntil,
+        bill,
+        guards,
+        doubted,
+        then,
+        trace);
+  }
+
+  /** The same call, told below this span. */
+  public Perform below(SpanId span) {
+    return new Perform(
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        arguments,
+        tool,
+        leaseUntil,
+        bill,
+        guards,
+        doubted,
+        sentUntil,
+        Optional.of(span));
   }
 
   /** The same call with other arguments. */
   public Perform with(JsonNode others) {
     return new Perform(
-        run, key, attempt, mode, kind, others, tool, leaseUntil, bill, guards, doubted, sentUntil);
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        others,
+        tool,
+        leaseUntil,
+        bill,
+        guards,
+        doubted,
+        sentUntil,
+        trace);
   }
 
   /** The same call as whoever carries it out sees it: its tool is called from there. */
@@ -129,7 +189,8 @@ public record Perform(
         bill,
         guards,
         doubted,
-        sentUntil);
+        sentUntil,
+        trace);
   }
 
   /** Whether to act or only to look. */

@@ -155,8 +155,13 @@ public sealed interface ViewQuery {
     /** The root of the span tree, as served. */
     record Spans(JsonNode root) implements Reply {}
 
-    /** Journal rows not yet in the views. */
-    record Behind(long rows) implements Reply {}
+    /**
+     * What is not done yet, of all tenants.
+     *
+     * @param rows of the journal that are not in the views
+     * @param unsettled runs that wait for somebody to settle a call of unknown outcome
+     */
+    record Behind(long rows, long unsettled) implements Reply {}
 
     record Refused(Refusal refusal) implements Reply {}
   }

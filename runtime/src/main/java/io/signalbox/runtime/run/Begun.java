@@ -1,11 +1,13 @@
 package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.run.Parent;
 import io.signalbox.protocol.run.RunView.ForkedFrom;
 import io.signalbox.protocol.seal.Given;
+import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +20,7 @@ import java.util.Optional;
  * @param secretTag what marks the run's markers of secrets as its own
  * @param caller whose credential began it, and with what roles
  * @param forkedFrom the run whose history this one shares
+ * @param trace the span below which it is told, unless it has a trace of its own
  */
 public record Begun(
     WorkflowRef workflow,
@@ -30,9 +33,20 @@ public record Begun(
     Optional<Parent> parent,
     Optional<String> secretTag,
     Optional<ForkedFrom> forkedFrom,
-    Optional<Caller> caller) {
+    Optional<Caller> caller,
+    Optional<SpanId> trace) {
   public Begun {
     labels = Map.copyOf(labels);
+  }
+
+  /** The span of the whole run. */
+  public SpanId span(RunId run) {
+    return span(run, "");
+  }
+
+  /** The span of the run's message to an agent, by the key of that call. */
+  public SpanId span(RunId run, String key) {
+    return SpanId.named(trace.map(SpanId::trace).orElseGet(run::trace), run.text() + "|" + key);
   }
 
   Begun labelled(Map<String, String> more, Collection<String> removed) {
@@ -50,7 +64,8 @@ public record Begun(
         parent,
         secretTag,
         forkedFrom,
-        caller);
+        caller,
+        trace);
   }
 
   Begun erased() {
@@ -65,7 +80,8 @@ public record Begun(
         parent,
         Optional.empty(),
         forkedFrom,
-        caller);
+        caller,
+        trace);
   }
 
   Begun migrated(WorkflowRef other, String otherDigest) {
@@ -80,6 +96,7 @@ public record Begun(
         parent,
         secretTag,
         forkedFrom,
-        caller);
+        caller,
+        trace);
   }
 }

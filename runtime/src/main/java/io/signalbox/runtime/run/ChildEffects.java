@@ -47,17 +47,18 @@ final class ChildEffects {
         new RunId(run.tenant(), with.path("run").asText()),
         w.key(),
         new StartRun(
-            new WorkflowRef(
-                with.path("namespace").asText(),
-                with.path("name").asText(),
-                with.path("version").asText()),
-            with.path("digest").asText(),
-            input.isMissingNode() ? Json.object() : input,
-            Map.of(LABEL, run.id()),
-            begun.startedBy(),
-            false,
-            Optional.of(parent),
-            begun.caller()),
+                new WorkflowRef(
+                    with.path("namespace").asText(),
+                    with.path("name").asText(),
+                    with.path("version").asText()),
+                with.path("digest").asText(),
+                input.isMissingNode() ? Json.object() : input,
+                Map.of(LABEL, run.id()),
+                begun.startedBy(),
+                false,
+                Optional.of(parent),
+                begun.caller())
+            .below(Optional.of(begun.span(run))),
         retry);
   }
 

@@ -170,7 +170,8 @@ final class Deciding {
             deadline,
             order.parent(),
             tag,
-            order.caller()));
+            order.caller(),
+            order.trace()));
     error.ifPresentOrElse(e -> record(new Fact.RunFaulted(e)), () -> ready(RunState.ROOT));
   }
 

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Perform.Mode;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.runtime.catalog.Rulebook;
 import io.signalbox.runtime.judge.Barred;
 import io.signalbox.runtime.judge.Question;
@@ -108,6 +109,7 @@ public final class Effects {
                               ? Optional.ofNullable(after.tools().get(f.target()))
                               : Optional.empty(),
                           f.leaseUntil())
+                      .below(caller(run, after, f.id()))
                       .doubted(doubted(after, f.id()))
                       .billed(Bills.of(run, rules, after, f))
                       .guarded(
@@ -200,6 +202,15 @@ public final class Effects {
     };
   }
 
+  /** The span of who wants the call: an agent at work on a message, or the run itself. */
+  private static SpanId caller(RunId run, RunState state, long id) {
+    Activation a = state.live().get(id);
+    Activation above = a == null ? null : state.live().get(a.parent());
+    return above != null && above.work() instanceof Work.Calling message
+        ? state.began().span(run, message.key())
+        : state.began().span(run);
+  }
+
   private static boolean doubted(RunState state, long id) {
     Activation a = state.live().get(id);
     return a != null && a.work() instanceof Work.Calling call && call.doubts() > 0;
@@ -219,6 +230,7 @@ public final class Effects {
                         w.arguments(),
                         w.tool(),
                         f.leaseUntil())
+                    .below(caller(run, after, f.id()))
                     .sentUntil(w.sentUntil())))
         : Optional.empty();
   }
@@ -266,7 +278,8 @@ public final class Effects {
                     new Origin(
                         Freezing.namespaces(state.began()),
                         state.began().startedBy(),
-                        state.began().parent().flatMap(it -> it.root()))))));
+                        state.began().parent().flatMap(it -> it.root()),
+                        Optional.of(state.began().span(run, key)))))));
   }
 
   private static String text(JsonNode message) {

@@ -33,7 +33,8 @@ final class ForkFacts {
                     Optional.empty(), // nobody waits for a fork
                     begun.secretTag(),
                     Optional.of(new ForkedFrom(f.run(), f.atSeq())),
-                    f.caller()))
+                    f.caller(),
+                    Optional.empty()))
             .with(Saga.NOTHING)
             .holding(later(s.live(), later));
     RunState flowing = f.value().map(value -> flow(next, value)).orElse(next);

@@ -166,14 +166,16 @@ public final class ViewActor {
             """
             select o.fault, (select count(*) from (select 1 from event_journal_live j
                 where (j.xid, j.ordering) > (o.xid, o.ordering)
-                order by j.xid, j.ordering limit ?) as behind)
+                order by j.xid, j.ordering limit ?) as behind),
+                   (select count(*) from run_view
+                    where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")'))
             from view_offset o where o.name = 'views'
             """,
             statement -> statement.setLong(1, MOST_BEHIND),
             row -> {
               String fault = row.getString(1);
               return fault == null
-                  ? (Reply) new Reply.Behind(row.getLong(2))
+                  ? (Reply) new Reply.Behind(row.getLong(2), row.getLong(3))
                   : busy("the views stand still: " + fault);
             })
         .stream()

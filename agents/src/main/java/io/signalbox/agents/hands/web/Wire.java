@@ -6,6 +6,7 @@ import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.trace.Traces;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -28,8 +29,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import kamon.Kamon;
-import kamon.trace.Span;
-import kamon.trace.Trace$SamplingDecision$Sample$;
 
 /**
  * Sends one HTTP request and tells truly how far it got: answered, certainly not sent, or lost on
@@ -131,11 +130,10 @@ public final class Wire implements AutoCloseable {
       var request = HttpRequest.newBuilder(ask.uri());
       request.version(version(ask));
       request.header("User-Agent", "signalbox");
-      Span span = Kamon.currentSpan();
-      if (span.trace().samplingDecision() == Trace$SamplingDecision$Sample$.MODULE$) {
-        request.setHeader(
-            "traceparent", "00-%s-%s-01".formatted(span.trace().id().string(), span.id().string()));
-      }
+      Traces.sent(Kamon.currentSpan())
+          .ifPresent(
+              it ->
+                  request.setHeader("traceparent", "00-%s-%s-01".formatted(it.trace(), it.span())));
       ask.headers().forEach((name, all) -> request.setHeader(name, String.join(", ", all)));
       var body =
           ask.body()

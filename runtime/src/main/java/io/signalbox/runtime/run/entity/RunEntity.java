@@ -28,7 +28,6 @@ import io.signalbox.runtime.run.Timers;
 import io.signalbox.runtime.run.entity.Turning.Decided;
 import io.signalbox.runtime.run.entity.Turning.Pending;
 import io.signalbox.runtime.storage.RecentRows;
-import io.signalbox.runtime.trace.RunSpan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -752,9 +751,7 @@ public final class RunEntity
                 act(effect, k.claimed());
               }
               settle(kept, k, rules, facts, decided.owed());
-              if (!Summaries.status(kept.state()).ended()) {
-                Summaries.ended(k.state().phase()).ifPresent(at -> traced(k.state(), at));
-              }
+              RunTelemetry.tell(run, kept.state(), written.row().turn(), k.state());
               growth
                   .after(decided.state(), k.state(), facts)
                   .ifPresent(why -> arrive(why, Optional.empty()));
@@ -769,11 +766,6 @@ public final class RunEntity
         news.journalled(p.key(), p.attempt());
       }
     }
-  }
-
-  private void traced(RunState state, Instant ended) {
-    Begun begun = state.began();
-    RunSpan.ended(run, begun.workflow(), Summaries.status(state), begun.at(), ended);
   }
 
   // -- moving ------------------------------------------------------------------------------------

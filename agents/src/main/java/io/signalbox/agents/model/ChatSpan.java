@@ -1,0 +1,91 @@
+package io.signalbox.agents.model;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.trace.Traces;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import kamon.Kamon;
+import kamon.trace.Span;
+
+/**
+ * A call of a model as a span below the current one, by OpenTelemetry's conventions for generative
+ * AI.
+ */
+final class ChatSpan {
+  private ChatSpan() {}
+
+  static void tell(String provider, ModelRequest request, Duration took, ModelAnswer answer) {
+    Instant now = Instant.now();
+    Span span =
+        Kamon.clientSpanBuilder("chat " + request.model(), "signalbox.model")
+            .tag("gen_ai.operation.name", "chat")
+            .tag("gen_ai.provider.name", provider)
+            .tag("gen_ai.request.model", request.model())
+            .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens())
+            .tag("gen_ai.usage.input_tokens", answer.usage().inputTokens())
+            .tag("gen_ai.usage.output_tokens", answer.usage().outputTokens())
+            .start(now.minus(took));
+    Traces.content(
+        span,
+        "gen_ai.system_instructions",
+        () -> message("system", request.system(), List.of()).path("parts"));
+    Traces.content(
+        span,
+        "gen_ai.input.messages",
+        () -> Json.tree(request.lines().stream().map(ChatSpan::message).toList()));
+    switch (answer) {
+      case ModelAnswer.Text it ->
+          output(span, it.content(), List.of(), it.declined() ? "content_filter" : "stop");
+      case ModelAnswer.ToolCalls it -> output(span, it.content(), it.calls(), "tool_call");
+      case ModelAnswer.Failed it -> {
+        var _ = span.tag("error.type", String.valueOf(it.status())).fail("");
+      }
+    }
+    span.finish(now);
+  }
+
+  private static void output(Span span, String text, List<ModelAnswer.Call> calls, String reason) {
+    Traces.content(
+        span,
+        "gen_ai.output.messages",
+        () -> Json.tree(List.of(message("assistant", text, calls).put("finish_reason", reason))));
+  }
+
+  private static ObjectNode message(Line line) {
+    return switch (line) {
+      case Line.User it -> message("user", it.text(), List.of());
+      case Line.Agent it -> message("assistant", it.text(), it.calls());
+      case Line.Tool it -> {
+        ObjectNode message = Json.object().put("role", "tool");
+        message
+            .putArray("parts")
+            .addObject()
+            .put("type", "tool_call_response")
+            .put("id", it.callId())
+            .put("response", it.text());
+        yield message;
+      }
+    };
+  }
+
+  private static ObjectNode message(String role, String text, List<ModelAnswer.Call> calls) {
+    ObjectNode message = Json.object().put("role", role);
+    ArrayNode parts = message.putArray("parts");
+    if (!text.isEmpty()) {
+      parts.addObject().put("type", "text").put("content", text);
+    }
+    for (ModelAnswer.Call call : calls) {
+      parts
+          .addObject()
+          .put("type", "tool_call")
+          .put("id", call.id())
+          .put("name", call.tool())
+          .set("arguments", call.arguments());
+    }
+    return message;
+  }
+}

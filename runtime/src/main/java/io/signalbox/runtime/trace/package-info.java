@@ -1,5 +1,0 @@
-/** What runs tell a collector of traces. */
-@NullMarked
-package io.signalbox.runtime.trace;
-
-import org.jspecify.annotations.NullMarked;
