@@ -133,6 +133,8 @@ final class Health implements AutoCloseable {
             ViewQuery.Reply.Events _,
             ViewQuery.Reply.Schedules _,
             ViewQuery.Reply.Placed _,
+            ViewQuery.Reply.Sessions _,
+            ViewQuery.Reply.Searches _,
             ViewQuery.Reply.Summary _,
             ViewQuery.Reply.Diagnosed _,
             ViewQuery.Reply.Changed _,

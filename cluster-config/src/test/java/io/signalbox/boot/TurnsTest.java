@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.boot.catalog.Catalogs;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.approval.Channel;
@@ -16,7 +17,6 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.blob.BlobSettings;
 import io.signalbox.runtime.blob.BlobStore;
-import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.event.EventRouter;
 import io.signalbox.runtime.event.EventSettings;
 import io.signalbox.runtime.notify.Notifier;
@@ -148,7 +148,7 @@ class TurnsTest {
     return KIT.spawn(
         EventRouter.create(
             database,
-            Catalog.open(database, List.of()).definitions(),
+            Catalogs.open(database, List.of()).definitions(),
             new BlobStore(
                 database, BlobSettings.from(SETTINGS.getConfig("blobs")), ContentKeys.none()),
             EventSettings.from(SETTINGS.getConfig("events"))));

@@ -45,6 +45,10 @@ class MatrixJourney {
       Set.of(
           "POST /v1/workflows/check",
           "POST /v1/expressions",
+          "GET /v1/searches",
+          "PUT /v1/searches/{name}",
+          "DELETE /v1/searches/{name}",
+          "GET /v1/agents/{name}/sessions",
           "GET /v1/cluster",
           "GET /v1/tools",
           "GET /v1/tools/{name}",

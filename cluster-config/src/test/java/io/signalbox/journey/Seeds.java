@@ -164,6 +164,7 @@ final class Seeds {
             Map.entry("audit/name", MARKER + "-hold"),
             Map.entry("agents/session", MARKER + "-session"),
             Map.entry("freezes/id", freeze),
+            Map.entry("searches/name", "own"),
             Map.entry("keys/id", key),
             Map.entry("hooks/name", MARKER + "-hook"),
             Map.entry("links/token", MARKER + "-token")));
@@ -249,6 +250,10 @@ final class Seeds {
     String run = values.get("workflows/namespace");
     String text =
         switch (method + " " + pattern) {
+          case "PUT /v1/searches/{name}" -> "{query: {status: faulted}}";
+          case "POST /v1/workflows/try" ->
+              "{definition: \"document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}"
+                  + "\\ndo: [{a: {set: {b: 1}}}]\"}";
           case "POST /v1/expressions" -> "{expression: '1'}";
           case "POST /v1/workflows", "POST /v1/workflows/check" ->
               "document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}\n"

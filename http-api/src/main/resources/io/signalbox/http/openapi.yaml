@@ -220,6 +220,28 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses: {"200": {$ref: "#/components/responses/Workflows"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/workflows/try:
+    post:
+      operationId: tryWorkflow
+      summary: Play a definition through with stand-ins; nothing is deployed, called or kept
+      description: Decided by the interpreter and the policies of real runs, while time jumps. It stops where a stand-in is lacking, and after 5 000 events, 8 MiB or 5 s. Budgets and guardrails have no say.
+      tags: [workflows]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [definition]
+              properties:
+                definition: {type: string, description: YAML or JSON}
+                input: {description: An empty object without it}
+                standIns: {type: array, items: {$ref: "#/components/schemas/StandIn"}}
+      responses:
+        "200": {description: How far it came, content: {application/json: {schema: {$ref: "#/components/schemas/Rehearsed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/workflows/check:
     post:
       operationId: checkWorkflow
@@ -335,6 +357,33 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/HistoryPage"}}
             text/event-stream: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/searches:
+    get:
+      operationId: listSearches
+      summary: The searches for runs that the caller has saved
+      tags: [runs]
+      responses:
+        "200": {description: All of them by title, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Search"}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/searches/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    put:
+      operationId: saveSearch
+      summary: Save a search for oneself; one person keeps at most 50
+      tags: [runs]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, additionalProperties: false, required: [query], properties: {title: {type: string, minLength: 1, maxLength: 100}, query: {$ref: "#/components/schemas/SearchQuery"}}}}}
+      responses:
+        "200": {description: It is saved, content: {application/json: {schema: {$ref: "#/components/schemas/Search"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: forgetSearch
+      summary: Forget a saved search
+      tags: [runs]
+      responses:
+        "204": {description: It is not there any more}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/diagnosis:
     parameters: [{$ref: "#/components/parameters/RunId"}]
@@ -1055,6 +1104,18 @@ paths:
         "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete: {operationId: deleteAgent, summary: Delete an agent, tags: [agents], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/agents/{name}/sessions:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: listSessions
+      summary: An agent's conversations that the caller may read, the one spoken in last first
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200":
+          description: Conversations
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
@@ -1505,6 +1566,46 @@ components:
         faults:
           type: array
           items: {type: object, required: [pointer, message], properties: {pointer: {type: string, format: json-pointer}, message: {type: string}}}
+    SearchQuery:
+      type: object
+      description: Parameters of `GET /v1/runs`
+      propertyNames: {enum: [status, namespace, workflow, label, q, from, to, hidden]}
+      additionalProperties: {type: string, minLength: 1, maxLength: 600}
+    Search:
+      type: object
+      required: [id, title, query]
+      properties: {id: {type: string}, title: {type: string}, query: {$ref: "#/components/schemas/SearchQuery"}}
+    StandIn:
+      type: object
+      additionalProperties: false
+      required: [task]
+      properties:
+        task: {type: string, description: Its JSON pointer or its name}
+        result: {description: What its call answers}
+        status: {type: integer, minimum: 400, maximum: 599, description: The call fails with it instead}
+        decision: {enum: [approve, reject, nobody], description: Of the people who are asked there; nobody lets the time pass}
+        events: {type: array, maxItems: 100, items: {type: object, additionalProperties: true}, description: CloudEvents that arrive while it listens; only their type is needed}
+    Rehearsed:
+      type: object
+      required: [status, asked, history, cut]
+      properties:
+        status: {$ref: "#/components/schemas/RunStatus"}
+        output: {}
+        error: {$ref: "#/components/schemas/WorkflowError"}
+        asked:
+          type: array
+          description: All that it wanted of the outside
+          items:
+            type: object
+            required: [task, wants, what, with, answered]
+            properties:
+              task: {type: string}
+              wants: {enum: [result, decision, events], description: The field of a stand-in that answers it}
+              what: {type: string}
+              with: {description: The arguments or the attributes of the event that is wanted}
+              answered: {type: boolean}
+        history: {type: array, items: {$ref: "#/components/schemas/HistoryEvent"}}
+        cut: {type: boolean, description: Whether it was broken off for its length}
     Tried:
       type: object
       description: One of both

@@ -12,6 +12,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.Resource;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.view.Diagnosis;
 import io.signalbox.protocol.view.ViewQuery;
@@ -67,6 +68,14 @@ final class Fakes {
       case CatalogCommand.CheckWorkflow it ->
           new CatalogReply.Checked(
               it.text().contains("bad") ? List.of(new Fault("/do/0/x", "is wrong")) : List.of());
+      case CatalogCommand.TryWorkflow it ->
+          new CatalogReply.Rehearsed(
+              RunStatus.COMPLETED,
+              Optional.of(it.input()),
+              Optional.empty(),
+              List.of(),
+              List.of(),
+              false);
       case CatalogCommand.TryExpression it ->
           it.expression().equals(".")
               ? new CatalogReply.Tried(Optional.of(it.input()), Optional.empty())
@@ -270,6 +279,14 @@ final class Fakes {
                             "1-2"));
             case ViewQuery.Trace it ->
                 it.replyTo().tell(new ViewQuery.Reply.Spans(Json.object().put("name", "run")));
+            case ViewQuery.ListSessions it ->
+                it.replyTo().tell(new ViewQuery.Reply.Sessions(List.of(), Optional.empty()));
+            case ViewQuery.ListSearches it ->
+                it.replyTo().tell(new ViewQuery.Reply.Searches(List.of()));
+            case ViewQuery.SaveSearch it ->
+                it.replyTo().tell(new ViewQuery.Reply.Searches(List.of(it.search())));
+            case ViewQuery.ForgetSearch it ->
+                it.replyTo().tell(new ViewQuery.Reply.Searches(List.of()));
             case ViewQuery.Lag it -> it.replyTo().tell(new ViewQuery.Reply.Behind(0, 0));
           }
           return Behaviors.same();

@@ -37,6 +37,7 @@ import io.signalbox.runtime.guard.PseudonymTable;
 import io.signalbox.runtime.lifecycle.LifecyclePublisher;
 import io.signalbox.runtime.notify.Notifier;
 import io.signalbox.runtime.quota.QuotaEntity;
+import io.signalbox.runtime.rehearsal.Rehearsal;
 import io.signalbox.runtime.retention.Housekeeper;
 import io.signalbox.runtime.run.Interpreter;
 import io.signalbox.runtime.run.entity.LongTurns;
@@ -137,7 +138,8 @@ public final class RuntimeRoom {
             new DefinitionReader(
                 settings.definitions(),
                 settings.schemas().load(),
-                new Allowed(Optional.of(processes), settings.catalogs())));
+                new Allowed(Optional.of(processes), settings.catalogs())),
+            Rehearsal.within(settings.bounds()));
     ActorRef<CatalogCommand> desk = spawn(system, catalog.actor(), "catalog");
     ActorRef<EventCommand> events =
         spawn(

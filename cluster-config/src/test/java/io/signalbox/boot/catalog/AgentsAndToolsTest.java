@@ -41,7 +41,7 @@ class AgentsAndToolsTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   private final Desk desk =
-      Desk.open(KIT, Catalog.open(DATABASE.database(), List.of(Desk.BUILTIN)));
+      Desk.open(KIT, Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN)));
 
   @AfterAll
   static void stop() {
@@ -89,7 +89,7 @@ class AgentsAndToolsTest {
 
   @Test
   void aRulebookIsCurrentAtOnceHereAndSoonElsewhere() throws Exception {
-    Catalog elsewhere = Catalog.open(DATABASE.database(), List.of(Desk.BUILTIN));
+    Catalog elsewhere = Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN));
     KIT.spawn(elsewhere.actor());
     assertThat(elsewhere.rulebooks().current("t11").tools()).containsOnlyKeys("github.comment");
     assertThat(now(elsewhere.rulebooks().load("t11")).version()).isZero();
@@ -109,7 +109,7 @@ class AgentsAndToolsTest {
   void withTheDatabaseAwayTheAnswerIsTooBusy() {
     ActorRef<CatalogCommand> lost =
         KIT.spawn(
-            Catalog.open(
+            Catalogs.open(
                     new Database(nobodyThere(), Executors.newVirtualThreadPerTaskExecutor()),
                     List.of())
                 .actor());

@@ -46,7 +46,7 @@ class WorkflowCatalogTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   private final Desk desk =
-      Desk.open(KIT, Catalog.open(DATABASE.database(), List.of(Desk.BUILTIN)));
+      Desk.open(KIT, Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN)));
 
   @AfterAll
   static void stop() {
@@ -136,7 +136,7 @@ class WorkflowCatalogTest {
   void manyNodesDeployingAtOnceKeepOne() {
     String text = workflow("race", "1.0.0", "set: {hello: world}");
     ActorRef<CatalogCommand> other =
-        KIT.spawn(Catalog.open(DATABASE.database(), List.of()).actor());
+        KIT.spawn(Catalogs.open(DATABASE.database(), List.of()).actor());
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     for (int i = 0; i < 20; i++) {
       desk.actor().tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
@@ -245,7 +245,7 @@ class WorkflowCatalogTest {
     assertThat(refusal(desk.get("t8", "greet", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
     // a run that has ended still refers to it
-    Catalog elsewhere = Catalog.open(DATABASE.database(), List.of());
+    Catalog elsewhere = Catalogs.open(DATABASE.database(), List.of());
     assertThat(now(elsewhere.definitions().byDigest("t8", kept.digest())).ref().name())
         .isEqualTo("greet");
     assertThat(desk.deploy("t8", workflow("greet", "1.0.0", "set: {a: 2}")).version())

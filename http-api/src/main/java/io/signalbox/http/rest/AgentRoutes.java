@@ -11,6 +11,7 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Names;
+import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +50,7 @@ final class AgentRoutes {
         Endpoint.get("/v1/agents/{name}", agents::get),
         Endpoint.put("/v1/agents/{name}", this::put),
         Endpoint.delete("/v1/agents/{name}", agents::delete),
+        Endpoint.get("/v1/agents/{name}/sessions", this::sessions),
         Endpoint.get("/v1/agents/{name}/sessions/{session}", this::session),
         Endpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::message)
             .needs("agent:{name}:message"));
@@ -91,6 +94,20 @@ final class AgentRoutes {
     return new Limits(
         inside.integer("modelCalls", Limits.STANDARD.modelCalls(), 1, 100),
         inside.integer("maxOutputTokens", Limits.STANDARD.maxOutputTokens(), 1, 1_000_000));
+  }
+
+  private CompletionStage<Answer> sessions(Call call) {
+    String agent = Names.seek("agent", call.path("name"));
+    String ending = Reach.session(call, agent, "");
+    int limit = Pages.limit(call);
+    return rooms
+        .views()
+        .ask(
+            ViewQuery.Reply.Sessions.class,
+            to ->
+                new ViewQuery.ListSessions(
+                    call.tenant(), agent, ending, limit, Pages.cursor(call), to))
+        .thenApply(Answer::ok);
   }
 
   private CompletionStage<Answer> session(Call call) {

@@ -121,7 +121,7 @@ final class CloudEvents {
             : Base64.getEncoder().encodeToString(body));
   }
 
-  private static CloudEvent event(JsonNode json, String at, Instant now, List<Fault> faults) {
+  static CloudEvent event(JsonNode json, String at, Instant now, List<Fault> faults) {
     if (!json.isObject()) {
       faults.add(new Fault(at, "must be a JSON object"));
     }

@@ -62,6 +62,8 @@ public record RestFront(
     return Stream.of(
             new MeRoutes().endpoints(),
             new SummaryRoutes(rooms, quotas, clock).endpoints(),
+            new RehearsalRoutes(rooms, clock).endpoints(),
+            new SearchRoutes(rooms).endpoints(),
             new ExpressionRoutes(rooms, clock).endpoints(),
             new ClusterRoutes(system, waits.patience()).endpoints(),
             new ConnectorRoutes(system, waits.patience()).endpoints(),

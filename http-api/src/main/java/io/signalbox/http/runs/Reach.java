@@ -28,6 +28,7 @@ public final class Reach {
           "POST /v1/runs",
           "GET /v1/workflows",
           "POST /v1/workflows",
+          "POST /v1/workflows/try",
           "GET /v1/approvals",
           "GET /v1/schedules",
           "GET /v1/dead-letters");
@@ -37,6 +38,10 @@ public final class Reach {
       Set.of(
           "POST /v1/workflows/check",
           "POST /v1/expressions",
+          "GET /v1/searches",
+          "PUT /v1/searches/{name}",
+          "DELETE /v1/searches/{name}",
+          "GET /v1/agents/{name}/sessions",
           "GET /v1/cluster",
           "GET /v1/tools",
           "GET /v1/tools/{name}",

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Rights;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.guard.Guardrail;
@@ -48,6 +49,25 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {
     public TryExpression {
       variables = Map.copyOf(variables);
+    }
+  }
+
+  /**
+   * Plays a definition through without deploying it, calling anything or keeping anything; answered
+   * {@code Rehearsed}.
+   *
+   * @param standIns by the JSON pointer of a task, or by its name
+   */
+  record TryWorkflow(
+      Principal by,
+      String text,
+      JsonNode input,
+      Map<String, StandIn> standIns,
+      Instant now,
+      ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    public TryWorkflow {
+      standIns = Map.copyOf(standIns);
     }
   }
 

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.mcp.McpStanding;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +46,36 @@ public sealed interface CatalogReply {
 
   /** What an expression gave, or why it did not. */
   record Tried(Optional<JsonNode> value, Optional<String> error) implements CatalogReply {}
+
+  /**
+   * How far a workflow came with its stand-ins.
+   *
+   * @param asked all that it wanted of the outside, in its order, with a stand-in or without
+   * @param cut whether it was broken off for its length
+   */
+  record Rehearsed(
+      RunStatus status,
+      Optional<JsonNode> output,
+      Optional<WorkflowError> error,
+      List<Asked> asked,
+      List<HistoryEvent> history,
+      boolean cut)
+      implements CatalogReply {
+    public Rehearsed {
+      asked = List.copyOf(asked);
+      history = List.copyOf(history);
+    }
+
+    /**
+     * What a task wants of the outside.
+     *
+     * @param wants the field of a stand-in that answers it: {@code result}, {@code decision} or
+     *     {@code events}
+     * @param what is called or asked
+     * @param with the arguments, or the attributes of the event that is wanted, the first time
+     */
+    public record Asked(String task, String wants, String what, JsonNode with, boolean answered) {}
+  }
 
   /** It is there. */
   record Known() implements CatalogReply {}

@@ -74,6 +74,29 @@ public sealed interface ViewQuery {
   record ListSchedules(String tenant, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
+  /**
+   * An agent's conversations, the one spoken in last first.
+   *
+   * @param ending what the names of somebody's private ones end with; empty for those of everybody
+   */
+  record ListSessions(
+      String tenant,
+      String agent,
+      String ending,
+      int limit,
+      Optional<String> cursor,
+      ActorRef<Reply> replyTo)
+      implements ViewQuery {}
+
+  /** The searches that somebody has saved; answered {@code Searches}. */
+  record ListSearches(Principal by, ActorRef<Reply> replyTo) implements ViewQuery {}
+
+  /** Saves one, in the place of that with its id; answered {@code Searches}. */
+  record SaveSearch(Principal by, Search search, ActorRef<Reply> replyTo) implements ViewQuery {}
+
+  /** Forgets one, if it is there; answered {@code Searches}. */
+  record ForgetSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
+
   /** In which namespace each of these runs lies; those that are not known are left out. */
   record Places(String tenant, List<String> runs, ActorRef<Reply> replyTo) implements ViewQuery {
     public Places {
@@ -111,6 +134,20 @@ public sealed interface ViewQuery {
       public Summary {
         runs = Map.copyOf(runs);
         spent = List.copyOf(spent);
+      }
+    }
+
+    /** A page of conversations. */
+    record Sessions(List<SessionRow> items, Optional<String> nextCursor) implements Reply {
+      public Sessions {
+        items = List.copyOf(items);
+      }
+    }
+
+    /** All that the asker has saved, by title. */
+    record Searches(List<Search> items) implements Reply {
+      public Searches {
+        items = List.copyOf(items);
       }
     }
 
@@ -176,6 +213,16 @@ public sealed interface ViewQuery {
 
   /** What an agent's models drew. */
   record Spent(String agent, Usage usage) {}
+
+  /** A conversation, and when something happened in it last. */
+  record SessionRow(String session, Instant lastAt) {}
+
+  /** A search for runs under a title; {@code query} has the parameters of their list. */
+  record Search(String id, String title, Map<String, String> query) {
+    public Search {
+      query = Map.copyOf(query);
+    }
+  }
 
   /** A line of the list of runs. */
   record RunRow(

@@ -15,14 +15,14 @@ import org.apache.pekko.actor.typed.Behavior;
  */
 public record Catalog(
     Behavior<CatalogCommand> actor, Definitions definitions, Rulebooks rulebooks) {
-  /** The catalog in this database, with tools that are there without being put. */
-  public static Catalog open(Database database, List<ToolDefinition> builtins) {
-    return open(database, builtins, new DefinitionReader());
-  }
-
-  /** The same with a reader that knows what the operator allows. */
+  /**
+   * The catalog in this database.
+   *
+   * @param builtins tools that are there without being put
+   * @param reader knows what the operator allows
+   */
   public static Catalog open(
-      Database database, List<ToolDefinition> builtins, DefinitionReader reader) {
+      Database database, List<ToolDefinition> builtins, DefinitionReader reader, Stage stage) {
     BuiltIn builtIn = BuiltIn.read(reader);
     TenantCatalogs catalogs = new TenantCatalogs(database, reader, builtins);
     Desk desk =
@@ -33,7 +33,7 @@ public record Catalog(
             catalogs,
             new Lookup(database),
             new Pages(builtins),
-            new Trials(),
+            new Trials(stage),
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
     return new Catalog(
         CatalogActor.create(desk),

@@ -2,6 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Rights;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogReply.Found;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Answers each question to the catalog, off the actor. */
 record Desk(
@@ -48,6 +50,14 @@ record Desk(
       case CatalogCommand.CheckWorkflow it ->
           CompletableFuture.supplyAsync(() -> checked(it), database.threads());
       case CatalogCommand.TryExpression it -> trials.of(it);
+      case CatalogCommand.TryWorkflow it ->
+          writable(
+              it.text(),
+              it.by().rights(),
+              definition ->
+                  catalogs
+                      .load(it.by().tenant())
+                      .thenCompose(known -> trials.of(it, definition, known.rulebook())));
       case CatalogCommand.GetWorkflow it -> get(it);
       case CatalogCommand.ListWorkflows it -> list(it);
       case CatalogCommand.DeleteWorkflow it ->
@@ -133,7 +143,17 @@ record Desk(
   }
 
   private CompletionStage<CatalogReply> deploy(CatalogCommand.DeployWorkflow it) {
-    return CompletableFuture.supplyAsync(() -> reader.read(it.text()), database.threads())
+    return writable(
+        it.text(),
+        it.rights(),
+        definition ->
+            change(it.tenant(), c -> Shelf.deploy(c, it.tenant(), definition, it.text())));
+  }
+
+  /** Goes on with a definition that is sound and that its sender may deploy; refuses all others. */
+  private CompletionStage<CatalogReply> writable(
+      String text, Rights rights, Function<Definition, CompletionStage<CatalogReply>> then) {
+    return CompletableFuture.supplyAsync(() -> reader.read(text), database.threads())
         .thenCompose(
             reading ->
                 switch (reading) {
@@ -142,11 +162,9 @@ record Desk(
                   case Reading.Valid(Definition definition) ->
                       definition.ref().namespace().equals(BuiltIn.NAMESPACE)
                           ? done(reserved())
-                          : !it.rights().within(definition.ref().namespace(), WRITE)
+                          : !rights.within(definition.ref().namespace(), WRITE)
                               ? done(elsewhere(definition.ref().namespace()))
-                              : change(
-                                  it.tenant(),
-                                  c -> Shelf.deploy(c, it.tenant(), definition, it.text()));
+                              : then.apply(definition);
                 });
   }
 

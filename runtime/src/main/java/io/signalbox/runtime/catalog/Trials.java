@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogCommand.TryExpression;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.definition.Definition;
 import io.signalbox.runtime.expression.ExpressionFailed;
 import io.signalbox.runtime.expression.Expressions;
 import java.time.Duration;
@@ -14,10 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
- * Tries expressions for people who write them, as a run would evaluate them. One at a time, on a
- * thread that carries nothing else; the tenants take turns.
+ * Tries expressions and workflows for people who write them, as a run would go through them. One at
+ * a time, on a thread that carries nothing else; the tenants take turns.
  */
 final class Trials {
   private static final int WAITING = 16;
@@ -25,24 +28,38 @@ final class Trials {
 
   private final Places places = new Places(1, WAITING);
 
+  private final Stage stage;
+
+  Trials(Stage stage) {
+    this.stage = stage;
+  }
+
   CompletionStage<CatalogReply> of(TryExpression it) {
+    return inTurn(it.tenant(), () -> tried(it));
+  }
+
+  CompletionStage<CatalogReply> of(
+      CatalogCommand.TryWorkflow it, Definition definition, Rulebook rules) {
+    return inTurn(it.by().tenant(), () -> stage.play(it, definition, rules));
+  }
+
+  private CompletionStage<CatalogReply> inTurn(String tenant, Supplier<CatalogReply> trial) {
     CompletableFuture<CatalogReply> answer = new CompletableFuture<>();
     Runnable begin =
-        () -> Thread.ofPlatform().daemon().name("expression-trial").start(() -> run(it, answer));
-    switch (places.take(it.tenant(), begin)) {
+        () -> Thread.ofPlatform().daemon().name("trial").start(() -> run(trial, answer));
+    switch (places.take(tenant, begin)) {
       case FREE -> begin.run();
       case IN_LINE -> {} // begun by the one before
       case NONE ->
           answer.complete(
-              new CatalogReply.Refused(
-                  new Refusal.TooBusy("too many expressions are being tried", SOON)));
+              new CatalogReply.Refused(new Refusal.TooBusy("too much is being tried", SOON)));
     }
     return answer;
   }
 
-  private void run(TryExpression it, CompletableFuture<CatalogReply> answer) {
+  private void run(Supplier<CatalogReply> trial, CompletableFuture<CatalogReply> answer) {
     try {
-      answer.complete(tried(it));
+      answer.complete(trial.get());
     } catch (RuntimeException | Error e) {
       answer.completeExceptionally(e);
     } finally {

@@ -93,6 +93,7 @@ final class JournalBatch {
     NotificationProjection notifications = new NotificationProjection();
     EntryTable entries = new EntryTable();
     AgentSpending spending = new AgentSpending();
+    SessionList sessions = new SessionList();
     Failures failures = new Failures();
     Map<String, Wake> wakes = new HashMap<>();
     Map<RunId, RunProjection> runs = new RunTables(connection).load(runs(rows));
@@ -130,6 +131,7 @@ final class JournalBatch {
           heads.move(row, turn.previous(), Optional.empty());
           references.add(row, turn.claims());
           spending.add(SessionId.parse(row.entityId()), turn);
+          sessions.add(SessionId.parse(row.entityId()), turn);
           wakes.put(id, WakeProjection.of(row.entityId(), seq, turn));
           if (erasures.add(row, turn)) {
             entries.other(id, seq, Link.of(row.payload()).turn());
@@ -147,6 +149,7 @@ final class JournalBatch {
     new WakeTable(connection).store(wakes.values());
     failures.store(connection);
     spending.store(connection);
+    sessions.store(connection);
     notifications.store(connection);
     references.store(connection);
     entries.store(connection);

@@ -66,6 +66,16 @@ public final class ViewActor {
       case ViewQuery.Summarize it -> answer(it.by().tenant(), it.replyTo(), c -> Summary.of(c, it));
       case ViewQuery.ListSchedules it ->
           answer(it.tenant(), it.replyTo(), c -> ScheduleList.page(c, it));
+      case ViewQuery.ListSessions it ->
+          answer(it.tenant(), it.replyTo(), c -> SessionList.page(c, it));
+      case ViewQuery.ListSearches it ->
+          answer(it.by().tenant(), it.replyTo(), c -> new SavedSearches(c, it.by()).all());
+      case ViewQuery.SaveSearch it ->
+          answer(
+              it.by().tenant(), it.replyTo(), c -> new SavedSearches(c, it.by()).save(it.search()));
+      case ViewQuery.ForgetSearch it ->
+          answer(
+              it.by().tenant(), it.replyTo(), c -> new SavedSearches(c, it.by()).forget(it.id()));
       case ViewQuery.Places it -> answer(it.tenant(), it.replyTo(), c -> RunPlaces.of(c, it));
       case ViewQuery.History it -> answer(it.run().tenant(), it.replyTo(), c -> history(c, it));
       case ViewQuery.Diagnose it ->

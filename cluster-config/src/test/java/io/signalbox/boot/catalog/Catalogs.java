@@ -1,0 +1,19 @@
+package io.signalbox.boot.catalog;
+
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.Catalog;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.rehearsal.Rehearsal;
+import io.signalbox.runtime.run.Interpreter;
+import io.signalbox.runtime.storage.Database;
+import java.util.List;
+
+/** Catalogs with the standard settings. */
+public final class Catalogs {
+  private Catalogs() {}
+
+  public static Catalog open(Database database, List<ToolDefinition> builtins) {
+    return Catalog.open(
+        database, builtins, new DefinitionReader(), Rehearsal.within(Interpreter.Bounds.STANDARD));
+  }
+}

@@ -1,0 +1,58 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Saved searches and lists of conversations show everybody their own. */
+class OwnListsJourney {
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+
+  private final Client admin = GATEWAY.client();
+
+  private static List<String> listed(Client who, String path, String field) throws Exception {
+    return who.get(path).expect(200).json().findValuesAsText(field);
+  }
+
+  @Test
+  void aSavedSearchIsItsOwnersAlone() throws Exception {
+    Client ada = admin.keyFor("user:ada", "member");
+    Client bob = admin.keyFor("user:bob", "member");
+    ada.put("/v1/searches/s", "{title: Über fällig, query: {status: faulted}}").expect(200);
+    bob.send("DELETE", "/v1/searches/s", "").expect(204);
+    assertThat(listed(ada, "/v1/searches", "title")).containsExactly("Über fällig");
+    assertThat(listed(bob, "/v1/searches", "title")).isEmpty();
+    ada.send("DELETE", "/v1/searches/s", "").expect(204);
+    assertThat(listed(ada, "/v1/searches", "title")).isEmpty();
+  }
+
+  @Test
+  void searchesAreBoundedAndKnowTheirParameters() throws Exception {
+    admin.put("/v1/searches/s", "{query: {colour: red}}").problem(422);
+    for (int i = 0; i < 50; i++) {
+      admin.put("/v1/searches/s" + i, "{query: {}}").expect(200);
+    }
+    admin.put("/v1/searches/more", "{query: {}}").problem(409);
+    admin.put("/v1/searches/s0", "{query: {q: other}}").expect(200);
+  }
+
+  @Test
+  void whoIsKeptToANamespaceListsOnlyTheirOwnConversations() throws Exception {
+    String sessions = "/v1/agents/clerk/sessions";
+    admin.put("/v1/agents/clerk", "{model: scripted/x, script: [{reply: Hello}]}").expect(201);
+    admin.put("/v1/roles/narrow", "bindings: [{namespace: own, permissions: ['*']}]").expect(201);
+    Client nat = admin.keyFor("user:nat", "narrow");
+    nat.post(sessions + "/mine/messages", "{content: Hi}").expect(200);
+    admin.post(sessions + "/first/messages", "{content: Hi}").expect(200);
+    admin.post(sessions + "/second/messages", "{content: Hi}").expect(200);
+    assertThat(
+            Eventually.get(
+                "the list follows",
+                () -> listed(admin, sessions, "session"),
+                it -> it.contains("second")))
+        .containsExactly("second", "first");
+    assertThat(listed(nat, sessions, "session")).containsExactly("mine");
+  }
+}

@@ -1,0 +1,56 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionFact;
+import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.storage.Columns;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The conversations of each agent, but for those that were erased. */
+final class SessionList {
+  private final Map<SessionId, SessionTurn> last = new HashMap<>();
+
+  void add(SessionId session, SessionTurn turn) {
+    last.put(session, turn);
+  }
+
+  void store(Connection connection) throws SQLException {
+    Columns spoken = new Columns(4);
+    Columns erased = new Columns(3);
+    last.forEach(
+        (it, turn) -> {
+          if (turn.facts().stream().anyMatch(SessionFact.SessionErased.class::isInstance)) {
+            erased.add(it.tenant(), it.agent(), it.session());
+          } else {
+            spoken.add(it.tenant(), it.agent(), it.session(), turn.at().toString());
+          }
+        });
+    spoken.execute(
+        connection,
+        """
+        insert into session_view (tenant, agent, id, last_at)
+        select tenant, agent, id, cast(at as timestamptz) from %s as row (tenant, agent, id, at)
+        on conflict (tenant, agent, id) do update set last_at = excluded.last_at
+        """);
+    erased.execute(
+        connection, "delete from session_view where (tenant, agent, id) in (select * from %s)");
+  }
+
+  static Reply page(Connection connection, ViewQuery.ListSessions query) throws SQLException {
+    Page page = new Page("session_view", "last_at", query.tenant());
+    page.where("agent = ?", query.agent());
+    page.where("coalesce(substring(id from '~.*$'), '') = ?", query.ending());
+    return page.read(
+        connection,
+        "split_part(id, '~', 1) as name",
+        query.limit(),
+        query.cursor(),
+        row -> new ViewQuery.SessionRow(row.getString("name"), Rows.instant(row, "last_at")),
+        Reply.Sessions::new);
+  }
+}
