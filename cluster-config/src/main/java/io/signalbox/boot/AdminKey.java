@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
@@ -29,6 +30,7 @@ record AdminKey(String text, boolean fresh, boolean generated) {
   /** The configured key, else the one kept in the data folder, else a new one kept there. */
   static AdminKey of(Optional<String> configured, Path data) throws IOException {
     if (configured.isPresent()) {
+      retire(file(data), configured.get());
       return new AdminKey(configured.get(), false, false);
     }
     Path file = file(data);
@@ -53,6 +55,19 @@ record AdminKey(String text, boolean fresh, boolean generated) {
       return kept(file);
     } finally {
       Files.deleteIfExists(draft);
+    }
+  }
+
+  /**
+   * A key that another has replaced must not hold again when a node is started without that one.
+   */
+  private static void retire(Path file, String successor) throws IOException {
+    try {
+      if (!kept(file).text().equals(successor) && Files.deleteIfExists(file)) {
+        log.warn("the configured admin key takes the place of {}, which is deleted", file);
+      }
+    } catch (NoSuchFileException _) {
+      // there was none, or another node was faster
     }
   }
 

@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +113,15 @@ class BootTest {
     assertThatThrownBy(() -> start(List.of("--data", data.toString(), "--host", "0.0.0.0")).close())
         .isInstanceOf(ConfigurationFault.class)
         .hasMessageContaining("credentials");
+  }
+
+  @Test
+  void aKeyThatWasReplacedNeverHoldsAgain() throws Exception {
+    String old = AdminKey.of(Optional.empty(), data).text();
+    AdminKey.of(Optional.of(old), data);
+    assertThat(AdminKey.of(Optional.empty(), data).text()).isEqualTo(old);
+    AdminKey.of(Optional.of("sbk_another"), data);
+    assertThat(AdminKey.of(Optional.empty(), data).text()).isNotEqualTo(old);
   }
 
   private Gateway start(List<String> words) throws Exception {
