@@ -311,6 +311,7 @@ paths:
         - {name: q, in: query, description: Text to look for, schema: {type: string}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
+        - {name: waitingFor, in: query, description: Those that wait for a decision or for somebody to settle an unknown outcome, schema: {enum: [approval, outcome]}}
         - {name: hidden, in: query, description: Also the runs of single tool calls and messages, schema: {type: boolean}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
@@ -1569,7 +1570,7 @@ components:
     SearchQuery:
       type: object
       description: Parameters of `GET /v1/runs`
-      propertyNames: {enum: [status, namespace, workflow, label, q, from, to, hidden]}
+      propertyNames: {enum: [status, namespace, workflow, label, q, from, to, waitingFor, hidden]}
       additionalProperties: {type: string, minLength: 1, maxLength: 600}
     Search:
       type: object

@@ -102,6 +102,7 @@ class ManyRunsTest {
                         given(it.text()),
                         given(it.from()).map(Instant::parse),
                         Optional.empty(),
+                        Optional.empty(),
                         false,
                         50,
                         Optional.empty(),

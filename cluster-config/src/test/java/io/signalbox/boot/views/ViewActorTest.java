@@ -147,6 +147,7 @@ class ViewActorTest {
         set(text),
         set(from).map(Instant::parse),
         Optional.empty(),
+        Optional.empty(),
         false,
         all.limit(),
         all.cursor(),

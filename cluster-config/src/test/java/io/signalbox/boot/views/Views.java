@@ -109,6 +109,7 @@ final class Views implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         false,
         limit,
         cursor,

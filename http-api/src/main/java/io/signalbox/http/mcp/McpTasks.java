@@ -137,6 +137,7 @@ final class McpTasks {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     true,
                     PAGE,
                     Optional.ofNullable(params.path("cursor").textValue()),

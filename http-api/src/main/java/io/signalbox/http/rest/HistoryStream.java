@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Gatherers;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
@@ -24,7 +25,11 @@ import org.apache.pekko.util.ByteString;
  * looking.
  */
 final class HistoryStream {
-  private static final int BATCH = 200;
+  private static final int BATCH = 2_000;
+
+  /** Events that are sent as one piece. */
+  private static final int PIECE = 200;
+
   private static final int MOST_FAILURES = 12;
   private static final ByteString BEGINNING = ByteString.fromString("retry: 1000\n\n");
   private static final ByteString HEARTBEAT = ByteString.fromString(": still here\n\n");
@@ -45,8 +50,14 @@ final class HistoryStream {
   Source<ByteString, NotUsed> of(RunId run, long after) {
     Place beginning = new Place(after, waits.poll(), false, 0);
     return Source.<Place, List<HistoryEvent>>unfoldAsync(beginning, place -> next(run, place))
-        .<HistoryEvent>mapConcat(batch -> batch)
-        .map(HistoryStream::event)
+        .<List<HistoryEvent>>mapConcat(
+            batch -> batch.stream().gather(Gatherers.windowFixed(PIECE)).toList())
+        .<ByteString>map(
+            piece ->
+                piece.stream()
+                    .map(HistoryStream::event)
+                    .reduce(ByteString.emptyByteString(), ByteString::concat)
+                    .compact())
         .prepend(Source.single(BEGINNING))
         .keepAlive(waits.heartbeat(), () -> HEARTBEAT);
   }

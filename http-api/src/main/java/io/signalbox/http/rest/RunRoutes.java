@@ -91,6 +91,7 @@ final class RunRoutes {
     int limit = Pages.limit(call);
     Optional<String> status = Pages.choice(call, "status", STATUSES);
     Optional<String> hidden = Pages.choice(call, "hidden", List.of("true", "false"));
+    Optional<String> waitingFor = Pages.choice(call, "waitingFor", List.of("approval", "outcome"));
     Optional<Instant> from = Pages.time(call, "from");
     Optional<Instant> to = Pages.time(call, "to");
     Optional<String> label = call.query("label");
@@ -111,6 +112,7 @@ final class RunRoutes {
                     call.query("q"),
                     from,
                     to,
+                    waitingFor,
                     hidden.equals(Optional.of("true")),
                     limit,
                     Pages.cursor(call),

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /** Searches for runs that each caller keeps for themselves. */
 final class SearchRoutes {
   private static final List<String> PARAMETERS =
-      List.of("status", "namespace", "workflow", "label", "q", "from", "to", "hidden");
+      List.of(
+          "status", "namespace", "workflow", "label", "q", "from", "to", "waitingFor", "hidden");
   private static final Pattern TITLE = Pattern.compile("\\P{Cntrl}{1,100}");
   private static final Pattern VALUE = Pattern.compile("\\P{Cntrl}{1,600}");
 

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -19,6 +21,12 @@ public final class Seal {
   private static final int KEY = 32;
   private static final int NONCE = 12;
   private static final int TAG = 16;
+
+  /**
+   * Finding a cipher takes longer than a row does; not by thread, since most threads here are
+   * virtual.
+   */
+  private static final Queue<Cipher> IDLE = new ArrayBlockingQueue<>(16);
 
   private final SecretKeySpec key;
 
@@ -47,7 +55,9 @@ public final class Seal {
     byte[] nonce = random(NONCE);
     System.arraycopy(nonce, 0, closed, 0, NONCE);
     try {
-      cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(plain, 0, plain.length, closed, NONCE);
+      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, nonce);
+      cipher.doFinal(plain, 0, plain.length, closed, NONCE);
+      IDLE.offer(cipher);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java runtime has " + CIPHER, e);
     }
@@ -61,7 +71,10 @@ public final class Seal {
     }
     try {
       byte[] nonce = Arrays.copyOf(closed, NONCE);
-      return cipher(Cipher.DECRYPT_MODE, nonce).doFinal(closed, NONCE, closed.length - NONCE);
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, nonce);
+      byte[] plain = cipher.doFinal(closed, NONCE, closed.length - NONCE);
+      IDLE.offer(cipher);
+      return plain;
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("this key does not open it", e);
     }
@@ -79,7 +92,8 @@ public final class Seal {
   }
 
   private Cipher cipher(int mode, byte[] nonce) throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance(CIPHER);
+    Cipher idle = IDLE.poll();
+    Cipher cipher = idle == null ? Cipher.getInstance(CIPHER) : idle;
     cipher.init(mode, key, new GCMParameterSpec(TAG * 8, nonce));
     return cipher;
   }

@@ -15,7 +15,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** What the node's views can be asked; read from the journal, a moment behind it. */
 public sealed interface ViewQuery {
-  /** Runs, newest first; every given condition must hold. {@code label} is {@code key=value}. */
+  /**
+   * Runs, newest first; every given condition must hold. {@code label} is {@code key=value}, {@code
+   * waitingFor} a kind of what runs wait for.
+   */
   record ListRuns(
       String tenant,
       Optional<String> status,
@@ -25,6 +28,7 @@ public sealed interface ViewQuery {
       Optional<String> text,
       Optional<Instant> from,
       Optional<Instant> to,
+      Optional<String> waitingFor,
       boolean hidden,
       int limit,
       Optional<String> cursor,

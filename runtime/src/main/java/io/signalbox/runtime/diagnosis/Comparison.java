@@ -22,15 +22,15 @@ final class Comparison {
    *
    * @param task whose time is compared
    */
-  static List<Difference> of(Past past, Past good, String task) {
+  static List<Difference> of(Past past, Landmarks good, String task) {
     List<Difference> all = new ArrayList<>();
-    if (past.started.isPresent() && good.started.isPresent()) {
-      workflow(good.started.get(), past.started.get(), all);
-      values(good.started.get().input(), past.started.get().input(), all);
+    if (past.started.isPresent() && good.started().isPresent()) {
+      workflow(good.started().get(), past.started.get(), all);
+      values("", good.started().get().input(), past.started.get().input(), all);
     }
     past.tools.forEach(
         (name, tool) ->
-            Optional.ofNullable(good.tools.get(name)).ifPresent(was -> tool(was, tool, all)));
+            Optional.ofNullable(good.tools().get(name)).ifPresent(was -> tool(was, tool, all)));
     time(good, past, task).ifPresent(all::add);
     return all.subList(0, Math.min(MOST, all.size()));
   }
@@ -41,7 +41,7 @@ final class Comparison {
     }
   }
 
-  private static void values(JsonNode was, JsonNode is, List<Difference> all) {
+  private static void values(String at, JsonNode was, JsonNode is, List<Difference> all) {
     TreeSet<String> names = new TreeSet<>();
     was.fieldNames().forEachRemaining(names::add);
     is.fieldNames().forEachRemaining(names::add);
@@ -49,7 +49,9 @@ final class Comparison {
       String then = type(was.path(name));
       String now = type(is.path(name));
       if (!then.equals(now)) {
-        all.add(new Difference("input ." + name, then, now));
+        all.add(new Difference("input " + at + "." + name, then, now));
+      } else if (was.path(name).isObject() && all.size() < MOST) {
+        values(at + "." + name, was.path(name), is.path(name), all);
       }
     }
   }
@@ -79,8 +81,8 @@ final class Comparison {
   }
 
   /** A step that took three times as long, and longer than a second. */
-  private static Optional<Difference> time(Past good, Past past, String task) {
-    Optional<Duration> then = took(good, task);
+  private static Optional<Difference> time(Landmarks good, Past past, String task) {
+    Optional<Duration> then = good.took();
     Optional<Duration> now = took(past, task);
     return then.isPresent()
             && now.isPresent()

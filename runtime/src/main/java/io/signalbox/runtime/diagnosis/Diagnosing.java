@@ -24,25 +24,17 @@ public final class Diagnosing {
   /**
    * The diagnosis.
    *
-   * @param turns all of the run's
    * @param definition of its workflow as it was deployed; missing where that is not known
-   * @param good turns of the last run of the workflow that went well before; none if there is none
    */
-  public static Diagnosis of(
-      List<Turn> turns, JsonNode definition, List<Turn> good, Alike alike, Instant now) {
-    Past past = Past.of(turns);
+  public static Diagnosis of(Past past, JsonNode definition, Alike alike, Instant now) {
+
     if (past.faulted.isPresent()) {
       var error = past.faulted.get();
       List<Cause> causes = Blame.of(past, definition, error);
       List<Link> chain = chain(causes);
       chain.add(new Link(error.seq(), "", "the run failed: " + Words.told(error.fact())));
       return new Diagnosis(
-          State.FAILED,
-          causes,
-          chain,
-          differs(past, good, causes.getFirst().task()),
-          alike,
-          Words.next(causes.getFirst().kind()));
+          State.FAILED, causes, chain, List.of(), alike, Words.next(causes.getFirst().kind()));
     }
     if (past.status.ended()) {
       return well(past);
@@ -57,7 +49,7 @@ public final class Diagnosing {
         stuck ? State.STUCK : State.WAITING,
         causes,
         chain(causes),
-        stuck ? differs(past, good, causes.getFirst().task()) : List.of(),
+        List.of(),
         Alike.NONE,
         causes.getFirst().kind() == Kind.CHILD_RUN && !stuck
             ? "Nothing: it goes on once the other run has ended."
@@ -84,7 +76,13 @@ public final class Diagnosing {
     return chain;
   }
 
-  private static List<Difference> differs(Past past, List<Turn> good, String task) {
-    return good.isEmpty() ? List.of() : Comparison.of(past, Past.of(good), task);
+  /**
+   * What is otherwise than in a run that went well.
+   *
+   * @param good of its turns at least the first, those that record a tool, and the last that name
+   *     the task
+   */
+  public static List<Difference> differs(Past past, List<Turn> good, String task) {
+    return Comparison.of(past, Landmarks.of(good, task), task);
   }
 }

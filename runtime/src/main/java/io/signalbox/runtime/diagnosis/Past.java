@@ -10,16 +10,16 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.diagnosis.Doing.Noted;
 import io.signalbox.runtime.run.Activation;
+import io.signalbox.runtime.run.Begun;
 import io.signalbox.runtime.run.RunState;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** A run's history, arranged by what was done. */
-final class Past {
+public final class Past {
   private final Map<Long, Doing> all = new LinkedHashMap<>();
   private RunState state = RunState.UNSTARTED;
   final Map<String, ToolDefinition> tools = new TreeMap<>();
@@ -39,19 +39,21 @@ final class Past {
   RunStatus status = RunStatus.PENDING;
   Instant last = Instant.EPOCH;
 
-  static Past of(List<Turn> turns) {
-    Past past = new Past();
-    for (Turn turn : turns) {
-      long seq = turn.firstSeq();
-      for (Fact fact : turn.facts()) {
-        past.state = past.state.after(fact, turn.at());
-        past.take(fact, seq, turn.at());
-        seq += fact.width();
-      }
-      past.status = turn.status();
-      past.last = turn.at();
+  /** Takes the run's next turn; of it is kept only what a diagnosis goes by. */
+  public void take(Turn turn) {
+    long seq = turn.firstSeq();
+    for (Fact fact : turn.facts()) {
+      state = state.after(fact, turn.at());
+      take(fact, seq, turn.at());
+      seq += fact.width();
     }
-    return past;
+    status = turn.status();
+    last = turn.at();
+  }
+
+  /** How the run began, and which definition it follows now; empty where no turn has told. */
+  public Optional<Begun> begun() {
+    return state.begun();
   }
 
   Iterable<Doing> doings() {

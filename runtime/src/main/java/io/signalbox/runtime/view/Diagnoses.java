@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.view.Diagnosis;
 import io.signalbox.protocol.view.Diagnosis.Difference;
@@ -13,18 +12,22 @@ import io.signalbox.protocol.view.Diagnosis.State;
 import io.signalbox.protocol.view.ViewQuery.Diagnose;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.diagnosis.Diagnosing;
+import io.signalbox.runtime.diagnosis.Past;
+import io.signalbox.runtime.run.Begun;
 import io.signalbox.runtime.seal.ContentKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads what a diagnosis goes by: the run's journal, its definition, and that of a good run. */
 final class Diagnoses {
-  /** Of journal rows of one run, all of which are held at once. */
-  private static final long MOST_BYTES = 16 << 20;
+  /** Of journal rows of one run, whose values are all held at once. */
+  private static final long MOST_BYTES = 32 << 20;
+
+  private static final int PAGE = 2_000;
 
   private static final TypeReference<JsonNode> TREE = new TypeReference<>() {};
   private static final String DEFINITION =
@@ -55,58 +58,68 @@ final class Diagnoses {
 
   private final Connection connection;
   private final ContentKeys keys;
-  private final int most;
 
-  /**
-   * Reads in this connection.
-   *
-   * @param most journal rows of each run
-   */
-  Diagnoses(Connection connection, ContentKeys keys, int most) {
+  Diagnoses(Connection connection, ContentKeys keys) {
     this.connection = connection;
     this.keys = keys;
-    this.most = most;
   }
 
   /** The answer; empty where the run is unknown. */
   Optional<Reply> of(Diagnose query) throws SQLException {
-    Optional<List<Turn>> all = turns(query.run());
-    if (all.isEmpty()) {
-      return Optional.of(
-          new Reply.Refused(
-              new Refusal.Conflict("the run's history is too long for a diagnosis", List.of())));
+    RunId run = query.run();
+    RunJournal journal = new RunJournal(connection, keys, run);
+    Past past = new Past();
+    long row = 1;
+    for (List<Turn> next = journal.turns(row, PAGE);
+        !next.isEmpty();
+        next = journal.turns(row, PAGE)) {
+      if (journal.bytes() > MOST_BYTES) { // a part of it would tell of another run
+        return Optional.of(
+            new Reply.Refused(
+                new Refusal.Conflict("the run's history is too long for a diagnosis")));
+      }
+      if (row == 1 && next.getFirst().firstSeq() > 1) {
+        return Optional.empty(); // deleted, or in an archive that was taken out
+      }
+      next.forEach(past::take);
+      row += next.size();
     }
-    List<Turn> turns = all.get();
-    if (turns.isEmpty()) {
+    if (past.begun().isEmpty()) {
       return Optional.empty();
     }
-    List<Turn> good = new ArrayList<>();
-    for (String id : texts(GOOD, query.run().tenant(), query.run().id())) {
-      good.addAll(turns(new RunId(query.run().tenant(), id)).orElse(List.of()));
-    }
+    Begun begun = past.begun().get();
     Diagnosis found =
         Diagnosing.of(
-            turns,
-            definition(query.run(), turns),
-            good,
-            Failures.alike(connection, query.run()),
-            query.now());
-    boolean asks = found.state() == State.FAILED || found.state() == State.STUCK;
-    return Optional.of(
-        new Reply.Diagnosed(
-            asks && !good.isEmpty()
-                ? found.and(changed(query.run().tenant(), good.getFirst(), turns.getFirst()))
-                : found));
+            past, definition(run, begun.digest()), Failures.alike(connection, run), query.now());
+    if (found.state() == State.FAILED || found.state() == State.STUCK) {
+      String task = found.causes().getFirst().task();
+      List<Turn> good = good(run, task);
+      if (!good.isEmpty()) {
+        found =
+            found
+                .and(Diagnosing.differs(past, good, task))
+                .and(changed(run.tenant(), good.getFirst().at(), begun.at()));
+      }
+    }
+    return Optional.of(new Reply.Diagnosed(found));
   }
 
-  private List<Difference> changed(String tenant, Turn good, Turn now) throws SQLException {
+  /** Of the last run of the same workflow that went well before; none if there is none. */
+  private List<Turn> good(RunId run, String task) throws SQLException {
+    List<String> ids = texts(GOOD, run.tenant(), run.id());
+    return ids.isEmpty()
+        ? List.of()
+        : new RunJournal(connection, keys, new RunId(run.tenant(), ids.getFirst())).landmarks(task);
+  }
+
+  private List<Difference> changed(String tenant, Instant good, Instant now) throws SQLException {
     return Rows.all(
         connection,
         CHANGED,
         statement -> {
           statement.setString(1, tenant);
-          statement.setObject(2, good.at().atOffset(ZoneOffset.UTC));
-          statement.setObject(3, now.at().atOffset(ZoneOffset.UTC));
+          statement.setObject(2, good.atOffset(ZoneOffset.UTC));
+          statement.setObject(3, now.atOffset(ZoneOffset.UTC));
         },
         row -> {
           String what = row.getString(1) + " " + row.getString(2);
@@ -118,35 +131,7 @@ final class Diagnoses {
         });
   }
 
-  /** All of them, since a part would tell of another run; nothing where they are too much. */
-  private Optional<List<Turn>> turns(RunId run) throws SQLException {
-    RunJournal journal = new RunJournal(connection, keys, run);
-    List<Turn> all = new ArrayList<>();
-    List<Turn> next = journal.turns(1, most);
-    while (!next.isEmpty()) {
-      all.addAll(next);
-      if (all.size() > most || journal.bytes() > MOST_BYTES) {
-        return Optional.empty();
-      }
-      next = journal.turns(all.size() + 1L, most);
-    }
-    return Optional.of(all);
-  }
-
-  /** The one that it is pinned to now. */
-  private JsonNode definition(RunId run, List<Turn> turns) throws SQLException {
-    String digest = "";
-    for (Turn turn : turns) {
-      for (Fact fact : turn.facts()) {
-        digest =
-            switch (fact) {
-              case Fact.RunStarted it -> it.digest();
-              case Fact.RunMigrated it -> it.digest();
-              case Fact.RunForked it -> it.digest();
-              default -> digest; // others leave it as it is
-            };
-      }
-    }
+  private JsonNode definition(RunId run, String digest) throws SQLException {
     List<String> found = texts(DEFINITION, run.tenant(), digest);
     return found.isEmpty() ? MissingNode.getInstance() : Rows.json(found.getFirst(), TREE);
   }

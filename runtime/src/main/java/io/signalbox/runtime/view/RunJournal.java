@@ -27,6 +27,17 @@ final class RunJournal {
       where persistence_id = ? and not deleted and position(? in event_payload) > 0
       order by sequence_number limit ?
       """;
+  private static final String LANDMARKS =
+      """
+      (select sequence_number from event_journal
+       where persistence_id = ? and (sequence_number = 1 or position('"tool":{' in event_payload) > 0)
+       order by sequence_number limit 50)
+      union
+      (select sequence_number from event_journal
+       where persistence_id = ? and position(? in event_payload) > 0
+       order by sequence_number desc limit 20)
+      order by 1
+      """;
   private static final String LAST =
       "select coalesce(max(sequence_number), 0) from event_journal_live where persistence_id = ?";
 
@@ -64,8 +75,35 @@ final class RunJournal {
   List<Turn> turns(long fromRow, int limit) throws SQLException {
     List<Turn> turns = new ArrayList<>();
     for (byte[] payload : EntityRows.from(connection, persistenceId, fromRow, limit)) {
-      turns.add(open.turn(persistenceId, payload, Turn.class));
-      bytes += payload.length;
+      turns.add(opened(payload));
+    }
+    return turns;
+  }
+
+  private Turn opened(byte[] payload) throws SQLException {
+    bytes += payload.length;
+    return open.turn(persistenceId, payload, Turn.class);
+  }
+
+  /**
+   * The first turn, those that record a tool, and the last that name this task; some MiB of them at
+   * most.
+   */
+  List<Turn> landmarks(String task) throws SQLException {
+    List<Long> rows =
+        Rows.all(
+            connection,
+            LANDMARKS,
+            statement -> {
+              statement.setString(1, persistenceId);
+              statement.setString(2, persistenceId);
+              statement.setBytes(
+                  3, ("\"task\":" + Rows.text(task)).getBytes(StandardCharsets.UTF_8));
+            },
+            row -> row.getLong(1));
+    List<Turn> turns = new ArrayList<>();
+    for (int i = 0; i < rows.size() && bytes < MOST_BYTES; i++) {
+      turns.addAll(turns(rows.get(i), 1));
     }
     return turns;
   }
@@ -91,12 +129,15 @@ final class RunJournal {
     boolean ended = false;
     bytes = 0;
     while (row <= lastRow && events.size() < limit && bytes < MOST_BYTES) {
-      List<Turn> turns = turns(row, PAGE);
-      for (Turn turn : turns) {
+      List<byte[]> payloads =
+          EntityRows.from(connection, persistenceId, row, Math.min(limit, PAGE));
+      // opening a row is most of the work, so none is opened beyond the page
+      for (int i = 0; i < payloads.size() && events.size() < limit; i++, row++) {
+        Turn turn = opened(payloads.get(i));
         HistoryEvents.of(turn).stream().filter(it -> it.seq() > after).forEach(events::add);
         ended = turn.status().ended();
       }
-      row += turns.isEmpty() ? PAGE : turns.size();
+      row += payloads.isEmpty() ? PAGE : 0;
     }
     boolean cut = events.size() > limit;
     boolean more = cut || row <= lastRow;

@@ -34,6 +34,14 @@ final class RunList {
         .ifPresent(text -> page.where("search like ?", containing(text)));
     query.from().ifPresent(from -> page.where("started_at >= ?", from));
     query.to().ifPresent(to -> page.where("started_at < ?", to));
+    query
+        .waitingFor()
+        .ifPresent(
+            kind ->
+                page.where(
+                    "ended_at is null and exists (select from jsonb_array_elements_text(waiting_for) w"
+                        + " where starts_with(w, ?))",
+                    kind + " "));
     if (!query.hidden()) {
       page.where("not hidden");
     }

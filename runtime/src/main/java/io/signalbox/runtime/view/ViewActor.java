@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  */
 public final class ViewActor {
   private static final Duration AGAIN = Duration.ofSeconds(2);
-  private static final int MOST_EVENTS = 1_000;
+  private static final int MOST_EVENTS = 2_000;
   private static final long MOST_BEHIND = 100_000;
 
   private final Logger log;
@@ -38,12 +38,16 @@ public final class ViewActor {
   private final ContentKeys keys;
   private final Places places;
 
+  /** Each holds two whole histories. */
+  private final Places diagnoses;
+
   private ViewActor(ActorContext<ViewQuery> context, Database database, ViewSettings settings) {
     this.log = context.getLog();
     this.database = database;
     this.settings = settings;
     this.keys = ContentKeys.of(Adapter.toClassic(context.getSystem()));
     this.places = new Places(settings.queriesAtOnce());
+    this.diagnoses = new Places(2, settings.queriesAtOnce());
   }
 
   public static Behavior<ViewQuery> create(Database database, ViewSettings settings) {
@@ -80,12 +84,10 @@ public final class ViewActor {
       case ViewQuery.History it -> answer(it.run().tenant(), it.replyTo(), c -> history(c, it));
       case ViewQuery.Diagnose it ->
           answer(
+              diagnoses,
               it.run().tenant(),
               it.replyTo(),
-              c ->
-                  new Diagnoses(c, keys, settings.traceRows())
-                      .of(it)
-                      .orElseGet(() -> unknown(it.run())));
+              c -> new Diagnoses(c, keys).of(it).orElseGet(() -> unknown(it.run())));
       case ViewQuery.ListChanges it -> answer(it.tenant(), it.replyTo(), c -> Changes.since(c, it));
       case ViewQuery.Trace it -> answer(it.run().tenant(), it.replyTo(), c -> trace(c, it.run()));
       // readiness must not depend on how many lists are being read
@@ -95,6 +97,11 @@ public final class ViewActor {
   }
 
   private void answer(String tenant, ActorRef<Reply> replyTo, Database.Work<Reply> work) {
+    answer(places, tenant, replyTo, work);
+  }
+
+  private void answer(
+      Places places, String tenant, ActorRef<Reply> replyTo, Database.Work<Reply> work) {
     Runnable read = () -> read(replyTo, work, () -> places.leave().ifPresent(Runnable::run));
     switch (places.take(tenant, read)) {
       case FREE -> read.run();

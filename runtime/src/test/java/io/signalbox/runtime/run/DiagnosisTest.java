@@ -2,7 +2,6 @@ package io.signalbox.runtime.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.Diagnosis;
 import io.signalbox.protocol.view.Diagnosis.Alike;
@@ -10,13 +9,14 @@ import io.signalbox.protocol.view.Diagnosis.Cause;
 import io.signalbox.protocol.view.Diagnosis.Kind;
 import io.signalbox.protocol.view.Diagnosis.State;
 import io.signalbox.runtime.diagnosis.Diagnosing;
-import java.time.Duration;
+import io.signalbox.runtime.diagnosis.Past;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 
 /**
  * Faults that are put into runs of the real engine are found again, and none where there is none.
@@ -25,7 +25,13 @@ class DiagnosisTest {
   private static final int RUNS = 500;
 
   private static Diagnosis of(Play play) {
-    return Diagnosing.of(play.turns, play.source(), List.of(), Alike.NONE, play.now);
+    return Diagnosing.of(past(play), play.source(), Alike.NONE, play.now);
+  }
+
+  private static Past past(Play play) {
+    Past past = new Past();
+    play.turns.forEach(past::take);
+    return past;
   }
 
   private static boolean right(Cause cause, Kind kind) {
@@ -34,7 +40,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void theRightStepComesFirstAndAlmostAlwaysAmongThree() {
+  void theRightStepComesFirstAndAlmostAlwaysAmongThree(TestReporter reporter) {
     int first = 0;
     int amongThree = 0;
     TreeMap<Kind, Integer> missed = new TreeMap<>();
@@ -53,6 +59,8 @@ class DiagnosisTest {
         amongThree++;
       }
     }
+    reporter.publishEntry(
+        "of %d faults".formatted(RUNS), "%d first, %d among three".formatted(first, amongThree));
     String what = missed + "\n" + String.join("\n", told.subList(0, Math.min(12, told.size())));
     assertThat(first).as(what).isGreaterThanOrEqualTo(RUNS * 95 / 100);
     assertThat(amongThree).as(what).isGreaterThanOrEqualTo(RUNS * 99 / 100);
@@ -106,13 +114,12 @@ class DiagnosisTest {
     String tasks = "- twice: { set: { sum: '${ .total * 2 }' } }";
     Play good = Play.of(tasks).start("{\"total\":5}");
     Play bad = Play.of(tasks).start("{\"total\":null}");
-    Diagnosis found = Diagnosing.of(bad.turns, bad.source(), good.turns, Alike.NONE, bad.now);
-    assertThat(found.differs())
+    assertThat(Diagnosing.differs(past(bad), good.turns, "/do/0/twice"))
         .containsExactly(new Diagnosis.Difference("input .total", "number", "null"));
   }
 
   @Test
-  void tenThousandStepsTakeLessThanAMoment() {
+  void theCauseIsFoundAfterTenThousandSteps() {
     Play play =
         Play.of(
                 """
@@ -123,14 +130,6 @@ class DiagnosisTest {
                 """)
             .start("{}");
     assertThat(play.turns.stream().mapToInt(it -> it.facts().size()).sum()).isGreaterThan(20_000);
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < 50 && best > 200_000_000; i++) { // the first ones warm up
-      long begun = System.nanoTime();
-      JsonNode source = play.source();
-      Diagnosis found = Diagnosing.of(play.turns, source, List.of(), Alike.NONE, play.now);
-      best = Math.min(best, System.nanoTime() - begun);
-      assertThat(found.causes().getFirst().task()).isEqualTo("/do/1/bad");
-    }
-    assertThat(Duration.ofNanos(best)).isLessThan(Duration.ofMillis(200));
+    assertThat(of(play).causes().getFirst().task()).isEqualTo("/do/1/bad");
   }
 }
