@@ -8,20 +8,44 @@ const focused = (page) => page.evaluate(() => {
   return (it.getAttribute('aria-label') || labelled || it.labels?.[0]?.textContent || it.textContent || '').trim()
 })
 
+/** Opens a dialog, writes into its fields and sends it off. */
+async function fill(page, button, fields, act) {
+  await this.press(page, 'button', button)
+  await page.getByRole('dialog').waitFor()
+  for (const [label, text] of fields) await this.write(page, label, text, page.getByRole('dialog'))
+  await this.press(page, 'button', act)
+  await page.getByRole('dialog').waitFor({ state: 'hidden' })
+}
+
 export const mouse = {
+  async move(page, step, place) {
+    await page.locator(`[data-step="${step.toLowerCase()}"]`).hover()
+    await page.getByRole('button', { name: `Move ${step}`, exact: true }).dragTo(page.getByRole('button', { name: new RegExp(place) }).first(), { force: true, steps: 5 })
+  },
+  fill,
   name: 'with the mouse',
   async press(page, role, name) {
     await page.getByRole(role, { name }).first().click()
   },
-  async write(page, label, text) {
-    await page.getByLabel(label).fill(text)
+  async write(page, label, text, within = page) {
+    await within.getByLabel(label).fill(text)
   },
   async pick(page, name) {
     await page.getByRole('menuitem', { name, exact: true }).click()
   },
+  async choose(page, label, option) {
+    await page.getByLabel(label).selectOption({ label: option })
+  },
 }
 
 export const keyboard = {
+  async move(page, step, place) {
+    await this.press(page, 'button', `Move ${step}`)
+    await page.waitForFunction((handle) => document.activeElement.getAttribute('aria-label') !== handle, `Move ${step}`)
+    await this.reach(page, new RegExp(place))
+    await page.keyboard.press('Enter')
+  },
+  fill,
   name: 'with the keyboard alone',
   async reach(page, name) {
     const fits = (text) => (name instanceof RegExp ? name.test(text) : text === name)
@@ -36,10 +60,16 @@ export const keyboard = {
     await this.reach(page, name)
     await page.keyboard.press('Enter')
   },
-  async write(page, label, text) {
+  async write(page, label, text, within = page) {
+    await within.getByLabel(label).waitFor()
+    await this.reach(page, label)
+    await page.keyboard.press('ControlOrMeta+A')
+    await page.keyboard.type(text)
+  },
+  async choose(page, label, option) {
     await page.getByLabel(label).waitFor()
     await this.reach(page, label)
-    await page.keyboard.type(text)
+    await page.keyboard.type(option)
   },
   async pick(page, name) {
     await page.getByRole('menuitem', { name, exact: true }).waitFor()

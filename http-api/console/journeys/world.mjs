@@ -102,6 +102,16 @@ export class World {
     return this.ask('POST', '/v1/workflows', definition)
   }
 
+  /** Deploys these steps as a workflow. */
+  workflow(name, steps, version = '1.0.0') {
+    return this.deploy(`document: { dsl: '1.0.3', namespace: default, name: ${name}, version: '${version}' }\ndo:\n${steps.map((step) => `  - ${step}\n`).join('')}`)
+  }
+
+  /** A run of it, once it has ended or waits. */
+  run(name, input, labels) {
+    return this.ask('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'default', name }, input, labels })
+  }
+
   /** GitHub tells of a pull request; answers with the question that the review comes to. */
   async review() {
     const body = readFileSync(join(example, 'pull_request.json'))

@@ -7,6 +7,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/approvals/$id': () => import('./pages/ApprovalsPage'),
   '/runs': () => import('./pages/RunsPage'),
   '/runs/$id': () => import('./run/RunPage'),
+  '/runs/$id/compare': () => import('./run/ComparePage'),
   '/agents': () => import('./agents/AgentsPage'),
   '/agents/$name': () => import('./agents/AgentPage'),
   '/tools': () => import('./operate/ToolsPage'),

@@ -4,37 +4,32 @@ import { useEffect, useRef, useState } from 'react'
 import { Input, TextField } from 'react-aria-components'
 import { fresh, gateway, got, read, Refusal, type Schemas } from '../api/gateway'
 import { me, summary } from '../api/reads'
+import { usePages } from '../operate/usePages'
 import { Aspect, type State } from '../ui/Aspect'
 import { Button } from '../ui/Button'
-import { editable, FormDialog, json } from '../ui/Form'
+import { FormDialog } from '../ui/Form'
 import { Send } from '../ui/icons'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
 import { heading, several } from '../workflow/names'
+import { AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
 
 type Agent = Schemas['Agent']
-
-/** The conversations that were opened here; the gateway has no list of them. */
-const remembered = (agent: string) => JSON.parse(localStorage.getItem(`sessions:${agent}`) ?? '[]') as string[]
 
 export default function AgentPage() {
   const { name } = useParams({ strict: false }) as { name: string }
   const { session } = useSearch({ strict: false }) as { session?: string }
   const agent = useSuspenseQuery(read('/v1/agents/{name}', { path: { name } })).data
-  const sessions = remembered(name)
+  const sessions = usePages(['/v1/agents/{name}/sessions', name], (cursor, signal) => got(gateway.GET('/v1/agents/{name}/sessions', { params: { path: { name }, query: { limit: 10, cursor } }, signal })), 5_000)
   const go = useNavigate()
-  const open = (next: string) => {
-    localStorage.setItem(`sessions:${name}`, JSON.stringify([next, ...sessions.filter((other) => other !== next)].slice(0, 12)))
-    void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
-  }
-  const now = String(session ?? sessions[0] ?? '')
+  const open = (next: string) => void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
+  // Without a choice a new one: the newest may be a workflow's, or somebody else's.
+  const now = String(session ?? '')
   return (
-    <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={
-      <FormDialog button="Change …" title={`Change ${name}`} act="Keep it" look="plain" fields={[{ name: 'definition', needed: true, lines: 18, value: editable(agent) }]}
-        send={async ({ definition }) => got(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: json(definition!) as Schemas['AgentDefinition'] }))} />}>
+    <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={<AgentForm agent={agent} />}>
       <div className={css.pair}>
         <Talk key={now} agent={name} session={now} open={open} />
         <div>
@@ -42,9 +37,10 @@ export default function AgentPage() {
           <May agent={agent} />
           <Spent agent={name} />
           <h2 className={css.next}>Conversations</h2>
-          <ul className={css.sessions}>{sessions.map((each) => <li key={each}><Link to="/agents/$name" params={{ name }} search={{ session: each } as never} aria-current={each === now || undefined}>{each}</Link></li>)}</ul>
+          <ul className={css.sessions}>{sessions.rows.map(({ session: each, lastAt }) => <li key={each}><Link to="/agents/$name" params={{ name }} search={{ session: each } as never} aria-current={each === now || undefined}>{each.length > 28 ? `No. ${each.slice(-8)}` : each}</Link> <span className="quiet">{moment(lastAt)}</span></li>)}</ul>
           <div className={css.acts}>
             <Button onPress={() => open(`console-${fresh().slice(0, 8)}`)}>Begin a new one</Button>
+            {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
             <FormDialog button="Open another …" title="Open a conversation" act="Open it" fields={[{ name: 'session', label: 'Its name', needed: true, hint: 'Workflows often name it after the run' }]} send={async (filled) => open(filled.session!.trim())} />
           </div>
         </div>

@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { lazy, Suspense, useEffect, useMemo, useReducer, useRef, useState } from 'react'
 import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { Blocks, key } from '../blocks/Blocks'
+import { states } from '../run/states'
 import { Button, ButtonLink } from '../ui/Button'
 import { Check, Redo, Undo, Warning } from '../ui/icons'
 import { Page } from '../ui/Shell'
@@ -21,9 +22,11 @@ import { Form } from './Form'
 import { Merge, Publish } from './Publish'
 import { Handle, Slot } from './Slot'
 import { written } from './steps'
+import { useRehearsal } from './useRehearsal'
 import { useSample } from './useSample'
 import { useVerdict } from './useVerdict'
 
+const Rehearsal = lazy(() => import('./Rehearsal'))
 const TextView = lazy(() => import('./TextView'))
 
 export interface Version { version: string; text: string }
@@ -61,6 +64,10 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const underWay = runs?.filter(({ endedAt }) => !endedAt).length ?? 0
   const sample = useSample(runs, good, block)
   const ready = { tool: useQuery(tools).data?.items ?? [], agent: useQuery(agents).data?.items ?? [] }
+
+  const [side, setSide] = useState(new URLSearchParams(location.search).get('side') ?? 'step')
+  const trial = useRehearsal(text, good)
+  const lit = side === 'try' && trial.current ? states(good, trial.current.steps) : undefined
 
   const [kept, setKept] = useState(true)
   useEffect(() => {
@@ -137,12 +144,12 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         <p className={css.stale}><Warning size={16} />Version {newest} has been published since you began with {base.version}.<Button onPress={() => setDialog('merge')}>Bring both together …</Button></p>
       )}
       <div className={css.desk}>
-        <section className={css.board} aria-label="Steps">
+        <section className={css.board} aria-label="Steps" data-theme={lit && 'dark'}>
           {now.faults.length > 0 && <p className={css.stale}><Warning size={16} />The text cannot be read right now. These are the steps as they last were.</p>}
           {good.main && (
             <Blocks list={good.main} start={beginning(good)} end="The end" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
-              grip={(one) => <Handle block={one} />}
-              slot={(spot, label) => <Slot spot={spot} label={label}
+              state={lit} grip={lit ? undefined : (one) => <Handle block={one} />}
+              slot={lit ? undefined : (spot, label) => <Slot spot={spot} label={label}
                 add={(step, place) => {
                   const { name, text } = written(step, listAt(good, place.list)!, { tool: ready.tool[0]?.name ?? 'name-of-a-tool', agent: ready.agent[0]?.name ?? 'name-of-an-agent' })
                   if (!edit(`Added ${heading(name)}`, (workflow) => addStep(workflow, place, text, name))) return
@@ -152,9 +159,9 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
                 drop={(path: Path, place: Spot) => void edit(`Moved ${heading(String(path.at(-1)))}`, (workflow) => moveStep(workflow, path, place))} />} />
           )}
         </section>
-        <Tabs className={css.side!} defaultSelectedKey={new URLSearchParams(location.search).get('side') ?? 'step'}>
+        <Tabs className={css.side!} selectedKey={side} onSelectionChange={(next) => setSide(String(next))}>
           <div className={css.tabs}>
-            <TabList aria-label="Views of the selected step"><Tab id="step">Step</Tab><Tab id="text">Text</Tab></TabList>
+            <TabList aria-label="Views of the selected step"><Tab id="step">Step</Tab><Tab id="text">Text</Tab><Tab id="try">Try</Tab></TabList>
             <span className={css.verdict} data-bad={findings.length > 0 || undefined}>{findings.length === 0 ? <><Check size={15} />No faults</> : <><Warning size={15} />{findings.length} to mend</>}</span>
           </div>
           <TabPanel id="step" className={css.panel!}>
@@ -174,6 +181,9 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
             <Suspense fallback={<p className="quiet">Opening the text …</p>}>
               <TextView text={text} step={now.faults.length === 0 ? (block?.body ?? null) : null} change={(changes) => act({ label: TYPING, changes })} undo={() => back('undo')} redo={() => back('redo')} />
             </Suspense>
+          </TabPanel>
+          <TabPanel id="try" className={css.panel!}>
+            <Suspense fallback={<p className="quiet">One moment …</p>}><Rehearsal trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
           </TabPanel>
         </Tabs>
       </div>

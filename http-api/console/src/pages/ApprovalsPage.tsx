@@ -14,7 +14,7 @@ import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, person, several } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { changes, name, next, reasons, story, typed, written, type Approval, type Arguments } from './decision'
+import { agentOf, changes, doubt, name, next, reasons, story, typed, votes, written, type Approval, type Arguments } from './decision'
 import { HandOn, StandingGrant } from './DecisionAsides'
 
 /** Lists are a moment behind what was decided. */
@@ -132,10 +132,18 @@ function Question({ id }: { id: string }) {
               </div>
             ))}
           </div>
-        ) : <Fields value={given} />}
+        ) : (
+          <dl className={css.values}>
+            {Object.entries(given).map(([key, value]) => (
+              <div key={key} data-doubt={doubt(seen, key) !== '' || undefined}>
+                <dt>{heading(key)}</dt><dd><Value value={value} />{doubt(seen, key) && <p className={css.doubt}><Warning size={15} aria-hidden />{doubt(seen, key)}</p>}</dd>
+              </div>
+            ))}
+          </dl>
+        )}
         {open && !voted && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Leave it as it was' : 'Change a value'}</Button>}
         {faulty.length > 0 && <p role="alert" className={css.changed}>{several(faulty.map(heading))}: that is not the kind of value that belongs here.</p>}
-        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have changed what goes out. {approval.decisions.length > 0 && `${several(approval.decisions.map(({ by }) => name(by)))} will be asked again, because that yes was to the former values.`}</p>}
+        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have changed what goes out. {votes(approval).length > 0 && `${several(votes(approval).map(({ by }) => name(by)))} will be asked again, because that yes was to the former values.`}</p>}
       </section>}
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
@@ -156,8 +164,8 @@ function Question({ id }: { id: string }) {
           <>
             <h3>What happens next</h3>
             <Junction routes={[
-              { name: 'approve', stops: [...(edited.length > 0 && approval.decisions.length > 0 ? ['The others are asked again'] : []), ...(approval.tool ? [`${approval.tool} is used`] : ['The answer is yes']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['Nothing is sent', `${approval.requestedBy.startsWith('agent:') ? 'The agent' : 'The run'} is told why`] : ['The answer is no', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The others are asked again'] : []), ...(approval.tool ? [`${approval.tool} is used`] : ['The answer is yes']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['Nothing is sent', `${agentOf(approval) ? 'The agent' : 'The run'} is told why`] : ['The answer is no', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />
             <TextField className={css.reason!} value={reason} onChange={setReason}>
               <Label>Reason <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked ? 'say why, so that they can do better' : approval.terms?.reasonRequired ? 'needed' : 'needed to reject'}</span></Label><Input ref={field} />
@@ -182,12 +190,12 @@ function Question({ id }: { id: string }) {
 /** What the question brings along; about a call the gateway's own reasons are said elsewhere. */
 function more({ details, tool }: Approval): object | null {
   if (typeof details !== 'object' || details === null) return null
-  const rest = Object.entries(details).filter(([key]) => !tool || !['reasons', 'description'].includes(key))
+  const rest = Object.entries(details).filter(([key]) => !tool || !['reasons', 'description', 'agent'].includes(key))
   return rest.length > 0 ? Object.fromEntries(rest) : null
 }
 
 function outcome(approval: Approval): string {
-  const missing = approval.quorum - approval.decisions.filter(({ decision }) => decision === 'approve').length
+  const missing = approval.quorum - votes(approval).filter(({ decision }) => decision === 'approve').length
   switch (approval.status) {
     case 'open': return missing > 0 ? `Your yes is noted. ${missing === 1 ? 'One more has' : `${missing} more have`} to agree.` : 'Your answer is noted.'
     case 'approved': return 'Approved. The run goes on.'

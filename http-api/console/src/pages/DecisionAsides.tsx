@@ -6,7 +6,7 @@ import { Ask } from '../ui/Ask'
 import dialog from '../ui/Dialog.module.css'
 import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
-import type { Approval, Arguments } from './decision'
+import { agentOf, type Approval, type Arguments } from './decision'
 
 /** Somebody else decides instead; both together have one voice. */
 export function HandOn({ approval }: { approval: Approval }) {
@@ -34,13 +34,13 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   const grant = useMutation({
     mutationFn: () => got(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool}-${fresh().slice(0, 6)}` } }, body: {
       tool: approval.tool!, until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
-      ...(approval.requestedBy.startsWith('agent:') && { agent: approval.requestedBy.slice(6) }),
+      agent: agentOf(approval),
       arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
     } })),
   })
   return (
     <Ask button="Allow from now on …" title={`Use ${approval.tool} without asking?`} act="Allow it" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
-      <p className="quiet">Calls like this one are not asked about until then. This question itself stays open.</p>
+      <p className="quiet">Calls like this one{agentOf(approval) && ` by ${agentOf(approval)}`} are not asked about until then. This question itself stays open.</p>
       <fieldset>
         <legend>Only with these values</legend>
         {Object.entries(given).map(([key, value]) => (

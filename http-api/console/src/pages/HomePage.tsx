@@ -10,7 +10,7 @@ import { dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { heading } from '../workflow/names'
-import { name, reasons, story } from './decision'
+import { name, gist, reasons, story } from './decision'
 import css from './HomePage.module.css'
 
 const SOON = 3_600_000
@@ -24,9 +24,9 @@ export default function HomePage() {
   ] })
   const now = useNow()
   const questions = approvals.data.items
+  const doubts = (counts?.unknownOutcomes ?? 0) > 0
   // A single call of a tool is a run that lists leave out, but its outcome has to be settled all the same.
-  const all = useQuery({ ...read('/v1/runs', { query: { status: 'waiting', hidden: true, limit: 200 } }), enabled: (counts?.unknownOutcomes ?? 0) > 0 }).data?.items ?? []
-  const lost = all.filter((line) => stateOf(line) === 'unknown')
+  const lost = useQuery({ ...read('/v1/runs', { query: { waitingFor: 'outcome', hidden: true, limit: 3 } }), enabled: doubts }).data?.items ?? []
   const order = ['unknown', 'running', 'asks', 'waits']
   const lines = [...running.data.items, ...waiting.data.items].sort((a, b) => order.indexOf(stateOf(a)) - order.indexOf(stateOf(b))).slice(0, 7)
   const way = counts ? counts.running + counts.waiting : 0
@@ -37,14 +37,14 @@ export default function HomePage() {
           {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (
             <Link key={id} to="/approvals/$id" params={{ id }} className={css.question}>
               <Aspect state="asks" word={false} />
-              <span><b>{title}</b><span className={css.why}>{reasons(approval)[0] ?? story(approval)}</span></span>
+              <span><b>{title}</b><span className={css.why}>{gist(approval) || reasons(approval)[0] || story(approval)}</span></span>
               {expires && <span className={css.left} data-soon={Date.parse(expires) - now < SOON || undefined}>{span(Date.parse(expires) - now)} left</span>}
             </Link>
           ) })}
           {questions.length > 8 && <Link to="/approvals" className={css.question}><span /><span>and {questions.length - 8} more</span></Link>}
         </section>
       )}
-      {lost.slice(0, 3).map((line) => (
+      {doubts && lost.map((line) => (
         <section key={line.id} className={css.attention}>
           <Aspect state="unknown" word={false} />
           <div>

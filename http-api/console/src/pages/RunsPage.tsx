@@ -2,34 +2,41 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { Input, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
+import { Input, Label, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
 import { gateway, got, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
 import { Aspect, type State } from '../ui/Aspect'
 import { RunLine } from '../ui/RunLine'
 import { Page } from '../ui/Shell'
-import { heading } from '../workflow/names'
+import { RunFilters, searched, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
 
 type Status = Schemas['RunStatus']
-interface Search { q?: string; status?: Status; workflow?: string; namespace?: string; label?: string }
 
-const KINDS: { status: Status; state: State; name: string; count?: 'running' | 'waiting' | 'suspended' | 'faulted' }[] = [
+const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; name: string; count?: 'running' | 'waiting' | 'suspended' | 'faulted' | 'unknownOutcomes' }[] = [
+  { status: 'waiting', waitingFor: 'approval', state: 'asks', name: 'Wait for a person' }, { status: 'waiting', waitingFor: 'outcome', state: 'unknown', name: 'Outcome unknown', count: 'unknownOutcomes' },
   { status: 'waiting', state: 'waits', name: 'Wait', count: 'waiting' }, { status: 'running', state: 'running', name: 'Running', count: 'running' },
   { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
-  { status: 'completed', state: 'done', name: 'Done' },
+  { status: 'completed', state: 'done', name: 'Done' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
 ]
 const PAUSE = 250
 
 export default function RunsPage() {
-  const search: Search = useSearch({ strict: false })
+  const search = searched(useSearch({ strict: false }))
   const go = useNavigate()
-  const wanted = (more: Search) => void go({ to: '/runs', search: Object.fromEntries(Object.entries({ ...search, ...more }).filter(([, value]) => value)) as never, replace: true })
-  const { status, q, workflow, namespace, label } = search
+  const replace = (next: Search) => void go({ to: '/runs', search: searched(next) as never, replace: true })
+  const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => searched({ ...before, ...more })) as never, replace: true })
+  const { q = '', label } = search
+  const chosen = search.waitingFor ?? search.status
+  const choose = (id: unknown) => {
+    const { status, waitingFor } = KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}
+    // Single calls of tools need people too, and a run may wait for one while another branch works.
+    wanted({ status: waitingFor ? undefined : status, waitingFor, hidden: waitingFor && 'true' })
+  }
   const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
   const pages = useInfiniteQuery({
-    queryKey: ['/v1/runs', 'pages', { status, q, workflow, namespace, label }],
-    queryFn: ({ pageParam: cursor, signal }) => got(gateway.GET('/v1/runs', { params: { query: { status, q: q && String(q), workflow, namespace, label, limit: 100, cursor } }, signal })),
+    queryKey: ['/v1/runs', 'pages', search],
+    queryFn: ({ pageParam: cursor, signal }) => got(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: search.hidden === 'true', limit: 100, cursor } }, signal })),
     initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, placeholderData: (before) => before,
   })
   const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
@@ -47,15 +54,15 @@ export default function RunsPage() {
   return (
     <Page title={way === undefined ? 'Runs' : way === 0 ? 'No run is under way' : way === 1 ? 'One run is under way' : `${way.toLocaleString('en')} runs are under way`} lead={counts && troubles(counts)}>
       <div className={css.filter}>
-        <Words words={q ? String(q) : ''} find={(words) => wanted({ q: words })} />
-        <ToggleButtonGroup aria-label="Show only" selectedKeys={status ? [status] : []} onSelectionChange={(keys) => wanted({ status: [...keys][0] as Status | undefined })}>
-          {KINDS.map(({ status: id, state, name, count }) => <ToggleButton key={id} id={id}><Aspect state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
+        <ToggleButtonGroup aria-label="Show only" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
+          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><Aspect state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
-        {(workflow || label) && <button type="button" className={css.only} onClick={() => wanted({ workflow: undefined, namespace: undefined, label: undefined })}>only {workflow ? heading(workflow) : label} <span aria-hidden>×</span><span className="hidden">, show all</span></button>}
+        {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>only {label} <span aria-hidden>×</span><span className="hidden">, show all</span></button>}
       </div>
+      <RunFilters search={search} narrow={wanted} replace={replace}><Words words={q} find={(words) => wanted({ q: words })} /></RunFilters>
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
-        {pages.isSuccess && lines.length === 0 && <p>{status || q || workflow || label ? 'No run is like that.' : 'Nothing has run yet.'}</p>}
+        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No run is like that.' : 'Nothing has run yet.'}</p>}
         <ul ref={list} style={{ height: rows.getTotalSize() }}>
           {rows.getVirtualItems().map(({ index, start, key }) => (
             <li key={key} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1} style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
@@ -68,11 +75,11 @@ export default function RunsPage() {
 
 /** Looks while one types, but not for every letter. */
 function Words({ words, find }: { words: string; find: (words: string) => void }) {
-  const [typed, type] = useState(words)
+  const [typed, type] = useState<string>()
   const due = useRef(0)
   useEffect(() => () => clearTimeout(due.current), [])
   const later = (next: string) => { type(next); clearTimeout(due.current); due.current = window.setTimeout(() => find(next.trim()), PAUSE) }
-  return <SearchField aria-label="Find a run" value={typed} onChange={later}><Input placeholder="Name, label or number" /></SearchField>
+  return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Find a run</Label><Input placeholder="Name, label or number" /></SearchField>
 }
 
 function troubles({ faulted, unknownOutcomes, approvals }: Summary): string {

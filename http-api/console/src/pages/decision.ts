@@ -1,6 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import type { Definition } from '../ui/runs'
 import { heading, person, several } from '../workflow/names'
+import { brief } from '../workflow/sample'
 
 export type Approval = Schemas['Approval']
 export type Arguments = Record<string, unknown>
@@ -12,18 +13,36 @@ export function asker(by: string): string {
   return kind === 'user' || name.length === 0 ? name.join(':') || by : `The ${kind} ${name.join(':')}`
 }
 
+/** The agent that wants the call, if one does; `requestedBy` is who started its run. */
+export const agentOf = ({ tool, details }: Approval) => (tool && (details as { agent?: string } | null)?.agent) || undefined
+
+/** The votes that count: a yes to values that were changed since does not. */
+export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
+
+/** The first plain values of a call, by which two of one tool are told apart. */
+export const gist = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `).join('')
+
+/** Why an argument is not to be trusted, where something that the agent read has decided it. */
+export function doubt({ details }: Approval, argument: string): string {
+  const told = (details as { reasons?: { detail?: { steered?: { argument: string; sources: string[]; why: string }[] } }[] } | null)?.reasons ?? []
+  const about = told.flatMap(({ detail }) => detail?.steered ?? []).filter((it) => it.argument.split('/')[1]?.replaceAll('~1', '/').replaceAll('~0', '~') === argument)
+  return [...new Set(about.map(({ why, sources }) => `${why.charAt(0).toUpperCase()}${why.slice(1)} (${sources.join(', ')}).`))].join(' ')
+}
+
 /** What is asked, by whom, and who has said what so far. */
-export function story({ requestedBy, tool, approvers, quorum, decisions }: Approval): string {
-  const asks = tool ? `${asker(requestedBy)} wants to use ${tool}.` : `${asker(requestedBy)} started the run that asks.`
+export function story(approval: Approval): string {
+  const { requestedBy, tool, approvers, quorum } = approval
+  const agent = agentOf(approval)
+  const asks = agent ? `The agent ${agent} wants to use ${tool}, for ${name(requestedBy)}.` : tool ? `${asker(requestedBy)} wants to use ${tool}.` : `${asker(requestedBy)} started the run that asks.`
   const who = `${several(approvers.map(person), 'or')} ${approvers.length === 1 ? 'decides' : 'decide'}`
   const many = quorum > 1 ? `${quorum} have to agree, and ${who}` : who
-  const said = decisions.map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
+  const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
   return [asks, `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
 }
 
 /** Why the gateway asks and does not just go on, in words where the reason is one of its own. */
 export function reasons({ terms, risk, tool, details }: Approval): string[] {
-  const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => `${why.charAt(0).toUpperCase()}${why.slice(1)}.`) : []
+  const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => why.replace(/(^|; )\//g, '$1')).map((why) => `${why.charAt(0).toUpperCase()}${why.slice(1)}.`) : []
   const rules = (terms?.rules ?? []).map((rule) => (rule === 'workflow-definition' ? 'Its workflow asks a person at this point.' : rule))
   if (told.length > 0) return [...told, ...(risk === 'destructive' ? [`What ${tool} does cannot be taken back.`] : [])]
   return [...(typeof terms?.why === 'string' ? [terms.why] : []), ...rules, ...(risk === 'destructive' && tool ? [`What ${tool} does cannot be taken back.`] : [])]

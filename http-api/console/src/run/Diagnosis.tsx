@@ -9,10 +9,10 @@ const TITLES = { failed: 'Why it failed', stuck: 'Why it does not go on', waitin
 
 /** The first cause, not the last error; what led from it to here, and what to do. */
 export function Diagnosis({ id, status, find }: { id: string; status: string; find: (task: string) => void }) {
-  const wanted = ['faulted', 'waiting', 'suspended', 'running'].includes(status)
+  const wanted = ['faulted', 'waiting', 'suspended'].includes(status)
   const found = useQuery({ ...read('/v1/runs/{id}/diagnosis', { path: { id } }), enabled: wanted, retry: false }).data
   const [first, ...others] = found?.causes ?? []
-  if (!found || found.state === 'well' || !first) return null
+  if (!wanted || !found || found.state === 'well' || !first) return null
   const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>{last(task)}</button> : null)
   return (
     <section className={css.panel}>

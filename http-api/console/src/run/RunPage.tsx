@@ -1,4 +1,4 @@
-import { useMutation, useQuery, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { useMemo, useState, type ReactNode } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
@@ -7,17 +7,18 @@ import { written } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
 import { asker } from '../pages/decision'
 import { Ask } from '../ui/Ask'
-import type { State } from '../ui/Aspect'
+import { Failed, Pending } from '../ui/Between'
 import { Button, ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
 import { about } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
-import { every, read as parse, retried, type Block, type List, type Workflow } from '../workflow/tree'
+import { every, read as parse, type Block } from '../workflow/tree'
 import { Diagnosis } from './Diagnosis'
 import { Between, Outside, Times } from './Panels'
 import css from './RunPage.module.css'
 import { Settle } from './Settle'
+import { states } from './states'
 import { StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
 import { pointer, standing, type Run } from './words'
@@ -30,15 +31,21 @@ export default function RunPage() {
   return <Follow key={id} id={id} />
 }
 
+/** Reads without suspending: React would hold the page back for 300 ms, and the history would not even be asked for meanwhile. */
 function Follow({ id }: { id: string }) {
   const cache = useQueryClient()
-  const now = useNow()
   const query = read('/v1/runs/{id}', { path: { id } })
-  const run = useSuspenseQuery(query).data
-  const ended = ENDED.includes(run.status)
-  const text = useSuspenseQuery(written(run.workflow)).data
+  const { data: run, error } = useQuery(query)
+  const source = useQuery({ ...written(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run })
+  const history = useHistory(id, !!run && !ENDED.includes(run.status), () => void cache.invalidateQueries({ queryKey: query.queryKey }))
+  if (run && source.data !== undefined) return <Shown run={run} text={source.data} history={history} />
+  const failure = error ?? source.error
+  return failure ? <Failed error={failure} reset={() => void cache.invalidateQueries()} /> : <Pending />
+}
+
+function Shown({ run, text, history }: { run: Run; text: string; history: ReturnType<typeof useHistory> }) {
+  const now = useNow()
   const workflow = useMemo(() => parse(text), [text])
-  const history = useHistory(id, !ended, () => void cache.invalidateQueries({ queryKey: query.queryKey }))
   const asks = run.waitingFor.find(({ kind }) => kind === 'approval')
   const approval = useQuery({ ...read('/v1/approvals/{id}', { path: { id: asks?.id ?? '' } }), enabled: !!asks?.id }).data
 
@@ -65,7 +72,7 @@ function Follow({ id }: { id: string }) {
             selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
         </section>
         <div className={css.side}>
-          <Diagnosis id={id} status={run.status} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
+          <Diagnosis id={run.id} status={run.status} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
           <Outside calls={history.calls} />
           <Between calls={history.calls} workflow={run.workflow.name} />
@@ -75,25 +82,6 @@ function Follow({ id }: { id: string }) {
       </div>
     </Page>
   )
-}
-
-/** The state of every block: what the history says, and what follows from it about those that it does not name. */
-function states(workflow: Workflow, steps: ReturnType<typeof useHistory>['steps']): (block: Block) => State {
-  const found = new Map<string, State>()
-  const walk = (list: List | null) => {
-    if (!list) return
-    const reached = list.blocks.findLastIndex((block) => steps.has(pointer(block)))
-    list.blocks.forEach((block, i) => {
-      const own = steps.get(pointer(block))?.state
-      const inner = retried(block)
-      const within = inner && own === 'running' ? steps.get(pointer(inner))?.state : undefined
-      // The run went past: this was on another way.
-      found.set(key(block.path), (within === 'done' ? own : within) ?? own ?? (i < reached && list.role !== 'branches' ? 'skipped' : 'ahead'))
-      block.lists.forEach(walk)
-    })
-  }
-  walk(workflow.main)
-  return ({ path }) => found.get(key(path)) ?? 'ahead'
 }
 
 /** What can be done with the run as it stands. */
@@ -112,6 +100,7 @@ function Steer({ run, approval }: { run: Run; approval?: string }) {
   return (
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
+      <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
       {run.status === 'suspended' ? <Button look="main" onPress={() => resume.mutate()}>Let it go on</Button> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
         <Ask button="Cancel …" title="Cancel this run?" act="Cancel the run" stop run={cancel}>

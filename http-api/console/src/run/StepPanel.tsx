@@ -21,7 +21,7 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
   const at = pointer(block)
   const step = history.steps.get(at)
   const events = history.events.filter(({ task }) => task === at || task.startsWith(`${at}/`))
-  const story = events.flatMap((event) => { const said = line(event); return said ? [{ event, ...said }] : [] })
+  const story = events.slice(-MOST * 3).flatMap((event) => { const said = line(event); return said ? [{ event, ...said }] : [] })
   return (
     <section className={css.panel}>
       <header><h2>{heading(block.name)}</h2><Aspect state={state} small /></header>
@@ -33,7 +33,7 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
               {story.slice(-MOST).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
             </ol>
           )}
-          {story.length > MOST && <p className="quiet">The last {MOST} of {story.length.toLocaleString('en')}.</p>}
+          {(story.length > MOST || events.length > MOST * 3) && <p className="quiet">The last of {events.length.toLocaleString('en')} events.</p>}
         </TabPanel>
         <TabPanel id="values" className={css.tab!}>
           {step?.error && <p className={css.fault}>{fault(step.error)}</p>}
@@ -42,7 +42,7 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
         </TabPanel>
         <TabPanel id="raw" className={css.tab!}><Raw value={events.slice(-MOST)} /></TabPanel>
       </Tabs>
-      {step && <Fork run={run} before={history.events.findLast(({ time }) => Date.parse(time) < step.from)} />}
+      {step && <Fork run={run} before={history.events.findLast(({ seq, time }) => seq < events[0]!.seq && time !== events[0]!.time)} />}
     </section>
   )
 }

@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import type { State } from '../ui/Aspect'
+import { Flow } from './flow'
 
 export type Happening = Omit<Schemas['HistoryEvent'], 'data'> & { data: Record<string, unknown> }
 
@@ -26,6 +27,7 @@ export function tell(events: Happening[]): Told {
   const told: Told = { steps: new Map(), calls: [], people: 0 }
   const calls = new Map<string, Call>()
   const asked = new Map<string, number>()
+  const flow = new Flow()
   for (const event of events) {
     const { type, task, time, data } = event
     const at = Date.parse(time)
@@ -35,12 +37,13 @@ export function tell(events: Happening[]): Told {
     if (type === 'approval.requested') asked.set(String(data.approvalId), at)
     if ((type === 'approval.decided' && data.settled) || type === 'approval.expired') told.people += at - (asked.get(String(data.approvalId)) ?? at)
     outside(event, calls)
+    const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
     const state = type === 'approval.decided' ? (data.settled ? 'running' : 'asks') : type === 'tool.unknown' && data.outcome ? 'running' : STATES[type]
     if (!state) continue
     if (!step || type === 'task.started') {
-      told.steps.set(task, { state, from: step?.from ?? at, times: (step?.times ?? 0) + 1, input: data.input ?? step?.input })
+      told.steps.set(task, { state, from: step?.from ?? at, times: (step?.times ?? 0) + 1, input: type === 'task.started' ? value : undefined })
       continue
     }
     // A call that ended does not end its step, and a step that ended is not woken by a call that comes late.
@@ -48,7 +51,7 @@ export function tell(events: Happening[]): Told {
     step.state = state
     if (state === 'done' || state === 'failed' || state === 'skipped') step.to = at
     else delete step.to
-    if (type === 'task.completed') { step.output = data.output; delete step.error }
+    if (type === 'task.completed') { step.output = value; delete step.error }
     if (type === 'task.faulted') step.error = data.error as Fault
   }
   told.calls = [...calls.values()]

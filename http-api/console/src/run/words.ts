@@ -1,5 +1,5 @@
 import type { Schemas } from '../api/gateway'
-import { asker, name } from '../pages/decision'
+import { asker, name, votes } from '../pages/decision'
 import { moment, span } from '../ui/time'
 import { heading, person, several } from '../workflow/names'
 import type { Fault, Happening } from './history'
@@ -29,7 +29,7 @@ export function standing(run: Run, approval: Approval | undefined, now: number):
   switch (hold.kind) {
     case 'approval': {
       if (!approval) return { title: 'Waits for a decision', lead: `${hold.what}${until && `, open${until}`}.` }
-      const yes = approval.decisions.filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
+      const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
       return { title: `Waits for ${yes.length ? 'one more: ' : ''}${several(approval.approvers.map(person), 'or')}`, lead: `It asks: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${several(yes)} approved.` : ''} ${until ? `They can decide${until}.` : 'The question stays open until somebody decides.'}` }
     }
     case 'outcome': return { title: `Nobody knows what became of “${last(hold.task)}”`, lead: `The answer of ${hold.what} was lost. Nothing is sent again until somebody has looked.` }

@@ -6,7 +6,7 @@ import { heading } from '../workflow/names'
 import { Ask } from './Ask'
 import css from './Dialog.module.css'
 
-export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; options?: string[] }
+export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Its lines are words, not code. */ prose?: boolean; options?: string[] }
 export type Filled = Record<string, string>
 
 /** One form for everything that is kept by name: its fields in a dialog, and what the gateway finds wrong beside them. */
@@ -21,12 +21,12 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
   return (
     <Ask button={button} title={title} act={act} run={{ ...run, error: faults.length > 0 ? null : run.error }} ready={fields.every(({ name, needed }) => !needed || values[name]!.trim() !== '')} look={look} stop={stop}>
       {children}
-      {fields.map(({ name, label = heading(name), hint, needed, lines, options }) => options ? (
+      {fields.map(({ name, label = heading(name), hint, needed, lines, prose, options }) => options ? (
         <div key={name}><label htmlFor={`field-${name}`}>{label}</label><select id={`field-${name}`} value={values[name]} onChange={(event) => fill({ ...filled, [name]: event.target.value })}>{options.map((option) => <option key={option}>{option}</option>)}</select></div>
       ) : (
         <TextField key={name} value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} isRequired={!!needed} validationBehavior="aria" isInvalid={about(name) !== ''}>
           <Label>{label} {!needed && <span>if you like</span>}</Label>
-          {lines ? <TextArea rows={lines} className={css.code!} spellCheck={false} /> : <Input />}
+          {lines ? <TextArea rows={lines} className={prose ? '' : css.code!} spellCheck={!!prose} /> : <Input />}
           {hint && <Text slot="description" className="quiet">{hint}</Text>}
           {about(name) && <p className={css.fault}>{about(name)}</p>}
         </TextField>

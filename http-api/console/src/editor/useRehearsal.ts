@@ -1,0 +1,43 @@
+import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
+import { gateway, got, type Schemas } from '../api/gateway'
+import { named } from '../run/compare'
+import { tell, type Happening } from '../run/history'
+import { pointer } from '../run/words'
+import { every, type Workflow } from '../workflow/tree'
+
+export type StandIn = Omit<Schemas['StandIn'], 'task'>
+/** What the outside is taken to do. Stand-ins go by their steps' names, so that they stay with a step that moves. */
+export interface Given { input?: unknown; standIns: Record<string, StandIn> }
+
+/** The draft, played through by the gateway with nothing done outside. */
+export function useRehearsal(text: string, workflow: Workflow) {
+  const [given, give] = useState<Given>({ standIns: {} })
+  const [played, setPlayed] = useState<Schemas['Rehearsed'] & ReturnType<typeof tell> & { text: string }>()
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: async ({ input, standIns }: Given) => {
+      const tasks = new Set([...[...every(workflow.main)].map(pointer), ...(played?.asked ?? []).map(({ task }) => task)])
+      const body = { definition: text, input, standIns: [...tasks].filter((task) => standIns[named(task)]).map((task) => ({ task, ...standIns[named(task)] })) }
+      const answer = await got(gateway.POST('/v1/workflows/try', { body }))
+      return { ...answer, ...tell(answer.history as Happening[]), text }
+    },
+    onSuccess: setPlayed,
+  })
+  return { given, give, played, current: played?.text === text ? played : undefined, play: (now: Given) => { give(now); mutate(now) }, isPending, error }
+}
+
+/** What a real run was given, answered and told, as far as its history is here. */
+export function asIn(events: Happening[]): Given {
+  const standIns: Record<string, StandIn> = {}
+  for (const { type, task, data } of events) {
+    const add = (more: StandIn) => { standIns[named(task)] = { ...standIns[named(task)], ...more } }
+    if (type === 'tool.returned' || type === 'run.returned') add({ result: (data.outcome as { result?: unknown }).result })
+    if (type === 'approval.decided') add({ decision: (data.vote as StandIn).decision })
+    if (type === 'approval.expired') add({ decision: 'nobody' })
+    if (type === 'event.received') {
+      const { type: kind, source, subject, data: content, extensions } = data.event as Record<string, object>
+      add({ events: [...(standIns[named(task)]?.events ?? []), { ...extensions, type: kind, source, subject, data: content }] })
+    }
+  }
+  return { input: events[0]?.data.input, standIns }
+}

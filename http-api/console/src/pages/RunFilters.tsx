@@ -1,0 +1,57 @@
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { fresh, gateway, got, read, type Schemas } from '../api/gateway'
+import { Button } from '../ui/Button'
+import { FormDialog } from '../ui/Form'
+import { Bar } from '../ui/Table'
+import { heading } from '../workflow/names'
+import { workflows } from '../workflows/list'
+
+export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: string; namespace?: string; label?: string; from?: string; to?: string; waitingFor?: 'approval' | 'outcome'; hidden?: string }
+
+const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden'] as const
+
+/** What an address says of runs, as texts in one order: the router makes numbers of what looks like them. */
+export const searched = (given: Search): Search => Object.fromEntries(KEYS.filter((key) => given[key] !== undefined && given[key] !== '').map((key) => [key, String(given[key])]))
+
+/** Days are those of the reader's clock. */
+const day = (at?: string) => (at ? new Date(at).toLocaleDateString('sv') : '')
+const on = (date: string, time: string) => (/^[1-9]\d{3}-/.test(date) ? new Date(`${date}T${time}`).toISOString() : undefined)
+
+/** What narrows the list beyond words and state, and the searches that the reader keeps. */
+export function RunFilters({ search, narrow, replace, children }: { children: ReactNode; search: Search; narrow: (more: Search) => void; replace: (search: Search) => void }) {
+  const cache = useQueryClient()
+  const all = useQuery(workflows).data ?? []
+  const saved = useQuery(read('/v1/searches')).data?.items ?? []
+  const now = saved.find(({ query }) => JSON.stringify(searched(query)) === JSON.stringify(search))
+  const forget = useMutation({ mutationFn: (name: string) => got(gateway.DELETE('/v1/searches/{name}', { params: { path: { name } } })), onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }) })
+  const narrowed = Object.keys(search).length > 0
+  return (
+    <Bar>
+      {children}
+      <div><label htmlFor="workflow">Workflow</label>
+        <select id="workflow" value={search.workflow ? `${search.namespace}/${search.workflow}` : ''} onChange={({ target }) => { const [namespace, workflow] = target.value.split('/'); narrow({ namespace, workflow }) }}>
+          <option value="">any</option>{all.map(({ namespace, name }) => <option key={`${namespace}/${name}`} value={`${namespace}/${name}`}>{heading(name)} ({namespace})</option>)}
+        </select>
+      </div>
+      <div><label htmlFor="from">Started from</label><Day id="from" value={day(search.from)} change={(date) => narrow({ from: on(date, '00:00') })} /></div>
+      <div><label htmlFor="to">Until</label><Day id="to" value={day(search.to)} change={(date) => narrow({ to: on(date, '23:59:59.999') })} /></div>
+      {saved.length > 0 && <div><label htmlFor="saved">Saved searches</label>
+        <select id="saved" value={now?.id ?? ''} onChange={({ target }) => replace(saved.find(({ id }) => id === target.value)?.query ?? {})}>
+          <option value="">none</option>{saved.map(({ id, title }) => <option key={id} value={id}>{title}</option>)}
+        </select>
+      </div>}
+      {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Forget this search</Button> : narrowed && (
+        <FormDialog button="Save this search …" title="Save this search" act="Save it" fields={[{ name: 'title', needed: true, hint: 'Only you see it, wherever you sign in' }]}
+          send={({ title }) => got(gateway.PUT('/v1/searches/{name}', { params: { path: { name: fresh() } }, body: { title: title!.trim(), query: { ...search } } }))} />
+      )}
+      {narrowed && <Button look="quiet" onPress={() => replace({})}>Show all</Button>}
+      {forget.error && <p role="alert">{forget.error.message}</p>}
+    </Bar>
+  )
+}
+
+/** A date that is half typed is none yet, and must not be wiped for that. */
+function Day({ id, value, change }: { id: string; value: string; change: (date: string) => void }) {
+  return <input id={id} type="date" max="9999-12-31" ref={(field) => { if (field && field !== document.activeElement) field.value = value }} onChange={({ target }) => change(target.value)} />
+}

@@ -1,0 +1,24 @@
+import { key } from '../blocks/Blocks'
+import type { State } from '../ui/Aspect'
+import { retried, type Block, type List, type Workflow } from '../workflow/tree'
+import type { Step } from './history'
+import { pointer } from './words'
+
+/** The state of every block: what the history says, and what follows from it about those that it does not name. */
+export function states(workflow: Workflow, steps: Map<string, Step>): (block: Block) => State {
+  const found = new Map<string, State>()
+  const walk = (list: List | null) => {
+    if (!list) return
+    const reached = list.blocks.findLastIndex((block) => steps.has(pointer(block)))
+    list.blocks.forEach((block, i) => {
+      const own = steps.get(pointer(block))?.state
+      const inner = retried(block)
+      const within = inner && own === 'running' ? steps.get(pointer(inner))?.state : undefined
+      // The run went past: this was on another way.
+      found.set(key(block.path), (within === 'done' ? own : within) ?? own ?? (i < reached && list.role !== 'branches' ? 'skipped' : 'ahead'))
+      block.lists.forEach(walk)
+    })
+  }
+  walk(workflow.main)
+  return ({ path }) => found.get(key(path)) ?? 'ahead'
+}
