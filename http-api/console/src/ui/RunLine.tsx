@@ -20,7 +20,7 @@ export function RunLine({ line }: { line: Line }) {
     <div className={css.line}>
       <Link to="/runs/$id" params={{ id: line.id }}><b>{titled(line, workflow)}</b><span>{about(line)}</span></Link>
       <Track sections={sections(line, workflow, at)} />
-      <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : span(now - Date.parse(line.startedAt))}</span>
+      <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}</span>
     </div>
   )
 }

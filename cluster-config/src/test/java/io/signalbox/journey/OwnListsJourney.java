@@ -2,6 +2,8 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -54,5 +56,25 @@ class OwnListsJourney {
                 it -> it.contains("second")))
         .containsExactly("second", "first");
     assertThat(listed(nat, sessions, "session")).containsExactly("mine");
+
+    migrateAnew();
+    assertThat(listed(admin, sessions, "session")).containsExactly("second", "first");
+    assertThat(listed(nat, sessions, "session")).containsExactly("mine");
+  }
+
+  /** As a database does whose conversations are older than their list. */
+  private static void migrateAnew() throws Exception {
+    String migration =
+        Files.readString(
+            Path.of("../runtime/src/main/resources/db/migration/V37__searches_and_sessions.sql"));
+    GATEWAY
+        .database()
+        .database()
+        .now(
+            connection -> {
+              try (var statement = connection.createStatement()) {
+                return statement.execute("drop table saved_search, session_view;\n" + migration);
+              }
+            });
   }
 }

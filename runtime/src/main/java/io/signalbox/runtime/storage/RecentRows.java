@@ -27,7 +27,8 @@ public final class RecentRows implements Extension {
   /** Half a second's worth at ten thousand rows a second. */
   private static final int MOST = 5_000;
 
-  private static final int MOST_BYTES = 16 << 20;
+  /** As stored; rows of many small values take twenty times as much memory. */
+  private static final int MOST_BYTES = 4 << 20;
 
   private record Key(String persistenceId, long sequence) {}
 

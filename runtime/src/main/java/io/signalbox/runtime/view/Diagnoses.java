@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.Weight;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.view.Diagnosis;
 import io.signalbox.protocol.view.Diagnosis.Difference;
@@ -26,6 +27,9 @@ import java.util.Optional;
 final class Diagnoses {
   /** Of journal rows of one run, whose values are all held at once. */
   private static final long MOST_BYTES = 32 << 20;
+
+  /** Of memory for those values: small ones take many times what their text does. */
+  private static final long MOST_HELD = 64 << 20;
 
   private static final int PAGE = 2_000;
 
@@ -70,10 +74,13 @@ final class Diagnoses {
     RunJournal journal = new RunJournal(connection, keys, run);
     Past past = new Past();
     long row = 1;
+    long held = 0;
     for (List<Turn> next = journal.turns(row, PAGE);
         !next.isEmpty();
         next = journal.turns(row, PAGE)) {
-      if (journal.bytes() > MOST_BYTES) { // a part of it would tell of another run
+      held += Weight.resident(next);
+      if (journal.bytes() > MOST_BYTES
+          || held > MOST_HELD) { // a part of it would tell of another run
         return Optional.of(
             new Reply.Refused(
                 new Refusal.Conflict("the run's history is too long for a diagnosis")));

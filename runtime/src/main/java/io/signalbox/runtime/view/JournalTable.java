@@ -45,8 +45,8 @@ final class JournalTable {
       order by j.xid, j.ordering
       """;
 
-  /** Read at once; a single row may be larger. */
-  private static final long MOST_BYTES = 16 << 20;
+  /** Read at once; a single row may be larger. Opened, they take up to twenty times as much. */
+  private static final long MOST_BYTES = 4 << 20;
 
   private static final String AHEAD =
       """

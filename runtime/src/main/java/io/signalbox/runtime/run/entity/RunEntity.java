@@ -252,9 +252,9 @@ public final class RunEntity
             RecoveryCompleted.instance(),
             kept -> {
               rest(parts.settings().idle());
+              growth.count(kept.state()); // also one that has ended and is only looked at
               if (alive(kept.state())) {
                 revived = false;
-                growth.count(kept.state());
                 if (parts.longTurns().deadly(run)) {
                   parts.longTurns().forget(run);
                   arrive(deadly(), Optional.empty());
