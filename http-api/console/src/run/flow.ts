@@ -29,10 +29,13 @@ export class Flow {
         if ('result' in data) work.result = data.result
         break
       case 'item.completed':
-        if (above) above.items[Number(data.index)] = work.next
+        if (above) above.items[Number(data.index)] = above.shape === 'collect' ? { output: work.next } : work.next
+        break
+      case 'item.faulted':
+        if (above?.shape === 'collect') above.items[Number(data.index)] = { error: data.error }
         break
       case 'task.completed': {
-        const output = 'output' in data ? data.output : SIDE_BY_SIDE.includes(work.shape) ? work.items : work.result
+        const output = 'output' in data ? data.output : SIDE_BY_SIDE.includes(work.shape) ? Object.values(work.items) : work.result
         if (above && !SIDE_BY_SIDE.includes(above.shape)) above.next = output
         this.works.delete(id)
         return output
