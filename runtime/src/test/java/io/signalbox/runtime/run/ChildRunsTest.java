@@ -54,21 +54,22 @@ class ChildRunsTest {
     assertThat(start.order())
         .isEqualTo(
             new StartRun(
-                CHILD,
-                "sha256:c",
-                Play.json("{\"n\":2}"),
-                Map.of("parent", "r1"),
-                "user:ada",
-                false,
-                Optional.of(
-                    new Parent(
-                        "r1",
-                        "/do/0/ask",
-                        find.key(),
-                        true,
-                        1,
-                        Optional.of(List.of("default")),
-                        Optional.of("r1")))));
+                    CHILD,
+                    "sha256:c",
+                    Play.json("{\"n\":2}"),
+                    Map.of("parent", "r1"),
+                    "user:ada",
+                    false,
+                    Optional.of(
+                        new Parent(
+                            "r1",
+                            "/do/0/ask",
+                            find.key(),
+                            true,
+                            1,
+                            Optional.of(List.of("default")),
+                            Optional.of("r1"))))
+                .below(Optional.of(play.state.began().span(Play.RUN))));
     assertThat(play.facts(Fact.ChildPinned.class))
         .singleElement()
         .satisfies(pin -> assertThat(pin.digest()).isEqualTo("sha256:c"));
