@@ -193,7 +193,7 @@ class TurnsTest {
             List.of(),
             0,
             List.of());
-    Channel channel = new Channel("hook", "webhook", List.of(), Json.object());
+    Channel channel = new Channel("hook", Channel.Kind.WEBHOOK, List.of(), Json.object());
     sql(
         "insert into approval_view (tenant, id, run, status, requested_at, body)"
             + " select tenant, 'a', 'r', 'open', now(), replace('%s', 'TENANT', tenant)::json"

@@ -34,22 +34,20 @@ final class Routes {
   /** Where the message now is, if the channel can tell. */
   Optional<JsonNode> bring(Errand errand) throws Setback {
     return switch (errand.channel().kind()) {
-      case "slack" -> new SlackDesk(this, settings.slack()).bring(errand);
-      case "teams" -> {
+      case SLACK -> new SlackDesk(this, settings.slack()).bring(errand);
+      case TEAMS -> {
         JsonNode card = TeamsCard.of(errand);
         accepted(post(URI.create(secret(errand, "url")), bytes(card), Map.of(), errand), "Teams");
         yield Optional.empty();
       }
-      case "email" -> {
+      case EMAIL -> {
         new Mail(settings.timeout()).send(errand, password(errand));
         yield Optional.empty();
       }
-      case "webhook" -> {
+      case WEBHOOK -> {
         webhook(errand);
         yield Optional.empty();
       }
-      default ->
-          throw Setback.invalid("channels of kind " + errand.channel().kind() + " are not built");
     };
   }
 

@@ -4,18 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.wire.Fields;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.Channel;
+import io.signalbox.protocol.approval.Channel.Kind;
 import io.signalbox.protocol.approval.Channel.Person;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads a channel. A secret is named, and never given: what looks like one is refused. */
 final class ChannelBody {
-  private static final List<String> KINDS = List.of("slack", "teams", "email", "webhook");
+  private static final List<String> KINDS = Stream.of(Kind.values()).map(Kind::text).toList();
   private static final Pattern PRINCIPAL = Pattern.compile("user:[^\\s]{1,255}");
   private static final Pattern ROLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
   private static final Pattern MAILBOX =
@@ -29,19 +32,19 @@ final class ChannelBody {
 
   static Channel read(String name, Fields fields) {
     fields.need("kind");
-    String kind = fields.choice("kind", KINDS);
+    Kind kind = Kind.valueOf(fields.choice("kind", KINDS).toUpperCase(Locale.ROOT));
     JsonNode config = fields.object("config").orElseGet(Json::object);
     Fields inside = fields.inside("config");
     List<Person> people = people(fields, kind);
     switch (kind) {
-      case "slack" -> {
+      case SLACK -> {
         inside.need("channel");
         secret(inside, "token");
         inside.text("team");
         address(inside, "baseUrl", false);
       }
-      case "teams" -> secret(inside, "url");
-      case "email" -> {
+      case TEAMS -> secret(inside, "url");
+      case EMAIL -> {
         inside.need("host");
         inside.integer("port", 587, 1, 65_535);
         inside.choice("security", List.of("starttls", "tls", "none"));
@@ -51,7 +54,7 @@ final class ChannelBody {
           secret(inside, "password");
         }
       }
-      default -> {
+      case WEBHOOK -> {
         address(inside, "url", true);
         secret(inside, "secret");
       }
@@ -59,7 +62,7 @@ final class ChannelBody {
     return new Channel(name, kind, people, config);
   }
 
-  private static List<Person> people(Fields fields, String kind) {
+  private static List<Person> people(Fields fields, Kind kind) {
     List<Person> people = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (Fields one : fields.list("people")) {
@@ -70,10 +73,10 @@ final class ChannelBody {
         one.fault("roles", "a role has 1 to 63 letters, digits, '.', '_' and '-'");
       }
       String address = one.text("address").orElse("");
-      if (kind.equals("email") && !MAILBOX.matcher(address).matches()) {
+      if (kind == Kind.EMAIL && !MAILBOX.matcher(address).matches()) {
         one.fault("address", "must be the address of a mailbox");
       }
-      if (kind.equals("slack") && !address.matches("[UW][A-Z0-9]{2,32}")) {
+      if (kind == Kind.SLACK && !address.matches("[UW][A-Z0-9]{2,32}")) {
         one.fault("address", "must be a Slack user id such as U012AB3CD");
       }
       if (!seen.add(address)) {
@@ -81,12 +84,11 @@ final class ChannelBody {
       }
       people.add(new Person(address, principal, roles));
     }
-    boolean single = kind.equals("teams") || kind.equals("webhook");
-    if (single && people.size() > 1) {
+    if (kind.sharesItsLink() && people.size() > 1) {
       fields.fault(
           "people", "one person at most: a link that decides is for one person's eyes only");
     }
-    if (kind.equals("email") && people.isEmpty()) {
+    if (kind == Kind.EMAIL && people.isEmpty()) {
       fields.fault("people", "needs at least one mailbox");
     }
     if (people.size() > MOST) {

@@ -9,6 +9,7 @@ import io.signalbox.http.wire.Problem;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.Channel;
+import io.signalbox.protocol.approval.Channel.Kind;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class SlackDecisions {
     String user = payload.path("user").path("id").asText("");
     String team = payload.path("team").path("id").asText("");
     String wanted = channel.config().path("team").asText("");
-    if (!channel.kind().equals("slack") || (!wanted.isEmpty() && !wanted.equals(team))) {
+    if (channel.kind() != Kind.SLACK || (!wanted.isEmpty() && !wanted.equals(team))) {
       throw refused("the button is of another workspace");
     }
     return channel

@@ -42,38 +42,7 @@ public record ToolDefinition(
     approvers = List.copyOf(approvers);
   }
 
-  /** One with the usual fuse, called by the gateway itself. */
-  public ToolDefinition(
-      String name,
-      String kind,
-      String description,
-      JsonNode parameters,
-      Optional<JsonNode> result,
-      Risk risk,
-      OnUnknownOutcome onUnknownOutcome,
-      Duration timeout,
-      List<String> approvers,
-      JsonNode config,
-      Optional<ApprovalPolicy> approval,
-      Optional<ToolTaint> taint) {
-    this(
-        name,
-        kind,
-        description,
-        parameters,
-        result,
-        risk,
-        onUnknownOutcome,
-        timeout,
-        approvers,
-        config,
-        approval,
-        taint,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** A tool whose approvers are asked without more ado. */
+  /** One that declares nothing of approval, trust, fuse and connector. */
   public ToolDefinition(
       String name,
       String kind,
@@ -97,23 +66,33 @@ public record ToolDefinition(
         approvers,
         config,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
-  /** One of which nothing is declared about trust. */
-  public ToolDefinition(
-      String name,
-      String kind,
-      String description,
-      JsonNode parameters,
-      Optional<JsonNode> result,
-      Risk risk,
-      OnUnknownOutcome onUnknownOutcome,
-      Duration timeout,
-      List<String> approvers,
-      JsonNode config,
-      Optional<ApprovalPolicy> approval) {
-    this(
+  /** The same, its approvers asked in this way. */
+  public ToolDefinition withApproval(Optional<ApprovalPolicy> other) {
+    return new ToolDefinition(
+        name,
+        kind,
+        description,
+        parameters,
+        result,
+        risk,
+        onUnknownOutcome,
+        timeout,
+        approvers,
+        config,
+        other,
+        taint,
+        fuse,
+        connector);
+  }
+
+  /** The same, with this declared of trust. */
+  public ToolDefinition withTaint(Optional<ToolTaint> other) {
+    return new ToolDefinition(
         name,
         kind,
         description,
@@ -125,7 +104,9 @@ public record ToolDefinition(
         approvers,
         config,
         approval,
-        Optional.empty());
+        other,
+        fuse,
+        connector);
   }
 
   /** The same without a connector. */

@@ -3,6 +3,7 @@ package io.signalbox.runtime.notify;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.Channel;
+import io.signalbox.protocol.approval.Channel.Kind;
 import io.signalbox.protocol.approval.Channel.Person;
 import io.signalbox.protocol.notify.Errand;
 import io.signalbox.protocol.notify.Errand.Report;
@@ -60,17 +61,17 @@ final class Preparing {
       }
       return Optional.empty();
     }
-    if (channel.kind().equals("email") && due.recipient().isEmpty()) {
+    if (channel.kind() == Kind.EMAIL && due.recipient().isEmpty()) {
       Outbox.divide(c, due, channel.people().stream().map(Person::address).toList());
       return Optional.empty();
     }
     Optional<Person> person = person(channel, due.recipient());
-    if (channel.kind().equals("email") && person.isEmpty()) {
+    if (channel.kind() == Kind.EMAIL && person.isEmpty()) {
       Outbox.bury(c, due, due.recipient() + " is no longer reached by " + channel.name());
       return Optional.empty();
     }
     Optional<String> link = Optional.empty();
-    if (open && person.isPresent() && !channel.kind().equals("slack")) {
+    if (open && person.isPresent()) {
       link =
           Optional.of(
               links.make(c, due.tenant(), due.id(), channel.name(), person.get(), approval, now));
@@ -91,13 +92,13 @@ final class Preparing {
 
   /** Whether there is a message to change, or somebody who wants to hear of every end. */
   private boolean worth(Connection c, Outbox.Due due, Channel channel) throws SQLException {
-    if (channel.kind().equals("webhook")) {
+    if (channel.kind() == Kind.WEBHOOK) {
       return true;
     }
-    if (channel.kind().equals("slack") && due.asked().isPresent()) {
+    if (channel.kind() == Kind.SLACK && due.asked().isPresent()) {
       return true;
     }
-    if (channel.kind().equals("slack") && due.askedPending()) {
+    if (channel.kind() == Kind.SLACK && due.askedPending()) {
       Outbox.later(c, due, "the question itself is on its way", settings.retryShortest());
     } else {
       Outbox.done(c, due.tenant(), due.id(), Optional.empty());
@@ -107,9 +108,9 @@ final class Preparing {
 
   private static Optional<Person> person(Channel channel, String recipient) {
     return switch (channel.kind()) {
-      case "email" -> channel.person(recipient);
-      case "teams", "webhook" -> channel.people().stream().findFirst();
-      default -> Optional.empty();
+      case EMAIL -> channel.person(recipient);
+      case TEAMS, WEBHOOK -> channel.people().stream().findFirst();
+      case SLACK -> Optional.empty(); // its buttons tell who pressed them
     };
   }
 

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestReporter;
 
 /**
  * Faults that are put into runs of the real engine are found again, and none where there is none.
@@ -40,7 +39,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void theRightStepComesFirstAndAlmostAlwaysAmongThree(TestReporter reporter) {
+  void theRightStepComesFirstAndAlmostAlwaysAmongThree() {
     int first = 0;
     int amongThree = 0;
     TreeMap<Kind, Integer> missed = new TreeMap<>();
@@ -59,8 +58,7 @@ class DiagnosisTest {
         amongThree++;
       }
     }
-    reporter.publishEntry(
-        "of %d faults".formatted(RUNS), "%d first, %d among three".formatted(first, amongThree));
+
     String what = missed + "\n" + String.join("\n", told.subList(0, Math.min(12, told.size())));
     assertThat(first).as(what).isGreaterThanOrEqualTo(RUNS * 95 / 100);
     assertThat(amongThree).as(what).isGreaterThanOrEqualTo(RUNS * 99 / 100);

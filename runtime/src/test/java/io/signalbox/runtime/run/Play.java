@@ -140,19 +140,19 @@ public final class Play {
     tools.put(
         name,
         new ToolDefinition(
-            name,
-            "builtin",
-            name,
-            json(
-                "{\"type\":\"object\",\"required\":[\"a\"],"
-                    + "\"properties\":{\"a\":{\"type\":\"integer\",\"maximum\":100}}}"),
-            Optional.empty(),
-            Risk.WRITE,
-            OnUnknownOutcome.ASK,
-            Duration.ofSeconds(10),
-            List.of(approvers),
-            Json.object(),
-            Optional.of(policy)));
+                name,
+                "builtin",
+                name,
+                json(
+                    "{\"type\":\"object\",\"required\":[\"a\"],"
+                        + "\"properties\":{\"a\":{\"type\":\"integer\",\"maximum\":100}}}"),
+                Optional.empty(),
+                Risk.WRITE,
+                OnUnknownOutcome.ASK,
+                Duration.ofSeconds(10),
+                List.of(approvers),
+                Json.object())
+            .withApproval(Optional.of(policy)));
     return this;
   }
 

@@ -241,17 +241,16 @@ final class Cases {
                     Optional.empty()))
             : Optional.empty();
     return new ToolDefinition(
-        name,
-        "http",
-        it.path("description").asText(name.replace('_', ' ')),
-        parameters,
-        Optional.empty(),
-        Risk.parse(it.path("risk").asText()),
-        OnUnknownOutcome.ASK,
-        Duration.ofSeconds(30),
-        List.of(),
-        Json.object(),
-        Optional.empty(),
-        taint);
+            name,
+            "http",
+            it.path("description").asText(name.replace('_', ' ')),
+            parameters,
+            Optional.empty(),
+            Risk.parse(it.path("risk").asText()),
+            OnUnknownOutcome.ASK,
+            Duration.ofSeconds(30),
+            List.of(),
+            Json.object())
+        .withTaint(taint);
   }
 }
