@@ -11,6 +11,8 @@ import io.signalbox.bench.kit.Scratch;
 import io.signalbox.bench.kit.Server;
 import io.signalbox.bench.kit.Steady;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -18,7 +20,8 @@ import java.util.Set;
 /**
  * The same ordinary runs twice, alone and beside some that loop, hold large and deep values, search
  * slowly and have large pages read, on a small heap: all ordinary ones complete, and their p99 is
- * at most doubled.
+ * at most doubled. The p99 of 200 runs is their third slowest, so the middle one of several rounds
+ * counts.
  */
 public final class HostileBench implements Bench {
   private static final double MOST = 2;
@@ -26,9 +29,18 @@ public final class HostileBench implements Bench {
   /** Of hostile runs: one each, so that the compiler has seen all before anything is measured. */
   private static final int KINDS = 5;
 
+  /** What cancelled runs leave to do must not slow the next round's runs alone. */
+  private static final int SETTLE_SECONDS = 8;
+
+  private record Round(Latencies alone, Latencies beside, long pages, int ended) {
+    double times() {
+      return beside.millis(0.99) / alone.millis(0.99);
+    }
+  }
+
   @Override
   public Set<String> options() {
-    return Set.of("runs", "hostile", "rate");
+    return Set.of("runs", "hostile", "rate", "rounds");
   }
 
   @Override
@@ -50,14 +62,27 @@ public final class HostileBench implements Bench {
       before.begin(KINDS);
       ordinary.run(options.quick() ? 10 : 30, rate);
       before.cancel();
-      Progress.say("alone");
-      Latencies alone = latencies(ordinary.run(seconds, rate));
-      Progress.say("beside " + count + " hostile ones");
-      Hostile hostile = new Hostile(server, "beside");
-      hostile.begin(count);
-      Latencies beside = latencies(ordinary.run(seconds, rate));
-      long pages = hostile.rest();
-      return tell(options, alone, beside, count, hostile.ended(), pages);
+      List<Round> rounds = new ArrayList<>();
+      for (int i = 1; i <= options.number("rounds", options.quick() ? 1 : 5); i++) {
+        Latencies alone = latencies(ordinary.run(seconds, rate));
+        Hostile hostile = new Hostile(server, "beside" + i);
+        hostile.begin(count);
+        Latencies beside = latencies(ordinary.run(seconds, rate));
+        Round round = new Round(alone, beside, hostile.rest(), hostile.ended());
+        rounds.add(round);
+        Progress.say(
+            String.format(
+                Locale.ROOT,
+                "round %d: p99 %.1f ms alone, %.1f ms beside them, %.2f times",
+                i,
+                alone.millis(0.99),
+                beside.millis(0.99),
+                round.times()));
+        hostile.cancel();
+        ordinary.run(SETTLE_SECONDS, rate);
+      }
+      rounds.sort(Comparator.comparingDouble(Round::times));
+      return tell(options, rounds.get(rounds.size() / 2), count);
     }
   }
 
@@ -67,13 +92,14 @@ public final class HostileBench implements Bench {
     return all;
   }
 
-  private static int tell(
-      Options options, Latencies alone, Latencies beside, int count, int ended, long pages) {
-    double ratio = beside.millis(0.99) / alone.millis(0.99);
+  private static int tell(Options options, Round round, int count) {
+    Latencies alone = round.alone();
+    Latencies beside = round.beside();
+    double ratio = round.times();
     boolean holds = ratio <= MOST;
     ObjectNode result = JsonNodeFactory.instance.objectNode();
-    result.put("runs", beside.count()).put("hostile", count).put("hostileEnded", ended);
-    result.put("pagesRead", pages).put("aloneP99Ms", alone.millis(0.99));
+    result.put("runs", beside.count()).put("hostile", count).put("hostileEnded", round.ended());
+    result.put("pagesRead", round.pages()).put("aloneP99Ms", alone.millis(0.99));
     result.put("besideP99Ms", beside.millis(0.99)).put("times", ratio).put("holds", holds);
     System.out.print(
         options.json()
@@ -85,8 +111,8 @@ public final class HostileBench implements Bench {
                     + " %s%n",
                 beside.count(),
                 count,
-                ended,
-                pages,
+                round.ended(),
+                round.pages(),
                 alone.millis(0.5),
                 alone.millis(0.99),
                 beside.millis(0.5),

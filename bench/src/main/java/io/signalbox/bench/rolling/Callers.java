@@ -2,6 +2,7 @@ package io.signalbox.bench.rolling;
 
 import io.signalbox.bench.kit.Latencies;
 import io.signalbox.bench.kit.Nodes;
+import io.signalbox.bench.kit.Progress;
 import io.signalbox.bench.kit.Wire;
 import io.signalbox.boot.postgres.Pause;
 import java.io.IOException;
@@ -9,8 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -108,22 +112,27 @@ final class Callers implements AutoCloseable {
 
   /** Answers with how many tries it took; more than allowed where none succeeded. */
   private int ask(Map<Nodes.Node, Wire> wires, String key, int first) throws IOException {
+    Set<String> heard = new LinkedHashSet<>();
     for (int tries = 1; tries <= TRIES; tries++) {
       List<Nodes.Node> there = nodes.running();
       if (!there.isEmpty()) {
         Nodes.Node node = there.get(Math.floorMod(first + tries, there.size()));
-        if (ask(wires, node, key)) {
+        Optional<String> instead = ask(wires, node, key);
+        if (instead.isEmpty()) {
           return tries;
         }
+        heard.add("node " + node.index() + ": " + instead.get());
       }
       if (tries % 3 == 0) {
         Pause.of(PAUSE);
       }
     }
+    Progress.say("a request failed; it heard\n  " + String.join("\n  ", heard));
     return TRIES + 1;
   }
 
-  private static boolean ask(Map<Nodes.Node, Wire> wires, Nodes.Node node, String key)
+  /** What came instead of a completed run, if anything did. */
+  private static Optional<String> ask(Map<Nodes.Node, Wire> wires, Nodes.Node node, String key)
       throws IOException {
     try {
       Wire wire = wires.get(node);
@@ -133,13 +142,15 @@ final class Callers implements AutoCloseable {
       }
       Wire.Answer answer =
           wire.post("/v1/runs?wait=PT20S", RUN, "application/json", "Idempotency-Key: " + key);
-      return answer.status() == 201 && answer.body().contains("\"completed\"");
+      return answer.status() == 201 && answer.body().contains("\"completed\"")
+          ? Optional.empty()
+          : Optional.of(answer.toString());
     } catch (IOException cutOff) {
       Wire broken = wires.remove(node);
       if (broken != null) {
         broken.close();
       }
-      return false;
+      return Optional.of(cutOff.toString());
     }
   }
 
