@@ -29,7 +29,7 @@ public final class Aside implements Extension {
   /**
    * How many times longer than a piece its rest is: what it leaves to others takes work as well.
    */
-  private static final int REST = 3;
+  private static final int REST = 9;
 
   private static final long LONGEST_REST = Duration.ofSeconds(1).toNanos();
 
