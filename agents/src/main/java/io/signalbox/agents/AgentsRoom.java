@@ -1,5 +1,6 @@
 package io.signalbox.agents;
 
+import io.signalbox.agents.commons.OwnHand;
 import io.signalbox.agents.guard.watch.Watch;
 import io.signalbox.agents.hands.AtOnce;
 import io.signalbox.agents.hands.CheckedDoor;
@@ -9,6 +10,8 @@ import io.signalbox.agents.hands.RunDoor;
 import io.signalbox.agents.hands.connector.ConnectorHand;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.fuse.Fuses;
+import io.signalbox.agents.hands.kit.Hand;
+import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.mcp.McpDesk;
 import io.signalbox.agents.hands.mcp.McpServers;
 import io.signalbox.agents.hands.mcp.McpWatch;
@@ -17,27 +20,37 @@ import io.signalbox.agents.hands.quota.Accounts;
 import io.signalbox.agents.hands.quota.CurbsDoor;
 import io.signalbox.agents.hands.quota.QuotaDoor;
 import io.signalbox.agents.hands.secrets.Vault;
+import io.signalbox.agents.hands.web.Authorization;
+import io.signalbox.agents.hands.web.Fetch;
 import io.signalbox.agents.hands.web.Wire;
 import io.signalbox.agents.model.Models;
 import io.signalbox.agents.notify.Courier;
 import io.signalbox.agents.session.ModelAccounts;
 import io.signalbox.agents.session.SessionEntity;
+import io.signalbox.agents.session.SessionParts;
 import io.signalbox.protocol.Places;
+import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.Role;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.guard.Pseudonyms;
 import io.signalbox.protocol.mcp.McpOrder;
+import io.signalbox.protocol.memory.Knowledge;
 import io.signalbox.protocol.notify.Errand;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
+import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -112,7 +125,8 @@ public final class AgentsRoom {
       AgentsSettings settings,
       Blobs blobs,
       CurbsDoor curbs,
-      Pseudonyms pseudonyms) {
+      Pseudonyms pseudonyms,
+      Commons commons) {
     Watch watch = Watch.of(settings.guard(), new Egress(settings.hands().egress()), pseudonyms);
     ClusterSharding sharding = ClusterSharding.get(system);
     Models models = Models.of(settings.models(), settings.hands().egress());
@@ -127,19 +141,14 @@ public final class AgentsRoom {
             settings.sessions().modelTimeout(),
             InstantSource.system());
     RunDoor runs = CheckedDoor.before(RunDoor.sharded(system), blobs);
+    SessionParts parts =
+        new SessionParts(settings.sessions(), models, payers, runs, watch, blobs, commons);
     sharding.init(
         Entity.of(
                 SessionCommand.KEY,
                 entity ->
                     SessionEntity.create(
-                        SessionId.parse(entity.getEntityId()),
-                        settings.sessions(),
-                        models,
-                        payers,
-                        runs,
-                        watch,
-                        blobs,
-                        entity.getShard()))
+                        SessionId.parse(entity.getEntityId()), parts, entity.getShard()))
             // sessions leave memory by themselves: only they know whether a model call is under way
             .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
             .withRole(Role.AGENTS.text()));
@@ -156,7 +165,7 @@ public final class AgentsRoom {
                     Hands.create(
                         settings.hands(),
                         servers,
-                        new ConnectorHand(system, blobs),
+                        either(new OwnHand(commons), new ConnectorHand(system, blobs)),
                         runs,
                         accounts,
                         watch,
@@ -190,5 +199,37 @@ public final class AgentsRoom {
   private static McpServers servers(HandsSettings hands, SessionDoor sessions) {
     return McpServers.open(
         hands.mcp(), hands.secrets(), hands.tokens(), hands.web(), hands.egress(), sessions);
+  }
+
+  private static Hand either(Hand own, Hand connector) {
+    return new Hand() {
+      @Override
+      public Outcome send(Perform order) throws Setback {
+        return (order.tool().filter(OwnTools::is).isPresent() ? own : connector).send(order);
+      }
+
+      @Override
+      public Outcome probe(Perform order) throws Setback {
+        return connector.probe(order);
+      }
+    };
+  }
+
+  /** Gets documents from where calls may go; waits, and throws {@link Refusing}. */
+  public static Function<URI, byte[]> fetcher(AgentsSettings settings) {
+    return address -> {
+      try (Wire wire =
+          new Wire(settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+        return Fetch.get(
+                wire.talk(Duration.ofMinutes(1)).upTo(Knowledge.MOST_BYTES),
+                address,
+                Authorization.NONE,
+                "the document")
+            .toArray();
+      } catch (Setback e) {
+        throw Refusing.invalid(
+            e.outcome() instanceof Outcome.Failed no ? no.detail() : "no answer came");
+      }
+    };
   }
 }

@@ -1,14 +1,17 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.Config;
+import io.signalbox.agents.commons.BuiltInMeaning;
 import io.signalbox.agents.guard.watch.GuardSettings;
 import io.signalbox.agents.hands.HandsSettings;
 import io.signalbox.agents.hands.quota.QuotaPatience;
 import io.signalbox.agents.hands.sql.GatewayDatabase;
+import io.signalbox.agents.model.Embeddings;
 import io.signalbox.agents.model.ModelsSettings;
 import io.signalbox.agents.notify.CourierSettings;
 import io.signalbox.agents.session.EstimateSettings;
 import io.signalbox.agents.session.SessionSettings;
+import io.signalbox.protocol.memory.Meaning;
 import java.util.Optional;
 
 /** All that the room is told at boot; each part checks itself. */
@@ -19,7 +22,8 @@ public record AgentsSettings(
     CourierSettings courier,
     QuotaPatience quota,
     EstimateSettings estimate,
-    GuardSettings guard) {
+    GuardSettings guard,
+    Meaning meaning) {
   /**
    * Reads {@code signalbox.agents} of the whole configuration.
    *
@@ -27,13 +31,17 @@ public record AgentsSettings(
    */
   public static AgentsSettings from(Config config, Optional<GatewayDatabase> gateway) {
     Config room = config.getConfig("signalbox.agents");
+    HandsSettings hands = HandsSettings.from(config, gateway);
     return new AgentsSettings(
         SessionSettings.from(room.getConfig("sessions")),
         ModelsSettings.from(room.getConfig("models")),
-        HandsSettings.from(config, gateway),
+        hands,
         CourierSettings.from(room.getConfig("courier")),
         QuotaPatience.from(room.getConfig("quota")),
         EstimateSettings.from(room.getConfig("quota")),
-        GuardSettings.from(room.getConfig("guard")));
+        GuardSettings.from(room.getConfig("guard")),
+        room.getString("embeddings.model").isEmpty()
+            ? new BuiltInMeaning()
+            : new Embeddings(room.getConfig("embeddings"), hands.egress()));
   }
 }

@@ -71,7 +71,8 @@ class AgentsRoomTest {
             AgentsSettings.from(CONFIG, Optional.empty()),
             new BlobsInMemory(),
             CurbsDoor.none(),
-            new PseudonymsInMemory());
+            new PseudonymsInMemory(),
+            NoCommons.ONE);
     assertThat(doors.builtins()).isNotEmpty();
 
     var id = new SessionId("default", "greeter", "a session with | and spaces");

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Deploys definitions; which kind each file holds is seen from what is in it. */
 @CommandLine.Command(
     name = "deploy",
-    description = "Deploy workflows (YAML or JSON), agents and tools (JSON).")
+    description = "Deploy workflows (YAML or JSON), agents, crews, knowledge and tools (JSON).")
 final class Deploy extends Command {
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "definitions; - is standard input")
   private List<String> files = List.of();
@@ -57,11 +57,18 @@ final class Deploy extends Command {
     if (body.has("model")) {
       return gateway.put("/v1/agents/" + name, body);
     }
+    if (body.has("members")) {
+      return gateway.put("/v1/crews/" + name, body);
+    }
+    if (body.has("folders") || body.has("urls")) {
+      return gateway.put("/v1/knowledge/" + name, body);
+    }
     if (body.has("kind")) {
       return gateway.put("/v1/tools/" + name, body);
     }
     throw Trouble.here(
-        file + " is neither a workflow (document), an agent (model) nor a tool (kind)",
+        file
+            + " is neither a workflow (document), an agent (model), a crew (members) nor a tool (kind)",
         "see examples/ for one of each");
   }
 

@@ -13,7 +13,9 @@ import io.signalbox.http.HttpRoom;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.Role;
+import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.blob.Blobs;
+import io.signalbox.runtime.CommonsRoom;
 import io.signalbox.runtime.RuntimeRoom;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.storage.Database;
@@ -98,13 +100,21 @@ final class Assembly implements AutoCloseable {
     refuseStrays();
     Blobs blobs = RuntimeRoom.blobs(system, database, settings.runtime());
     CompletableFuture<CurbsDoor> curbs = new CompletableFuture<>();
+    Commons commons =
+        CommonsRoom.start(
+            system,
+            database,
+            settings.runtime().memories(),
+            settings.agents().meaning(),
+            AgentsRoom.fetcher(settings.agents()));
     AgentsRoom.Doors agents =
         AgentsRoom.start(
             system,
             settings.agents(),
             blobs,
             tenant -> curbs.thenCompose(it -> it.of(tenant)),
-            RuntimeRoom.pseudonyms(system, database));
+            RuntimeRoom.pseudonyms(system, database),
+            commons);
     RuntimeRoom.Doors runtime =
         RuntimeRoom.start(
             system,
@@ -123,7 +133,7 @@ final class Assembly implements AutoCloseable {
     CoordinatedShutdown.get(system)
         .addTask("settle-calls", "last-calls", () -> lastCalls(agents.places()));
     if (serves()) {
-      doors.complete(doors(agents, runtime, blobs));
+      doors.complete(doors(agents, runtime, blobs, commons));
     }
     health.opened(runtime.views()); // last: who is told that this node is ready asks it at once
   }
@@ -135,7 +145,8 @@ final class Assembly implements AutoCloseable {
         : CompletableFuture.completedStage(Done.getInstance());
   }
 
-  private Doors doors(AgentsRoom.Doors agents, RuntimeRoom.Doors runtime, Blobs blobs) {
+  private Doors doors(
+      AgentsRoom.Doors agents, RuntimeRoom.Doors runtime, Blobs blobs, Commons commons) {
     return new Doors(
         runtime.catalog(),
         runtime.events(),
@@ -146,6 +157,7 @@ final class Assembly implements AutoCloseable {
             system, database, settings.runtime(), AgentsRoom.courier(system, settings.agents())),
         runtime.audit(),
         blobs,
+        commons,
         agents.tools(),
         metrics,
         health::latest,

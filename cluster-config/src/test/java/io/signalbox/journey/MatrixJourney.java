@@ -19,6 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * the right, by somebody whose rights hold in another namespace, and by somebody with just the
  * right that the refusal named: nothing of one tenant is told to another. A route that is added is
  * asked too, or fails here until one of its things is planted.
+ *
+ * <p>Longer than 300 lines because each kind of caller has its own expectations.
  */
 class MatrixJourney {
   private static final LocalIssuer ACME = LocalIssuer.open();
@@ -65,7 +67,7 @@ class MatrixJourney {
 
   /** They tell everybody with a credential what is theirs, which may be nothing. */
   private static final Set<String> EVERYBODYS =
-      Set.of("GET /v1/me", "GET /v1/summary", "GET /v1/changes");
+      Set.of("GET /v1/me", "GET /v1/summary", "GET /v1/changes", "GET /v1/memory");
 
   /** Only for who runs the gateway, whatever the tenant. */
   private static final Set<String> OPERATORS =
@@ -182,6 +184,8 @@ class MatrixJourney {
       Client.Reply reply = ask(nat, route, seeds);
       tellsNothing(soft, "elsewhere", route, seeds, reply);
       boolean list = route.method().equals("GET") && !route.pattern().contains("{");
+      // of a session that is the caller's own, and empty
+      list |= route.pattern().endsWith("{session}/events");
       soft.assertThat(
               reply.status() == 403 || reply.status() == 404 || (list && reply.status() == 200))
           .as("elsewhere: %s %s %s", route, reply.status(), reply.response().body())

@@ -95,6 +95,25 @@ final class Outside implements AutoCloseable {
         });
   }
 
+  /** The next request of such a path is answered in two parts. */
+  void stream(String path, String first, CountDownLatch between, String rest) {
+    server.createContext(
+        path,
+        exchange -> {
+          server.removeContext(path);
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(first.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+            between.await();
+            exchange.getResponseBody().write(rest.getBytes(StandardCharsets.UTF_8));
+          } catch (InterruptedException e) {
+            throw new IOException(e);
+          }
+        });
+  }
+
   List<Received> received(String path) {
     return received.stream().filter(it -> it.path().startsWith(path)).toList();
   }

@@ -34,6 +34,7 @@ final class Seeds {
     real.values.forEach(
         (key, value) ->
             ghosts.values.put(key, value.replaceAll("[0-9a-f](?!\\d*$)|(?<!-)[0-9a-f]$", "c")));
+    ghosts.values.put("memory/scope", "agent:ghost");
     return ghosts;
   }
 
@@ -124,6 +125,12 @@ final class Seeds {
             "/v1/agents/" + MARKER + "-agent/sessions/" + MARKER + "-session/messages",
             "content: " + MARKER)
         .expect(200);
+    admin
+        .put("/v1/crews/" + MARKER + "-crew", "{process: swarm, members: [" + MARKER + "-agent]}")
+        .expect(201);
+    put(admin, "knowledge", "books", "{}");
+    admin.send("PUT", "/v1/knowledge/" + MARKER + "-books/documents/own.txt", MARKER).expect(200);
+    admin.post("/v1/memory/agent:" + MARKER + "-scope", "text: " + MARKER).expect(201);
     String freeze =
         admin
             .post("/v1/freezes", "scope: 'tool:" + MARKER + "-frozen'\nreason: " + MARKER)
@@ -164,6 +171,12 @@ final class Seeds {
             Map.entry("audit/name", MARKER + "-hold"),
             Map.entry("agents/session", MARKER + "-session"),
             Map.entry("freezes/id", freeze),
+            Map.entry("crews/name", MARKER + "-crew"),
+            Map.entry("knowledge/name", MARKER + "-books"),
+            Map.entry("knowledge/document", "own.txt"),
+            Map.entry("memory/scope", "agent:" + MARKER + "-scope"),
+            Map.entry("memory/id", "987654321"),
+            Map.entry("runs/conversation", "town"),
             Map.entry("searches/name", "own"),
             Map.entry("keys/id", key),
             Map.entry("hooks/name", MARKER + "-hook"),
@@ -283,6 +296,11 @@ final class Seeds {
           case "POST /mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
           case "PUT /v1/agents/{name}" -> "{model: scripted/x, script: [{reply: x}]}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
+          case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";
+          case "POST /v1/agents/{name}/sessions/{session}/rewind" -> "{through: none}";
+          case "POST /v1/agents/{name}/sessions/{session}/mailbox" -> "{action: resume}";
+          case "POST /v1/memory/{scope}", "POST /v1/runs/{id}/conversations/{conversation}" ->
+              "{text: own}";
           case "PUT /v1/budgets/{name}" -> "{scope: 'tool:own', limits: {calls: 1}}";
           case "POST /v1/freezes" -> "{scope: 'tool:own', reason: why}";
           case "POST /v1/keys" -> "{principal: 'service:own'}";

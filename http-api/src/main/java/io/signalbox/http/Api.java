@@ -45,6 +45,7 @@ final class Api {
                 settings.pollMost()),
             settings.hooks(),
             doors.blobs(),
+            doors.commons(),
             doors.audit(),
             doors.tools());
     return Stream.of(

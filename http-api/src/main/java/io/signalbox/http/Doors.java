@@ -7,6 +7,7 @@ import io.signalbox.http.wire.Door;
 import io.signalbox.protocol.Aside;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -44,6 +45,7 @@ public record Doors(
     ActorRef<LinkCommand> links,
     Archive audit,
     Blobs blobs,
+    Commons commons,
     ToolHealth.Board tools,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,

@@ -24,6 +24,8 @@ tags:
   - {name: mcp, description: The Model Context Protocol}
   - {name: guardrails}
   - {name: agents}
+  - {name: crews}
+  - {name: memory}
   - {name: keys, description: Needs the role admin}
   - {name: audit, description: Needs the role admin}
 
@@ -1159,6 +1161,212 @@ paths:
                   run: {type: string}
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/events:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: followSession
+      summary: "Words, thoughts, tool calls and replies from a place on; as text/event-stream live"
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
+      responses:
+        "200": {description: Events, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/export:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: exportSession
+      summary: "All facts of a session, uncut"
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: Facts, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/fork:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    post:
+      operationId: forkSession
+      summary: "A new session that remembers this one through the message with that key, or all of it"
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [session], properties: {session: {$ref: "#/components/schemas/Name"}, through: {type: string}}}}}}
+      responses:
+        "200": {description: The session, content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/rewind:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    post:
+      operationId: rewindSession
+      summary: "Go on as after the message with that key; the journal keeps all"
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [through], properties: {through: {type: string}}}}}}
+      responses:
+        "200": {description: The session, content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/mailbox:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getMailbox
+      summary: "The messages that are not answered yet"
+      tags: [agents]
+      responses:
+        "200": {description: The mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: steerMailbox
+      summary: "Pause or resume, or step, edit or drop the message with that key"
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [action], properties: {action: {enum: [pause, resume, step, edit, drop]}, key: {type: string}, message: {type: string}}}}}}
+      responses:
+        "200": {description: The mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/mailboxes:
+    get:
+      operationId: listMailboxes
+      summary: "Sessions that are paused or hold undelivered messages, the oldest 500"
+      tags: [agents]
+      responses:
+        "200": {description: Mailboxes, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews:
+    get:
+      operationId: listCrews
+      summary: "All crews"
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: Crews, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getCrew
+      summary: "A crew"
+      tags: [crews]
+      responses:
+        "200": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putCrew
+      summary: "Compile a crew to the next version of the workflow crews/NAME"
+      tags: [crews]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CrewDefinition"}}}}
+      responses:
+        "200": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "201": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteCrew
+      summary: "Delete all versions of its workflow"
+      tags: [crews]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/conversations/{conversation}:
+    parameters: [{$ref: "#/components/parameters/RunId"}, {name: conversation, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: followConversation
+      summary: "What was said after a position; as text/event-stream live until the run ends"
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
+      responses:
+        "200": {description: Remarks, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Remark"}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: say
+      summary: "Say something; members hear it before their next model call"
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [text], properties: {text: {type: string}, to: {type: string}}}}}}
+      responses:
+        "201": {description: Its position, content: {application/json: {schema: {type: object, required: [position], properties: {position: {type: integer}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/memory:
+    get:
+      operationId: listScopes
+      summary: "The scopes that the caller may read"
+      tags: [memory]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: Scopes, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/memory/{scope}:
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}]
+    get:
+      operationId: searchMemory
+      summary: "The best for a query, or without one the newest"
+      tags: [memory]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: query, in: query, schema: {type: string}}, {name: recency, in: query, schema: {type: number, minimum: 0, maximum: 1}}]
+      responses:
+        "200": {description: Memories, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: remember
+      summary: "Add or correct one memory, or up to 500"
+      tags: [memory]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/Note"}, {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Note"}}}}]}}}}
+      responses:
+        "201": {description: Kept, content: {application/json: {schema: {type: object, properties: {id: {type: integer}, ids: {type: array, items: {type: integer}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: forgetScope
+      summary: "Forget all of a scope"
+      tags: [memory]
+      responses:
+        "200": {description: How many, content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/memory/{scope}/{id}:
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}]
+    delete:
+      operationId: forget
+      summary: "Forget a memory, and those that it has superseded"
+      tags: [memory]
+      responses:
+        "200": {description: How many, content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/knowledge/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getKnowledge
+      summary: "Its sources, and how each document fared"
+      tags: [memory]
+      responses:
+        "200": {description: The knowledge, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putKnowledge
+      summary: "Name its sources; they are read in the background"
+      tags: [memory]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeSources"}}}}
+      responses:
+        "200": {description: The knowledge, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteKnowledge
+      summary: "Forget all of it"
+      tags: [memory]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/knowledge/{name}/documents/{document}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {name: document, in: path, required: true, schema: {type: string}}]
+    put:
+      operationId: uploadDocument
+      summary: "Text, Markdown, HTML, PDF or Office, in the place of a document of that name"
+      tags: [memory]
+      requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses:
+        "200": {description: The document, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeDocument"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: removeDocument
+      summary: "Forget an uploaded document"
+      tags: [memory]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
 
   /v1/budgets:
     get:
@@ -2275,7 +2483,24 @@ components:
           properties:
             modelCalls: {type: integer, minimum: 1, maximum: 100, default: 12}
             maxOutputTokens: {type: integer, minimum: 1, maximum: 1000000, default: 4096}
+            hops: {type: integer}
+            tokens: {type: integer}
+            money: {type: number, description: "Dollars"}
+            repairs: {type: integer}
         script: {description: The replies of the scripted provider}
+        fallbacks: {type: array, items: {type: string}}
+        handoffs: {type: array, items: {type: string}}
+        messages: {type: array, items: {type: string}}
+        topics: {type: array, items: {type: string}}
+        memory: {type: array, items: {type: string}}
+        record: {type: string}
+        knowledge: {type: array, items: {type: string}}
+        guardrails: {type: array, items: {type: string}}
+        window: {type: object, properties: {exchanges: {type: integer}, summarise: {type: boolean}, pin: {type: boolean}}}
+        whenBusy: {enum: [queue, interrupt, reject]}
+        planning: {type: boolean}
+        stream: {type: boolean}
+        stopLoops: {type: boolean}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     AgentPage:
       type: object
@@ -2301,6 +2526,162 @@ components:
               tool: {type: string}
               metadata: {}
         usage: {$ref: "#/components/schemas/Usage"}
+    Mailbox:
+      type: object
+      required: [paused, messages]
+      properties:
+        paused: {type: boolean}
+        messages: {type: array, items: {$ref: "#/components/schemas/Letter"}}
+    Letter:
+      type: object
+      required: [key, run, kind, state, message, cut]
+      properties:
+        key: {type: string}
+        run: {type: string}
+        kind: {enum: [message, ask, tell, handoff]}
+        from: {type: string}
+        state: {enum: [waiting, working, undelivered]}
+        message: {type: string}
+        cut: {type: boolean}
+        why: {type: string}
+    HaltedMailbox:
+      type: object
+      required: [agent, session, why, since]
+      properties:
+        agent: {type: string}
+        session: {type: string}
+        why: {enum: [paused, undelivered]}
+        since: {type: string, format: date-time}
+    CrewDefinition:
+      type: object
+      required: [members]
+      properties:
+        description: {type: string}
+        process: {enum: [sequential, parallel, graph, hierarchical, orchestrator, round-robin, selector, swarm, debate]}
+        members: {type: array, items: {oneOf: [{type: string}, {$ref: "#/components/schemas/CrewMember"}]}}
+        tasks: {type: array, items: {$ref: "#/components/schemas/CrewTask"}}
+        manager: {type: string}
+        selector: {type: object, properties: {agent: {type: string}, expression: {type: string}}}
+        rounds: {type: integer}
+        vote: {type: object, properties: {by: {enum: [majority, weighted, judge]}, options: {type: array, items: {type: string}}, judge: {type: string}}}
+        messages: {type: boolean, description: "Whether its agents may ask and tell each other"}
+        until: {$ref: "#/components/schemas/CrewEnd"}
+        maxTurns: {type: integer}
+        stopLoops: {type: boolean}
+    Crew: {allOf: [{$ref: "#/components/schemas/CrewDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
+    CrewMember:
+      type: object
+      properties:
+        agent: {type: string}
+        person: {type: string, description: "user:ID or role:NAME"}
+        crew: {type: string}
+        description: {type: string}
+        weight: {type: integer}
+        handoffs: {type: array, items: {type: string}}
+        notify: {type: array, items: {type: string}}
+    CrewTask:
+      type: object
+      required: [name, description]
+      properties:
+        name: {type: string}
+        member: {type: string}
+        description: {type: string}
+        expected: {type: string}
+        output: {type: object}
+        context: {type: array, items: {type: string}}
+        after: {type: array, items: {type: string}}
+        if: {type: string}
+        back: {type: object, required: [to, when], properties: {to: {type: string}, when: {type: string}}}
+        accept: {$ref: "#/components/schemas/CrewCheck"}
+    CrewCheck:
+      type: object
+      properties:
+        expression: {type: string}
+        tool: {type: string}
+        agent: {type: string}
+        person: {type: string}
+        attempts: {type: integer, description: "Of a task"}
+        schema: {type: object, description: "Of a finish"}
+    CrewEnd:
+      type: object
+      properties:
+        messages: {type: integer}
+        text: {type: string}
+        tokens: {type: integer}
+        time: {type: string}
+        handoff: {type: string}
+        budget: {type: number, description: "Dollars"}
+        expression: {type: string}
+        finish: {$ref: "#/components/schemas/CrewCheck"}
+        any: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
+        all: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
+        not: {$ref: "#/components/schemas/CrewEnd"}
+    Remark:
+      type: object
+      required: [position, at, key, kind, by, text]
+      properties:
+        position: {type: integer}
+        at: {type: string, format: date-time}
+        key: {type: string}
+        kind: {enum: [say, reply, handoff, ask, tell, answer]}
+        by: {type: string}
+        to: {type: string}
+        text: {type: string}
+        data: {}
+        session: {type: string}
+    Note:
+      type: object
+      required: [text]
+      properties:
+        text: {type: string, maxLength: 16000}
+        by: {type: string}
+        at: {type: string, format: date-time}
+        trust: {enum: [trusted, untrusted]}
+        episode: {type: string}
+        about: {type: string}
+        importance: {type: number, minimum: 0, maximum: 1}
+        supersedes: {type: integer}
+        keep: {type: string, description: "ISO 8601 duration"}
+    Memory:
+      type: object
+      required: [scope, id, text, by, at, trust, importance, source, contradicts]
+      properties:
+        scope: {type: string}
+        id: {type: integer}
+        text: {type: string}
+        by: {type: string}
+        at: {type: string, format: date-time}
+        trust: {enum: [trusted, untrusted]}
+        episode: {type: string}
+        about: {type: string}
+        importance: {type: number}
+        source: {type: object, properties: {run: {type: string}, number: {type: integer}, addedBy: {type: string}, document: {type: string}, page: {type: integer}, heading: {type: string}}}
+        supersededBy: {type: integer}
+        expires: {type: string, format: date-time}
+        contradicts: {type: array, items: {type: object, required: [id, text, trust], properties: {id: {type: integer}, text: {type: string}, trust: {enum: [trusted, untrusted]}}}}
+        score: {type: number}
+    KnowledgeSources:
+      type: object
+      properties:
+        folders: {type: array, items: {type: string}}
+        urls: {type: array, items: {type: string}}
+        every: {type: string, description: "ISO 8601 duration; PT10M if absent"}
+    Knowledge:
+      type: object
+      required: [name, sources, documents]
+      properties:
+        name: {type: string}
+        sources: {$ref: "#/components/schemas/KnowledgeSources"}
+        lookedAt: {type: string, format: date-time}
+        documents: {type: array, items: {$ref: "#/components/schemas/KnowledgeDocument"}}
+    KnowledgeDocument:
+      type: object
+      required: [name, passages, readAt]
+      properties:
+        name: {type: string}
+        passages: {type: integer}
+        readAt: {type: string, format: date-time}
+        trouble: {type: string}
     Budget:
       type: object
       properties:

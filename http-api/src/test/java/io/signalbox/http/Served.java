@@ -92,6 +92,7 @@ final class Served {
         KIT.spawn(FakeLinks.create()),
         new FakeArchive(),
         new BlobsInMemory(),
+        NoCommons.ONE,
         (_, _) -> Optional.empty(),
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

@@ -46,6 +46,7 @@ class StrangersTest {
             doors.links(),
             doors.audit(),
             doors.blobs(),
+            doors.commons(),
             doors.tools(),
             doors.prometheus(),
             doors.health(),

@@ -10,6 +10,7 @@ import io.signalbox.runtime.definition.ResourceFolders;
 import io.signalbox.runtime.event.EventSettings;
 import io.signalbox.runtime.expression.ExpressionLimits;
 import io.signalbox.runtime.lifecycle.LifecycleSettings;
+import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.notify.NotifySettings;
 import io.signalbox.runtime.quota.QuotaSettings;
 import io.signalbox.runtime.retention.RetentionSettings;
@@ -43,7 +44,8 @@ public record RuntimeSettings(
     QuotaSettings quota,
     AuditSettings audit,
     TokenSettings tokens,
-    SessionSettings sessions) {
+    SessionSettings sessions,
+    MemorySettings memories) {
 
   /** From {@code signalbox.runtime}. */
   public static RuntimeSettings from(Config runtime) {
@@ -92,7 +94,8 @@ public record RuntimeSettings(
         QuotaSettings.from(runtime.getConfig("quota")),
         AuditSettings.from(runtime.getConfig("audit")),
         TokenSettings.from(runtime.getConfig("tokens")),
-        SessionSettings.from(runtime.getConfig("sessions")));
+        SessionSettings.from(runtime.getConfig("sessions")),
+        MemorySettings.from(runtime.getConfig("memories")));
   }
 
   private static BeyondBounds beyond(Config beyond) {

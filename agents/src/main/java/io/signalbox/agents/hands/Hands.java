@@ -45,7 +45,7 @@ public final class Hands extends AbstractBehavior<Perform> {
       ActorContext<Perform> context,
       HandsSettings settings,
       McpServers servers,
-      Hand connector,
+      Hand cluster,
       RunDoor runs,
       Accounts accounts,
       Watch watch,
@@ -54,7 +54,7 @@ public final class Hands extends AbstractBehavior<Perform> {
       Places places) {
     super(context);
     this.accounts = accounts;
-    this.toolbox = Toolbox.open(settings, servers, connector, InstantSource.system());
+    this.toolbox = Toolbox.open(settings, servers, cluster, InstantSource.system());
     toolbox.prepare();
     this.atOnce = atOnce;
     atOnce.with(Optional.of(toolbox));
@@ -66,11 +66,11 @@ public final class Hands extends AbstractBehavior<Perform> {
 
   public static Behavior<Perform> create(
       HandsSettings settings, RunDoor runs, Accounts accounts, Watch watch, Fuses fuses) {
-    Hand connector = _ -> new Outcome.Unknown("no connectors are within reach here");
+    Hand cluster = _ -> new Outcome.Unknown("no connectors are within reach here");
     return create(
         settings,
         McpServers.none(),
-        connector,
+        cluster,
         runs,
         accounts,
         watch,
@@ -82,14 +82,14 @@ public final class Hands extends AbstractBehavior<Perform> {
   /**
    * The same with servers of the Model Context Protocol and connectors within reach.
    *
-   * @param connector the hand for tools that a connector carries out
+   * @param cluster the hand for tools that need the cluster: its own, and those of connectors
    * @param atOnce may use these hands' tools as long as they are open
    * @param places one for each call under way
    */
   public static Behavior<Perform> create(
       HandsSettings settings,
       McpServers servers,
-      Hand connector,
+      Hand cluster,
       RunDoor runs,
       Accounts accounts,
       Watch watch,
@@ -99,8 +99,7 @@ public final class Hands extends AbstractBehavior<Perform> {
     return Behaviors.setup(
         context ->
             new Hands(
-                context, settings, servers, connector, runs, accounts, watch, fuses, atOnce,
-                places));
+                context, settings, servers, cluster, runs, accounts, watch, fuses, atOnce, places));
   }
 
   /** The tools that come with the gateway. */

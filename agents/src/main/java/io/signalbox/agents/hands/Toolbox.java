@@ -22,6 +22,7 @@ import io.signalbox.agents.hands.web.Wire;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Duration;
@@ -48,9 +49,9 @@ public final class Toolbox implements AutoCloseable {
   private final Hand sqlTool;
   private final Hand process;
   private final Hand mcp;
-  private final Hand connector;
+  private final Hand cluster;
 
-  private Toolbox(HandsSettings settings, McpServers servers, Hand connector, InstantSource clock) {
+  private Toolbox(HandsSettings settings, McpServers servers, Hand cluster, InstantSource clock) {
     this.clock = clock;
     this.wire = new Wire(settings.web(), settings.egress(), clock);
     this.datasources = new Datasources(settings.datasources(), settings.gateway());
@@ -62,7 +63,7 @@ public final class Toolbox implements AutoCloseable {
     this.httpTool = new HttpToolHand(wire, settings.credentials());
     this.process = new ProcessHand(settings.processes(), clock);
     this.mcp = new McpHand(servers);
-    this.connector = connector;
+    this.cluster = cluster;
     this.sqlTool = new SqlHand(datasources, clock, settings.web().maxResponseBytes());
   }
 
@@ -75,11 +76,11 @@ public final class Toolbox implements AutoCloseable {
    * One that reaches servers of the Model Context Protocol, which it does not close, and into
    * private networks.
    *
-   * @param connector the hand for tools that a connector carries out
+   * @param cluster the hand for tools that need the cluster: its own, and those of connectors
    */
   static Toolbox open(
-      HandsSettings settings, McpServers servers, Hand connector, InstantSource clock) {
-    return new Toolbox(settings, servers, connector, clock);
+      HandsSettings settings, McpServers servers, Hand cluster, InstantSource clock) {
+    return new Toolbox(settings, servers, cluster, clock);
   }
 
   private static Outcome unconnected(Perform order) throws Setback {
@@ -170,8 +171,8 @@ public final class Toolbox implements AutoCloseable {
       throw Setback.invalid("a call of kind " + order.kind().text() + " is not for the hands");
     }
     var tool = order.tool().get();
-    if (tool.connector().isPresent()) {
-      return connector;
+    if (tool.connector().isPresent() || OwnTools.is(tool)) {
+      return cluster;
     }
     return switch (tool.kind()) {
       case "http" -> httpTool;

@@ -21,4 +21,9 @@ interface Format {
   default Optional<ObjectNode> instead(ObjectNode refused, String words) {
     return Optional.empty();
   }
+
+  /** Makes a request one for a stream. */
+  default ObjectNode streamed(ObjectNode body) {
+    return body.put("stream", true);
+  }
 }

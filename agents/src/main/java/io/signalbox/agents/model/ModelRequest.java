@@ -4,13 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * All a model needs to go on with a message.
  *
  * @param tenant who asks
  * @param call number of this model call within the message, from 1
- * @param message and {@code data}: the message itself, for scripts; {@code lines} say it in words
+ * @param cues for scripts what {@code lines} say in words: {@code message}, {@code data}, {@code
+ *     turn}, {@code heard}, {@code result}
+ * @param live who follows the answer as it comes
  */
 public record ModelRequest(
     String tenant,
@@ -19,8 +22,8 @@ public record ModelRequest(
     String system,
     List<Line> lines,
     int call,
-    String message,
-    JsonNode data) {
+    JsonNode cues,
+    Optional<Utterance> live) {
   public ModelRequest {
     tools = List.copyOf(tools);
     lines = List.copyOf(lines);

@@ -178,11 +178,20 @@ record OpenAiFormat(String host) implements Format {
   @Override
   public Optional<ObjectNode> instead(ObjectNode refused, String words) {
     ObjectNode other = refused.deepCopy();
+    if (words.contains("stream_options") && other.remove("stream_options") != null) {
+      return Optional.of(other);
+    }
     boolean old = refused.has(OLD_LIMIT);
     if (words.contains(NEW_LIMIT)) {
       JsonNode most = other.remove(old ? OLD_LIMIT : NEW_LIMIT);
       return Optional.of(other.set(old ? NEW_LIMIT : OLD_LIMIT, most));
     }
     return Attached.without(other, words);
+  }
+
+  @Override
+  public ObjectNode streamed(ObjectNode body) {
+    body.putObject("stream_options").put("include_usage", true);
+    return body.put("stream", true);
   }
 }

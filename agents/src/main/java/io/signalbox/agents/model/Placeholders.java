@@ -12,13 +12,19 @@ import java.util.regex.Pattern;
  * Fills {@code {{message}}}, {@code {{data}}} and {@code {{data.some.path.0}}} in a script. A text
  * that is nothing but one placeholder becomes the value itself, whatever its type.
  */
-record Placeholders(JsonNode values) {
+public record Placeholders(JsonNode values) {
   private static final Pattern PLACE = Pattern.compile("\\{\\{\\s*([\\w.\\-]+)\\s*}}");
 
-  static Placeholders of(String message, JsonNode data) {
-    ObjectNode values = Json.object().put("message", message);
-    values.set("data", data);
-    return new Placeholders(values);
+  /** Instructions with the message's data in their places; all else stays as it stands. */
+  public static String over(JsonNode data, String text) {
+    Placeholders places = new Placeholders(Json.object().set("data", data));
+    return PLACE
+        .matcher(text)
+        .replaceAll(
+            place -> {
+              JsonNode value = places.find(place.group(1));
+              return Matcher.quoteReplacement(value.isMissingNode() ? place.group() : text(value));
+            });
   }
 
   /** Thrown for a placeholder without a value. */
@@ -68,6 +74,14 @@ record Placeholders(JsonNode values) {
   }
 
   private JsonNode value(String path) {
+    JsonNode found = find(path);
+    if (found.isMissingNode()) {
+      throw new Missing(path);
+    }
+    return found;
+  }
+
+  private JsonNode find(String path) {
     JsonNode value = values;
     for (String part : path.split("\\.", -1)) {
       value =
@@ -75,9 +89,7 @@ record Placeholders(JsonNode values) {
               ? value.path(Integer.parseInt(part))
               : value.path(part);
     }
-    if (value.isMissingNode()) {
-      throw new Missing(path);
-    }
+
     return value;
   }
 }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Instant;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class Provider implements Model {
     }
     ToolNames names = ToolNames.of(request.tools().stream().map(ToolDefinition::name).toList());
     try {
-      HttpResponse<String> response = asked(format.body(request, names));
+      HttpResponse<String> response = asked(format.body(request, names), request.live());
       return isRefusal(response) ? refused(response) : understood(response.body(), request, names);
     } catch (Setback e) {
       return e.outcome() instanceof Outcome.Failed no
@@ -66,8 +67,10 @@ final class Provider implements Model {
   }
 
   /** Asks a second time where a server only minds how it was asked; a refusal costs nothing. */
-  private HttpResponse<String> asked(ObjectNode body) throws IOException, Setback {
-    HttpResponse<String> first = send(body);
+  private HttpResponse<String> asked(ObjectNode whole, Optional<Utterance> live)
+      throws IOException, Setback {
+    ObjectNode body = live.isPresent() ? format.streamed(whole) : whole;
+    HttpResponse<String> first = send(body, live);
     if (first.statusCode() != 400 && first.statusCode() != 422) {
       return first;
     }
@@ -75,13 +78,26 @@ final class Provider implements Model {
     if (other.isEmpty()) {
       return first;
     }
-    HttpResponse<String> second = send(other.get());
+    HttpResponse<String> second = send(other.get(), live);
     return second.statusCode() == first.statusCode() ? first : second;
   }
 
-  private HttpResponse<String> send(ObjectNode body) throws IOException, Setback {
+  private HttpResponse<String> send(ObjectNode body, Optional<Utterance> live)
+      throws IOException, Setback {
     Map<String, String> headers = format.headers(settings.apiKey());
-    return wire.post(settings.at(format.path()), headers, body.toString());
+    Optional<Pieces> pieces = live.map(Pieces::new);
+    HttpResponse<String> response =
+        wire.post(
+            settings.at(format.path()),
+            headers,
+            body.toString(),
+            pieces
+                .map(it -> BodyHandlers.fromLineSubscriber(it, Pieces::joined, null))
+                .orElseGet(BodyHandlers::ofString));
+    if (pieces.filter(Pieces::broken).isPresent()) {
+      throw Setback.failed("communication", 502, "the stream ended before the answer did");
+    }
+    return response;
   }
 
   private static boolean isRefusal(HttpResponse<String> response) {

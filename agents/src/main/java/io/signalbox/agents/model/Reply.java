@@ -110,6 +110,11 @@ record Reply(
   private ObjectNode metadata(String provider, ModelRequest request) {
     var metadata = Json.object().put("provider", provider).put("scripted", false);
     metadata.put("model", about.path("model").asText(request.model()));
+    request
+        .live()
+        .map(Utterance::thoughts)
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> metadata.put("thoughts", it));
     finish.ifPresent(reason -> metadata.put("finishReason", reason.name()));
     if (about.path("id").isTextual()) {
       metadata.set("responseId", about.get("id"));

@@ -23,6 +23,10 @@ final class ScriptedModel implements Model {
   @Override
   public ModelAnswer ask(ModelRequest request) {
     JsonNode script = request.agent().script().orElse(Json.MAPPER.createArrayNode());
+    if (script.has("turns")) { // a list for each message of a session; the last one stays
+      JsonNode turns = script.get("turns");
+      script = turns.path(Math.min(request.cues().path("turn").asInt(), turns.size()) - 1);
+    }
     if (!script.isArray() || script.isEmpty()) {
       return new ModelAnswer.Failed(
           422, "agent %s has no script: a list of replies".formatted(request.agent().name()));
@@ -34,7 +38,7 @@ final class ScriptedModel implements Model {
     }
     JsonNode entry = script.get(request.call() - 1);
     try {
-      return play(entry, Placeholders.of(request.message(), request.data()), metadata(request));
+      return play(entry, new Placeholders(request.cues()), metadata(request));
     } catch (Placeholders.Missing e) {
       return new ModelAnswer.Failed(422, e.what());
     }

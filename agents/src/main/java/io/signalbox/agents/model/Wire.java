@@ -10,6 +10,7 @@ import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
@@ -38,7 +39,8 @@ final class Wire {
   }
 
   /** Blocks; gives up when its thread is interrupted. */
-  HttpResponse<String> post(URI to, Map<String, String> headers, String json)
+  HttpResponse<String> post(
+      URI to, Map<String, String> headers, String json, BodyHandler<String> body)
       throws IOException, Setback {
     var request =
         HttpRequest.newBuilder(to)
@@ -48,7 +50,7 @@ final class Wire {
             .POST(BodyPublishers.ofString(json));
     headers.forEach(request::header);
     try (Egress.Pass _ = egress.pass(to)) {
-      return http.send(request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), maxBytes));
+      return http.send(request.build(), BodyHandlers.limiting(body, maxBytes));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CancellationException("the model call was given up");

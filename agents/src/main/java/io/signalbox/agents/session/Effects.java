@@ -11,8 +11,23 @@ final class Effects {
   static List<SessionEffect> of(SessionState after, List<SessionFact> facts) {
     Stream<SessionEffect> told = facts.stream().flatMap(fact -> told(after, fact));
     boolean asks = facts.stream().anyMatch(SessionFact.ModelAsked.class::isInstance);
-    boolean wants = facts.stream().anyMatch(SessionFact.ModelReplied.class::isInstance);
-    return Stream.concat(told, asks || wants ? inFlight(after).stream() : Stream.empty()).toList();
+    boolean wants =
+        facts.stream()
+            .anyMatch(
+                it ->
+                    it instanceof SessionFact.ModelReplied || it instanceof SessionFact.Concluded);
+    boolean settles = facts.stream().anyMatch(SessionFact.ToolSettled.class::isInstance);
+    return Stream.concat(
+            told,
+            inFlight(after).stream()
+                .filter(
+                    it ->
+                        asks
+                            || wants
+                            || (settles
+                                && it instanceof SessionEffect.RequestTool next
+                                && Exchange.sends(next.call()))))
+        .toList();
   }
 
   private static Stream<SessionEffect> told(SessionState after, SessionFact fact) {
@@ -28,6 +43,10 @@ final class Effects {
           SessionFact.ModelAsked _,
           SessionFact.ModelReplied _,
           SessionFact.ToolSettled _,
+          SessionFact.Concluded _,
+          SessionFact.Undelivered _,
+          SessionFact.Steered _,
+          SessionFact.Continued _,
           SessionFact.SessionErased _ ->
           Stream.empty();
     };
@@ -39,9 +58,12 @@ final class Effects {
   }
 
   private static Stream<SessionEffect> inFlight(Exchange exchange) {
+    if (exchange.at(SessionFact.Concluded.class).isPresent()) {
+      return Stream.of(new SessionEffect.Keep(exchange.key()));
+    }
     return exchange.awaitsModel()
         ? Stream.of(new SessionEffect.AskModel(exchange.key(), exchange.asked()))
-        : exchange.pending().stream()
+        : exchange.due().stream()
             .map(
                 call ->
                     new SessionEffect.RequestTool(exchange.received().run(), exchange.key(), call));

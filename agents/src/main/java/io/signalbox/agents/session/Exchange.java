@@ -1,21 +1,27 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Brief;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
 import io.signalbox.protocol.agent.SessionFact.ModelReplied;
 import io.signalbox.protocol.agent.SessionFact.ToolSettled;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OwnTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * One message being answered: what was asked, and what model and tools have said since.
  *
  * @param asked number of model calls begun
- * @param steps the facts {@code ModelReplied} and {@code ToolSettled} in order
+ * @param steps the facts about it in order, but for the usual {@code ModelAsked}
  */
 record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
   Exchange {
@@ -49,8 +55,121 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return asked > answers().count();
   }
 
-  Optional<ModelReplied> lastAnswer() {
-    return answers().reduce((_, last) -> last);
+  Brief brief() {
+    return received.brief().orElse(Brief.NONE);
+  }
+
+  /** Whether its sender does not wait for an answer. */
+  boolean told() {
+    return brief().hop().filter(it -> it.kind().equals("tell")).isPresent();
+  }
+
+  Optional<String> sender() {
+    return brief().hop().map(it -> it.from().session().agent());
+  }
+
+  /** Whether it is a turn in a conversation, which remembers it in place of the session. */
+  boolean aloud() {
+    return brief().floor().isPresent() && brief().hop().isEmpty();
+  }
+
+  /** The newest step, if it is of this kind. */
+  <T extends SessionFact> Optional<T> at(Class<T> kind) {
+    return steps.isEmpty()
+        ? Optional.empty()
+        : Optional.of(steps.getLast()).filter(kind::isInstance).map(kind::cast);
+  }
+
+  boolean undelivered() {
+    return at(SessionFact.Undelivered.class).isPresent();
+  }
+
+  /** Whether an operator has let it go on, and it has not yet. */
+  boolean stepped() {
+    return at(SessionFact.Steered.class).isPresent() && !awaitsModel();
+  }
+
+  boolean working() {
+    return asked > 0 && !undelivered() && !stepped();
+  }
+
+  /** What a model call was for, where not for the reply. */
+  Optional<String> purpose(int call) {
+    return steps.stream()
+        .flatMap(
+            it ->
+                it instanceof SessionFact.ModelAsked ask && ask.call() == call
+                    ? ask.purpose().stream()
+                    : Stream.empty())
+        .findFirst();
+  }
+
+  /** The answers that count against its limits: those since an operator last let it go on. */
+  List<ModelReplied> lately() {
+    return steps.reversed().stream()
+        .takeWhile(it -> !(it instanceof SessionFact.Steered))
+        .filter(ModelReplied.class::isInstance)
+        .map(ModelReplied.class::cast)
+        .toList()
+        .reversed();
+  }
+
+  /** The first of the agent's models that has not failed. */
+  Optional<String> model() {
+    return Stream.concat(
+            Stream.of(received.agent().model()), received.agent().abilities().fallbacks().stream())
+        .skip(
+            lately().stream()
+                .filter(
+                    it -> it.answer() instanceof ModelAnswer.Failed && purpose(it.call()).isEmpty())
+                .count())
+        .findFirst();
+  }
+
+  /** A tool call and what came of it. */
+  record Settled(ModelAnswer.Call call, Outcome outcome) {}
+
+  List<Settled> settled() {
+    List<ModelAnswer.Call> all = calls();
+    return steps.stream()
+        .flatMap(
+            step ->
+                step instanceof ToolSettled it
+                    ? all.stream()
+                        .filter(call -> call.id().equals(it.callId()))
+                        .map(call -> new Settled(call, it.outcome()))
+                    : Stream.empty())
+        .toList();
+  }
+
+  /** The gateway's own tool of this name, if it was offered. */
+  Optional<ToolDefinition> offered(String tool) {
+    return received.tools().stream()
+        .filter(it -> it.name().equals(tool) && OwnTools.is(it))
+        .findFirst();
+  }
+
+  /** What its tools gave, in words. */
+  String findings() {
+    return settled().stream()
+        .filter(it -> !it.call().tool().equals(OwnTools.HANDOFF))
+        .map(
+            it ->
+                it.call().tool()
+                    + " "
+                    + it.call().arguments()
+                    + ": "
+                    + (it.call().tool().equals(OwnTools.ASK)
+                            && it.outcome() instanceof Outcome.Succeeded ok
+                        ? ok.result().path("message")
+                        : Words.of(it.outcome())))
+        .collect(Collectors.joining("\n"));
+  }
+
+  long repeated() {
+    return steps.stream()
+        .filter(it -> it instanceof SessionFact.ModelAsked ask && ask.again())
+        .count();
   }
 
   Stream<ModelReplied> answers() {
@@ -78,10 +197,35 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
 
   /** How many texts were sent back to the model, since this is only looked at before replying. */
   long texts() {
-    return answers().filter(reply -> reply.answer() instanceof ModelAnswer.Text).count();
+    return lately().stream()
+        .filter(
+            reply -> reply.answer() instanceof ModelAnswer.Text && purpose(reply.call()).isEmpty())
+        .count();
   }
 
   Usage usage() {
-    return answers().map(reply -> reply.answer().usage()).reduce(Usage.NONE, Usage::plus);
+    return steps.stream().map(SessionFact::drawn).reduce(Usage.NONE, Usage::plus);
+  }
+
+  /**
+   * Those pending that may be asked for now: messages that may reach the same agent go one after
+   * the other.
+   */
+  List<ModelAnswer.Call> due() {
+    List<ModelAnswer.Call> all = pending();
+    return all.stream()
+        .filter(
+            call -> all.stream().takeWhile(it -> !it.equals(call)).noneMatch(it -> meet(it, call)))
+        .toList();
+  }
+
+  static boolean sends(ModelAnswer.Call call) {
+    return OwnTools.isMessage(call.tool());
+  }
+
+  private static boolean meet(ModelAnswer.Call one, ModelAnswer.Call other) {
+    JsonNode a = one.arguments().path("to");
+    JsonNode b = other.arguments().path("to");
+    return sends(one) && sends(other) && (a.equals(b) || a.isMissingNode() || b.isMissingNode());
   }
 }

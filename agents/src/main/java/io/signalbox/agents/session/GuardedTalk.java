@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.guard.watch.Watch;
 import io.signalbox.agents.guard.watch.Withheld;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand.Converse;
 import io.signalbox.protocol.blob.Blobs;
@@ -15,20 +16,14 @@ import io.signalbox.protocol.guard.Guards;
 import io.signalbox.protocol.guard.Stage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Guardrails before a message is taken in, and before a reply is. */
 final class GuardedTalk {
-  private static final Duration FETCHING = Duration.ofSeconds(10);
+
   private static final ExecutorService THREADS = Executors.newVirtualThreadPerTaskExecutor();
 
   private final Watch watch;
@@ -60,7 +55,7 @@ final class GuardedTalk {
     Guards guards = message.guards().orElseThrow();
     String tenant = message.run().tenant();
     // large values travel as claims; they are looked at like all others
-    Converse whole = got(blobs.checkOut(tenant, message));
+    Converse whole = Patiently.get(blobs.checkOut(tenant, message));
     ObjectNode content = Json.object();
     content.set("message", words(whole));
     content.set("data", whole.data());
@@ -79,7 +74,7 @@ final class GuardedTalk {
         Optional.of(
             goesOn == content
                 ? message
-                : got(
+                : Patiently.get(
                     blobs.checkIn(
                         tenant,
                         message.looked(goesOn.path("message").asText(), goesOn.path("data"))))),
@@ -93,17 +88,9 @@ final class GuardedTalk {
         .orElseGet(() -> TextNode.valueOf(whole.message()));
   }
 
-  private static <T> T got(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().get(FETCHING.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw new CompletionException(e.getCause());
-    } catch (TimeoutException e) {
-      throw new CompletionException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CompletionException(e);
-    }
+  /** Whether a person has to see this reply first. */
+  static boolean held(JsonNode result) {
+    return found(result.path("metadata")).filter(it -> it.verdict() == Verdict.HELD).isPresent();
   }
 
   /** The model's answer as it may be taken in; who gives the result up gives the model up. */

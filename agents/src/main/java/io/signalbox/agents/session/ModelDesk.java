@@ -3,6 +3,8 @@ package io.signalbox.agents.session;
 import io.signalbox.agents.model.Model;
 import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.protocol.Backoff;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import kamon.Kamon;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +33,11 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
    *
    * @param key under which the call is counted: no other has it
    */
-  CompletableFuture<ModelAnswer> ask(String key, MessageReceived message, ModelRequest request) {
+  CompletableFuture<ModelAnswer> ask(
+      String key, MessageReceived message, Supplier<ModelRequest> prompt) {
     CompletableFuture<ModelAnswer> said = new CompletableFuture<>();
     Thread thread =
-        Thread.ofVirtual()
-            .name("model-", request.call())
-            .start(() -> answer(key, message, request, said));
+        Thread.ofVirtual().name("model").start(() -> answer(key, message, prompt, said));
     var _ =
         said.orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete((_, _) -> thread.interrupt());
@@ -45,9 +47,10 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
   private void answer(
       String key,
       MessageReceived message,
-      ModelRequest request,
+      Supplier<ModelRequest> prompt,
       CompletableFuture<ModelAnswer> said) {
     try {
+      ModelRequest request = prompt.get();
       var parent =
           message.origin().flatMap(Origin::trace).map(Traces::parent).orElseGet(Kamon::currentSpan);
       said.complete(
@@ -58,8 +61,10 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
               () -> Kamon.runWithSpan(parent, false, () -> model.ask(request))));
     } catch (CancellationException e) {
       said.cancel(false);
+    } catch (Refusing e) {
+      said.completeExceptionally(e);
     } catch (RuntimeException | Error e) {
-      LOG.error("asking {} went wrong", request.agent().model(), e);
+      LOG.error("asking {} went wrong", message.agent().model(), e);
       said.completeExceptionally(e);
     }
   }
@@ -70,6 +75,10 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
+    if (cause instanceof Refusing no) {
+      return new ModelAnswer.Failed(
+          no.refusal() instanceof Refusal.NotAllowed ? 403 : 503, no.refusal().detail());
+    }
     return cause instanceof TimeoutException
         ? new ModelAnswer.Failed(504, "no answer from the model within " + settings.modelTimeout())
         : new ModelAnswer.Failed(500, "asking the model went wrong: " + cause);

@@ -14,4 +14,7 @@ sealed interface SessionEffect {
 
   /** Nobody wants what the model is working on any more. */
   record GiveUp(String key) implements SessionEffect {}
+
+  /** The reply goes into its conversation and into memory. */
+  record Keep(String key) implements SessionEffect {}
 }

@@ -1,17 +1,21 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.agents.guard.watch.Watch;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.hands.RunDoor;
-import io.signalbox.agents.model.Model;
+import io.signalbox.agents.model.Utterance;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Patiently;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Brief;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.blob.Checking;
 import io.signalbox.protocol.blob.Claim;
+import io.signalbox.protocol.guard.Stage;
 import io.signalbox.protocol.journal.EntitySeal;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.quota.Limited;
@@ -23,6 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -37,6 +44,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
+import org.apache.pekko.persistence.typed.javadsl.EffectBuilder;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
@@ -53,6 +61,7 @@ public final class SessionEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
         SessionCommand, JournalRow<SessionTurn>, SessionState> {
   private static final SessionSnapshots SNAPSHOTS = new SessionSnapshots();
+  private static final SessionCommand LOOK = new SessionCommand.Wake(Long.MAX_VALUE);
 
   private final ActorContext<SessionCommand> context;
   private final TimerScheduler<SessionCommand> timers;
@@ -62,12 +71,16 @@ public final class SessionEntity
   private final ModelDesk desk;
   private final RunDoor runs;
   private final GuardedTalk talk;
-  private final Blobs blobs;
+  private final SessionParts parts;
   private final ActorRef<ShardCommand> shard;
   private final EntitySeal seal;
   private Optional<Asking> asking = Optional.empty();
   private Optional<String> heldBy = Optional.empty();
   private String life = "";
+  private Utterance utterance = new Utterance();
+
+  /** Whether the journal has a model call that an earlier incarnation began. */
+  private boolean inherited;
 
   /** The model call that this incarnation has under way, or waits to repeat. */
   private record Asking(String key, int call, int tries, CompletableFuture<ModelAnswer> answer) {
@@ -85,39 +98,33 @@ public final class SessionEntity
   private record Looked(SessionCommand.Converse asked, Optional<GuardedTalk.Heard> heard)
       implements SessionCommand {}
 
+  /** {@code outcome} is absent where it has to be tried again. */
+  private record Kept(String key, Optional<Outcome> outcome) implements SessionCommand {}
+
+  /** The past that a session in a fork begins with was looked for. */
+  private record Seeded(SessionCommand.Converse message, Optional<JsonNode> past)
+      implements SessionCommand {}
+
+  private record Replayed(SessionCommand.Continue order, Optional<JsonNode> past)
+      implements SessionCommand {}
+
   private enum Idle implements SessionCommand {
     IDLE
   }
 
   /** The behaviour of the session with this entity id. */
   public static Behavior<SessionCommand> create(
-      SessionId id,
-      SessionSettings settings,
-      Model model,
-      ModelAccounts accounts,
-      RunDoor runs,
-      Watch watch,
-      Blobs blobs,
-      ActorRef<ShardCommand> shard) {
+      SessionId id, SessionParts parts, ActorRef<ShardCommand> shard) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers ->
-                    new SessionEntity(
-                        context, timers, id, settings, model, accounts, runs, watch, blobs,
-                        shard)));
+            Behaviors.withTimers(timers -> new SessionEntity(context, timers, id, parts, shard)));
   }
 
   private SessionEntity(
       ActorContext<SessionCommand> context,
       TimerScheduler<SessionCommand> timers,
       SessionId id,
-      SessionSettings settings,
-      Model model,
-      ModelAccounts accounts,
-      RunDoor runs,
-      Watch watch,
-      Blobs blobs,
+      SessionParts parts,
       ActorRef<ShardCommand> shard) {
     super(
         PersistenceId.ofUniqueId("session|" + id.text()),
@@ -125,12 +132,13 @@ public final class SessionEntity
     this.context = context;
     this.timers = timers;
     this.id = id;
-    this.settings = settings;
+    this.parts = parts;
+    this.settings = parts.settings();
     this.loop = new SessionLoop(settings.maxQueue());
-    this.desk = new ModelDesk(model, accounts, settings);
-    this.runs = runs;
-    this.talk = new GuardedTalk(watch, blobs);
-    this.blobs = blobs;
+    this.desk = new ModelDesk(parts.model(), parts.accounts(), settings);
+    this.runs = parts.runs();
+    this.talk = new GuardedTalk(parts.watch(), parts.blobs());
+
     this.shard = shard;
     this.seal = new EntitySeal(Adapter.toClassic(context.getSystem()), persistenceId().id());
   }
@@ -150,6 +158,31 @@ public final class SessionEntity
       SessionState state, SessionCommand command) {
     Instant now = Instant.now();
     return switch (command) {
+      case SessionCommand.Converse it
+          when state.earlier().isEmpty()
+              && !state.erased()
+              && it.brief().flatMap(Brief::seed).isPresent() ->
+          replay(it.brief().flatMap(Brief::seed).orElseThrow(), past -> new Seeded(it, past));
+      case Seeded it -> seeded(state, it, now);
+      case SessionCommand.Continue it -> replay(it.from(), past -> new Replayed(it, past));
+      case Replayed it -> replayed(state, it, now);
+      case SessionCommand.GetMailbox it -> Effect().reply(it.replyTo(), Mailboxes.of(state));
+      case SessionCommand.Steer it ->
+          heed(
+              state,
+              Mailboxes.objection(state, it.act()),
+              () -> Mailboxes.steer(state, it.act(), now),
+              it.replyTo(),
+              now);
+      case SessionCommand.Listen it ->
+          Effect()
+              .reply(
+                  it.replyTo(),
+                  new SessionCommand.Live(
+                      lastSequenceNumber(context),
+                      asking.map(_ -> utterance.words()).orElse(""),
+                      asking.map(_ -> utterance.thoughts()).orElse("")));
+      case Kept it -> kept(state, it, now);
       case SessionCommand.Converse it when unheard(state, it) -> look(it);
       case Looked it -> looked(state, it, now);
       case SessionCommand.Converse it -> store(state, loop.converse(state, it, now), now);
@@ -157,7 +190,7 @@ public final class SessionEntity
       case SessionCommand.ToolSettled it -> store(state, loop.toolSettled(state, it, now), now);
       case SessionCommand.Abandon it -> store(state, loop.abandon(state, it, now), now);
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
-      case SessionCommand.Wake it -> wake(state, it);
+      case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
       case Said it -> said(state, it, now);
       case AskAgain it -> askAgain(state, it);
@@ -207,9 +240,14 @@ public final class SessionEntity
 
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> store(
       SessionState state, SessionLoop.Decision decision, Instant now) {
+    return stored(state, decision, now).thenNoReply();
+  }
+
+  private EffectBuilder<JournalRow<SessionTurn>, SessionState> stored(
+      SessionState state, SessionLoop.Decision decision, Instant now) {
     if (decision.facts().isEmpty()) {
       decision.effects().forEach(effect -> carryOut(state, effect));
-      return Effect().noReply();
+      return Effect().none();
     }
     SessionState after = state;
     for (var fact : decision.facts()) {
@@ -222,13 +260,103 @@ public final class SessionEntity
                 now,
                 state.digest(),
                 decision.facts(),
-                after.busy(),
-                claims.isEmpty() ? Optional.empty() : Optional.of(claims)),
+                after.active().isPresent(),
+                claims.isEmpty() ? Optional.empty() : Optional.of(claims),
+                after.halted()),
             state.digest().isEmpty());
     return Effect()
         .persist(row)
-        .thenRun(stored -> decision.effects().forEach(effect -> carryOut(stored, effect)))
-        .thenNoReply();
+        .thenRun(stored -> decision.effects().forEach(effect -> carryOut(stored, effect)));
+  }
+
+  private ReplyEffect<JournalRow<SessionTurn>, SessionState> heed(
+      SessionState state,
+      Optional<Refusal> no,
+      Supplier<SessionLoop.Decision> decision,
+      ActorRef<SessionCommand.Heeded> replyTo,
+      Instant now) {
+    return stored(state, no.isPresent() ? SessionLoop.Decision.NOTHING : decision.get(), now)
+        .thenReply(replyTo, _ -> new SessionCommand.Heeded(no));
+  }
+
+  /** Where the journal cannot be read, whoever asked asks again. */
+  private ReplyEffect<JournalRow<SessionTurn>, SessionState> replay(
+      Brief.Point point, Function<Optional<JsonNode>, SessionCommand> then) {
+    context.pipeToSelf(
+        Patiently.run(() -> Past.at(parts.commons().journals(), point)),
+        (past, failure) -> failure == null ? then.apply(past) : LOOK);
+    return Effect().noReply();
+  }
+
+  private ReplyEffect<JournalRow<SessionTurn>, SessionState> seeded(
+      SessionState state, Seeded it, Instant now) {
+    Brief.Point from = it.message().brief().flatMap(Brief::seed).orElseThrow();
+    var fact =
+        new SessionFact.Continued(
+            from.session(),
+            from.key(),
+            "run:" + it.message().run().id(),
+            it.past().orElseGet(Json::object));
+    return stored(
+            state,
+            state.earlier().isPresent()
+                ? SessionLoop.Decision.NOTHING
+                : SessionLoop.goOn(state, now, fact),
+            now)
+        .thenReply(context.getSelf(), _ -> it.message());
+  }
+
+  private ReplyEffect<JournalRow<SessionTurn>, SessionState> replayed(
+      SessionState state, Replayed it, Instant now) {
+    Brief.Point from = it.order().from();
+    return heed(
+        state,
+        it.past().isEmpty()
+            ? Optional.of(new Refusal.NotFound("the session has answered no such message"))
+            : Mailboxes.objection(state, from.session()),
+        () ->
+            SessionLoop.goOn(
+                state,
+                now,
+                new SessionFact.Continued(
+                    from.session(), from.key(), it.order().by(), it.past().orElseThrow())),
+        it.order().replyTo(),
+        now);
+  }
+
+  /** What could not be kept is tried again when the waker looks, until its run gives it up. */
+  private ReplyEffect<JournalRow<SessionTurn>, SessionState> kept(
+      SessionState state, Kept it, Instant now) {
+    return store(
+        state,
+        it.outcome()
+            .map(outcome -> SessionLoop.kept(state, it.key(), outcome, now))
+            .orElse(SessionLoop.Decision.NOTHING),
+        now);
+  }
+
+  /** The run judges a call by all that the agent has heard. */
+  private void request(SessionState state, SessionEffect.RequestTool it) {
+    Exchange exchange = state.open(it.key()).orElseThrow();
+    var heard =
+        Listening.needed(exchange)
+            ? Patiently.run(() -> parts.listening().to(exchange))
+            : CompletableFuture.completedFuture(Overheard.NOTHING);
+    // where it cannot be read, it is asked for again when the waker looks
+    var _ =
+        heard.thenAccept(
+            more ->
+                runs.tell(
+                    it.run(),
+                    new RunCommand.RequestTool(
+                        id,
+                        it.key(),
+                        it.call().id(),
+                        it.call().tool(),
+                        it.call().arguments(),
+                        Optional.of(
+                                Stream.concat(state.recalled().stream(), more.recalled()).toList())
+                            .filter(all -> !all.isEmpty()))));
   }
 
   private void carryOut(SessionState state, SessionEffect effect) {
@@ -236,11 +364,19 @@ public final class SessionEntity
       case SessionEffect.AskModel ask
           when asking.filter(it -> it.is(ask.key(), ask.call())).isPresent() -> {}
       case SessionEffect.AskModel ask -> askModel(state, ask.key(), ask.call(), 1);
-      case SessionEffect.RequestTool(var run, var key, var call) ->
-          runs.tell(
-              run,
-              new RunCommand.RequestTool(
-                  id, key, call.id(), call.tool(), call.arguments(), state.recalled()));
+      case SessionEffect.RequestTool it -> request(state, it);
+      case SessionEffect.Keep(String key) ->
+          context.pipeToSelf(
+              Patiently.run(() -> parts.keeping().keep(id, state.open(key).orElseThrow())),
+              (outcome, failure) -> {
+                if (failure != null) {
+                  context
+                      .getSystem()
+                      .log()
+                      .warn("the reply to {} cannot be kept yet", key, failure);
+                }
+                return new Kept(key, Optional.ofNullable(outcome));
+              });
       case SessionEffect.Answer it -> runs.tell(it.run(), GuardedTalk.answer(it));
       case SessionEffect.GiveUp gone -> giveUp(gone.key());
     }
@@ -263,15 +399,32 @@ public final class SessionEntity
   /** The model is told everything in full; what is kept apart is fetched first. */
   private CompletableFuture<ModelAnswer> consult(SessionState state, Exchange exchange, int tries) {
     String bill = "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), tries, life);
-    CompletableFuture<ModelAnswer> answer =
-        Checking.claims(exchange).isEmpty()
-            ? desk.ask(bill, exchange.received(), Prompt.of(state, exchange))
-            : blobs
-                .checkOut(id.tenant(), exchange)
-                .thenCompose(
-                    whole -> desk.ask(bill, exchange.received(), Prompt.of(state, whole.spelt())))
-                .toCompletableFuture();
-    return talk.listening(exchange, answer);
+    inherited = false;
+    utterance = new Utterance();
+    // words that a guardrail has to see first are not told as they come
+    Optional<Utterance> live =
+        Optional.of(utterance)
+            .filter(
+                _ ->
+                    exchange.received().agent().abilities().stream()
+                        && exchange
+                            .received()
+                            .guards()
+                            .filter(it -> it.watch(Stage.OUTPUT))
+                            .isEmpty());
+    return talk.listening(
+        exchange,
+        desk.ask(
+            bill,
+            exchange.received(),
+            () ->
+                Prompt.of(
+                    state,
+                    Patiently.get(parts.blobs().checkOut(id.tenant(), exchange)).spelt(),
+                    Listening.needed(exchange)
+                        ? parts.listening().guarded(exchange, parts.listening().to(exchange))
+                        : Overheard.NOTHING,
+                    live)));
   }
 
   private void giveUp(String key) {
@@ -329,7 +482,11 @@ public final class SessionEntity
   }
 
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> wake(
-      SessionState state, SessionCommand.Wake wake) {
+      SessionState state, SessionCommand.Wake wake, Instant now) {
+    if (inherited && asking.isEmpty()) {
+      inherited = false;
+      return store(state, SessionLoop.recovered(state, now), now);
+    }
     if (lastSequenceNumber(context) <= wake.seenAt()) {
       Effects.inFlight(state).forEach(effect -> carryOut(state, effect));
     }
@@ -404,7 +561,10 @@ public final class SessionEntity
     life = UUID.randomUUID().toString();
     asking.ifPresent(it -> it.answer().cancel(false));
     asking = Optional.empty();
-    Effects.inFlight(state).forEach(effect -> carryOut(state, effect));
+    inherited = state.active().isPresent();
+    if (inherited) {
+      context.getSelf().tell(LOOK);
+    }
   }
 
   @Override

@@ -1,10 +1,6 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.session.OutputCheck.Verdict;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Brief;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionFact;
@@ -51,6 +47,25 @@ record SessionLoop(int maxQueue) {
       Outcome not = new Outcome.Failed("authorization", 403, why, Optional.empty());
       return say(new SessionEffect.Answer(message.run(), message.key(), message.attempt(), not));
     }
+    Optional<Brief.Hop> hop = message.brief().flatMap(Brief::hop);
+    boolean told = hop.filter(it -> it.kind().equals("tell")).isPresent();
+    boolean early =
+        hop.flatMap(Brief.Hop::after)
+            .filter(it -> state.open(it).isEmpty() && state.answered(it).isEmpty())
+            .isPresent();
+    if (early || (told && state.open().size() > maxQueue)) {
+      return Decision.NOTHING; // its run has it, and says it again
+    }
+    if (!told
+        && state.busy()
+        && Steps.whenBusy(message.agent(), message.brief()).equals("reject")) {
+      return say(
+          new SessionEffect.Answer(
+              message.run(),
+              message.key(),
+              message.attempt(),
+              Steps.failed("runtime", 409, "the agent is at work on another message")));
+    }
     if (state.open().size() > maxQueue) {
       Outcome full =
           new Outcome.Failed(
@@ -74,7 +89,8 @@ record SessionLoop(int maxQueue) {
             message.claimed(),
             message.vouched(),
             message.guards(),
-            message.origin()));
+            message.origin(),
+            message.brief()));
   }
 
   Decision modelReplied(SessionState state, SessionCommand.ModelReplied reply, Instant at) {
@@ -84,13 +100,47 @@ record SessionLoop(int maxQueue) {
             .filter(exchange -> exchange.key().equals(reply.key()))
             .filter(exchange -> exchange.awaitsModel() && exchange.asked() == reply.call())
             .isPresent();
-    return awaited
-        ? goOn(
-            state,
-            at,
-            new SessionFact.ModelReplied(
-                reply.key(), reply.call(), ToolCallIds.given(reply.answer(), reply.call())))
-        : Decision.NOTHING;
+    if (!awaited) {
+      return Decision.NOTHING;
+    }
+    var replied =
+        new SessionFact.ModelReplied(
+            reply.key(), reply.call(), ToolCallIds.given(reply.answer(), reply.call()));
+    // a safe point: the answer is kept, and none of its calls has begun
+    return replied.answer() instanceof ModelAnswer.ToolCalls
+            && new Steps(state, state.active().orElseThrow()).interrupted()
+        ? goOn(state, at, replied, new SessionFact.Replied(reply.key(), Steps.INTERRUPTED))
+        : goOn(state, at, replied);
+  }
+
+  /** The session is back in memory: a model call that was under way is journalled as made again. */
+  static Decision recovered(SessionState state, Instant at) {
+    return state
+        .active()
+        .filter(Exchange::awaitsModel)
+        .map(
+            it ->
+                goOn(
+                    state,
+                    at,
+                    new SessionFact.ModelAsked(it.key(), it.asked(), it.purpose(it.asked()), true)))
+        .orElseGet(() -> new Decision(List.of(), Effects.inFlight(state)));
+  }
+
+  /** The reply is where it belongs, or never can be. */
+  static Decision kept(SessionState state, String key, Outcome outcome, Instant at) {
+    return state
+        .open(key)
+        .filter(it -> it.at(SessionFact.Concluded.class).isPresent())
+        .map(
+            it ->
+                goOn(
+                    state,
+                    at,
+                    outcome instanceof Outcome.Succeeded
+                        ? new SessionFact.Replied(key, outcome)
+                        : new Steps(state, it).fail(outcome)))
+        .orElse(Decision.NOTHING);
   }
 
   Decision toolSettled(SessionState state, SessionCommand.ToolSettled settled, Instant at) {
@@ -124,122 +174,17 @@ record SessionLoop(int maxQueue) {
     return new Decision(List.of(), List.of(effect));
   }
 
-  private static Decision goOn(SessionState state, Instant at, SessionFact first) {
+  /** These facts, and all that follows from them. */
+  static Decision goOn(SessionState state, Instant at, SessionFact... first) {
     List<SessionFact> facts = new ArrayList<>(List.of(first));
-    SessionState now = state.after(first, at);
-    for (Optional<SessionFact> next = next(now); next.isPresent(); next = next(now)) {
+    SessionState now = state;
+    for (SessionFact fact : first) {
+      now = now.after(fact, at);
+    }
+    for (Optional<SessionFact> next = Steps.next(now); next.isPresent(); next = Steps.next(now)) {
       facts.add(next.get());
       now = now.after(next.get(), at);
     }
     return new Decision(List.copyOf(facts), Effects.of(now, facts));
-  }
-
-  /** The fact that follows from the state by itself; none while the outside is awaited. */
-  private static Optional<SessionFact> next(SessionState state) {
-    return state.active().filter(exchange -> !exchange.awaitsModel()).flatMap(SessionLoop::next);
-  }
-
-  private static Optional<SessionFact> next(Exchange exchange) {
-    List<ModelAnswer.Call> pending = exchange.pending();
-    if (!pending.isEmpty()) {
-      return pending.stream().flatMap(call -> impossible(exchange, call).stream()).findFirst();
-    }
-    return Optional.of(
-        exchange.lastAnswer().map(reply -> follow(exchange, reply)).orElseGet(() -> ask(exchange)));
-  }
-
-  private static SessionFact follow(Exchange exchange, SessionFact.ModelReplied reply) {
-    return switch (reply.answer()) {
-      case ModelAnswer.ToolCalls _ -> ask(exchange);
-      case ModelAnswer.Failed failed ->
-          new SessionFact.Replied(
-              exchange.key(),
-              new Outcome.Failed(
-                  kind(failed.status()),
-                  failed.status(),
-                  failed.detail(),
-                  failed.retryAfter(),
-                  Optional.empty(),
-                  failed.limited()));
-      case ModelAnswer.Text text -> conclude(exchange, text);
-    };
-  }
-
-  private static SessionFact conclude(Exchange exchange, ModelAnswer.Text text) {
-    AgentDefinition agent = exchange.received().agent();
-    Optional<Outcome> withheld = GuardedTalk.withheld(text);
-    if (withheld.isPresent()) {
-      return new SessionFact.Replied(exchange.key(), withheld.get());
-    }
-    if (text.declined()) {
-      return fail(exchange, "validation", 422, GuardedTalk.declined(text), Optional.empty());
-    }
-    return switch (OutputCheck.check(agent.outputSchema(), text.content())) {
-      case Verdict.Fits fits -> reply(exchange, text, fits.data());
-      case Verdict.Faulty _ when exchange.texts() == 1 && mayAsk(exchange) -> ask(exchange);
-      case Verdict.Faulty faulty ->
-          fail(
-              exchange,
-              "validation",
-              422,
-              "the agent's reply does not satisfy its output schema: "
-                  + String.join("; ", faulty.faults()),
-              Optional.empty());
-    };
-  }
-
-  private static boolean mayAsk(Exchange exchange) {
-    return exchange.asked() < exchange.received().agent().limits().modelCalls();
-  }
-
-  private static SessionFact ask(Exchange exchange) {
-    return mayAsk(exchange)
-        ? new SessionFact.ModelAsked(exchange.key(), exchange.asked() + 1)
-        : fail(
-            exchange,
-            "runtime",
-            500,
-            "no final reply within %d model calls, the agent's limit for a message"
-                .formatted(exchange.asked()),
-            Optional.empty());
-  }
-
-  private static SessionFact reply(
-      Exchange exchange, ModelAnswer.Text text, Optional<JsonNode> data) {
-    ObjectNode result = Json.object().put("message", text.content());
-    data.ifPresent(value -> result.set("data", value));
-    result.set("metadata", text.metadata());
-    result.put("toolCalls", exchange.calls().size());
-    return new SessionFact.Replied(exchange.key(), new Outcome.Succeeded(result, exchange.usage()));
-  }
-
-  private static SessionFact fail(
-      Exchange exchange, String kind, int status, String detail, Optional<Duration> retryAfter) {
-    return new SessionFact.Replied(
-        exchange.key(), new Outcome.Failed(kind, status, detail, retryAfter));
-  }
-
-  private static String kind(int status) {
-    return switch (status) {
-      case 401 -> "authentication";
-      case 403 -> "authorization";
-      case 422 -> "validation";
-      default -> "communication";
-    };
-  }
-
-  /** Calls that need not trouble the run: they are answered here. */
-  private static Optional<SessionFact> impossible(Exchange exchange, ModelAnswer.Call call) {
-    if (!call.arguments().isObject()) {
-      return Optional.of(refuse(exchange, call, "the arguments are not a JSON object"));
-    }
-    return ToolCallIds.index(call.id()) > MOST_CALLS_AT_ONCE
-        ? Optional.of(refuse(exchange, call, "at most " + MOST_CALLS_AT_ONCE + " calls at once"))
-        : Optional.empty();
-  }
-
-  private static SessionFact refuse(Exchange exchange, ModelAnswer.Call call, String why) {
-    return new SessionFact.ToolSettled(
-        exchange.key(), call.id(), new Outcome.Failed("validation", 422, why, Optional.empty()));
   }
 }

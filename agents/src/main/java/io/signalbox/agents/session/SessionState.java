@@ -2,6 +2,9 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Abilities;
+import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
@@ -10,7 +13,9 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Recalled;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OwnTools;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +25,8 @@ import java.util.stream.Stream;
 /**
  * An agent's session as its journal tells it. Everything in it is bounded.
  *
+ * <p>Longer than 300 lines because every fact of a session is folded here.
+ *
  * @param digest of the last journal row; empty text before the first
  * @param open messages not answered yet, the one being worked on first
  * @param answered the newest answers, so that a repeated question is answered again
@@ -27,6 +34,8 @@ import java.util.stream.Stream;
  * @param erased whether its content is gone, and it takes no more messages
  * @param home namespaces of the first run that spoke in it, and of those above that one; runs of
  *     others would hear what is not theirs
+ * @param earlier absent until it has dealt with a message, or goes on from another session
+ * @param paused whether it begins no further message
  */
 record SessionState(
     SessionId id,
@@ -37,7 +46,9 @@ record SessionState(
     List<SessionView.Entry> transcript,
     Usage usage,
     boolean erased,
-    Optional<List<String>> home) {
+    Optional<List<String>> home,
+    Optional<Earlier> earlier,
+    boolean paused) {
   static final int MOST_ANSWERED = 256;
   static final int MOST_REMEMBERED = 20;
 
@@ -60,24 +71,74 @@ record SessionState(
       return new Recalled(
           Words.cut(vouched.orElse(message), LONGEST),
           vouched.isPresent() ? Words.cut(message, LONGEST) : "",
-          Words.cut(reply, LONGEST));
+          Words.cut(reply, LONGEST),
+          false);
     }
   }
 
   /** What the agent is reminded of when it is asked. */
-  Optional<List<Recalled>> recalled() {
-    return memory.isEmpty()
-        ? Optional.empty()
-        : Optional.of(memory.stream().map(Remembered::recalled).toList());
+  List<Recalled> recalled() {
+    Stream<Recalled> older =
+        Stream.of(before().text())
+            .filter(it -> !it.isEmpty())
+            .map(it -> new Recalled("", Words.cut(it, 4_000), "", false));
+    return Stream.concat(
+            older,
+            memory.stream()
+                .skip(Math.max(0, memory.size() - MOST_REMEMBERED))
+                .map(Remembered::recalled))
+        .toList();
+  }
+
+  Earlier before() {
+    return earlier.orElse(Earlier.NOTHING);
+  }
+
+  /** The exchanges that a summary is to take the place of. */
+  List<Remembered> older() {
+    return memory.subList(0, (memory.size() + 1) / 2);
+  }
+
+  /** Why an operator has to look at the mailbox, if so. */
+  Optional<String> halted() {
+    return open.stream().anyMatch(Exchange::undelivered)
+        ? Optional.of("undelivered")
+        : Optional.of("paused").filter(_ -> paused);
   }
 
   static SessionState empty(SessionId id) {
     return new SessionState(
-        id, "", List.of(), List.of(), List.of(), List.of(), Usage.NONE, false, Optional.empty());
+        id,
+        "",
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        Usage.NONE,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   Optional<Exchange> active() {
-    return open.stream().findFirst();
+    return open.stream()
+        .filter(Exchange::working)
+        .findFirst()
+        .or(() -> open.stream().filter(Exchange::stepped).findFirst())
+        .or(() -> next().findFirst());
+  }
+
+  /** Those that may be begun; none overtakes an undelivered one of its sender. */
+  Stream<Exchange> next() {
+    return open.stream()
+        .filter(
+            it ->
+                !paused
+                    && it.asked() == 0
+                    && open.stream()
+                        .noneMatch(
+                            other -> other.undelivered() && other.sender().equals(it.sender())));
   }
 
   Optional<Exchange> open(String key) {
@@ -106,7 +167,9 @@ record SessionState(
         state.transcript,
         state.usage,
         state.erased,
-        state.home);
+        state.home,
+        state.earlier,
+        state.paused);
   }
 
   /** One fact further; facts about messages that are not open change nothing. */
@@ -121,13 +184,40 @@ record SessionState(
               .withOpen(Stream.concat(open.stream(), Stream.of(Exchange.of(received))))
               .livingIn(received.origin());
       case SessionFact.ModelAsked asked ->
-          noted.replacing(asked.key(), exchange -> exchange.asking(asked.call()));
+          noted
+              .replacing(
+                  asked.key(),
+                  exchange ->
+                      (asked.again() || asked.purpose().isPresent()
+                              ? exchange.with(asked)
+                              : exchange)
+                          .asking(asked.call()))
+              .drawing(asked.drawn());
       case SessionFact.ModelReplied replied ->
           noted
               .replacing(replied.key(), exchange -> exchange.with(replied))
-              .drawing(replied.answer().usage());
+              .drawing(replied.drawn())
+              .summing(replied);
       case SessionFact.ToolSettled settled ->
-          noted.replacing(settled.key(), exchange -> exchange.with(settled));
+          noted.replacing(settled.key(), exchange -> exchange.with(settled)).pinning(settled);
+      case SessionFact.Concluded _, SessionFact.Undelivered _ ->
+          noted.replacing(fact.key(), exchange -> exchange.with(fact));
+      case SessionFact.Steered it -> noted.steered(it);
+      case SessionFact.Continued it -> {
+        Past past = Past.of(it.past());
+        yield new SessionState(
+            id,
+            digest,
+            open,
+            answered,
+            past.memory(),
+            past.transcript(),
+            usage,
+            erased,
+            home.or(past::home),
+            Optional.of(past.earlier()),
+            paused);
+      }
       case SessionFact.Replied replied -> noted.ending(replied.key(), replied.outcome());
       case SessionFact.Abandoned abandoned ->
           noted.ending(
@@ -135,7 +225,17 @@ record SessionState(
               new Outcome.Failed("runtime", 409, "the run gave this up", Optional.empty()));
       case SessionFact.SessionErased _ ->
           new SessionState(
-              id, digest, List.of(), List.of(), List.of(), List.of(), usage, true, home);
+              id,
+              digest,
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(),
+              usage,
+              true,
+              home,
+              Optional.empty(),
+              false);
     };
   }
 
@@ -148,24 +248,111 @@ record SessionState(
     var answer =
         new Answered(key, exchange.received().run(), exchange.received().attempt(), outcome);
     return new SessionState(
+            id,
+            digest,
+            open.stream().filter(other -> !other.key().equals(key)).toList(),
+            newest(answered, answer, MOST_ANSWERED),
+            memory,
+            transcript,
+            usage,
+            erased,
+            home,
+            Optional.of(before().turned()),
+            paused)
+        .remembering(exchange, outcome);
+  }
+
+  private SessionState remembering(Exchange exchange, Outcome outcome) {
+    if (exchange.aloud()
+        || !(outcome instanceof Outcome.Succeeded || outcome.equals(Steps.INTERRUPTED))) {
+      return this;
+    }
+    var received = exchange.received();
+    List<Remembered> all = new ArrayList<>(memory);
+    all.add(
+        new Remembered(
+            received.claimed().isPresent()
+                ? "[a long message, left out here]"
+                : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message(),
+            outcome instanceof Outcome.Succeeded done
+                ? done.result().path("message").asText()
+                : Words.cut(
+                    "[interrupted after this]\n" + exchange.findings(), Transcript.LONGEST_ENTRY),
+            received.vouched()));
+    Earlier rest = before();
+    while (all.size()
+        > received.agent().abilities().window().orElse(Abilities.Window.USUAL).exchanges()) {
+      Remembered oldest = all.removeFirst();
+      rest = rest.with(oldest.message(), oldest.reply());
+    }
+    return knowing(all, rest);
+  }
+
+  private SessionState summing(SessionFact.ModelReplied replied) {
+    return replied.answer() instanceof ModelAnswer.Text text
+            && !text.content().isBlank()
+            && !text.declined()
+            && open(replied.key())
+                .flatMap(it -> it.purpose(replied.call()))
+                .filter(Steps.SUMMARY::equals)
+                .isPresent()
+        ? knowing(memory.subList(older().size(), memory.size()), before().summed(text.content()))
+        : this;
+  }
+
+  private SessionState pinning(SessionFact.ToolSettled settled) {
+    return open(settled.key())
+        .filter(
+            it ->
+                settled.outcome() instanceof Outcome.Succeeded
+                    && it.offered(OwnTools.PIN).isPresent())
+        .map(it -> it.settled().getLast().call())
+        .filter(it -> it.tool().equals(OwnTools.PIN))
+        .map(it -> knowing(memory, before().pinning(it.arguments().path("fact").asText())))
+        .orElse(this);
+  }
+
+  private SessionState knowing(List<Remembered> recent, Earlier rest) {
+    return new SessionState(
         id,
         digest,
-        open.stream().filter(other -> !other.key().equals(key)).toList(),
-        newest(answered, answer, MOST_ANSWERED),
-        outcome instanceof Outcome.Succeeded done
-            ? newest(memory, remembered(exchange, done), MOST_REMEMBERED)
-            : memory,
+        open,
+        answered,
+        recent,
         transcript,
         usage,
         erased,
-        home);
+        home,
+        Optional.of(rest),
+        paused);
   }
 
-  private static Remembered remembered(Exchange exchange, Outcome.Succeeded done) {
-    return new Remembered(
-        exchange.received().message(),
-        done.result().path("message").asText(),
-        exchange.received().vouched());
+  private SessionState steered(SessionFact.Steered it) {
+    return switch (it.act()) {
+      case PAUSE, RESUME ->
+          new SessionState(
+              id,
+              digest,
+              open,
+              answered,
+              memory,
+              transcript,
+              usage,
+              erased,
+              home,
+              earlier,
+              it.act() == Mailbox.Act.PAUSE);
+      case STEP -> replacing(it.key(), exchange -> exchange.with(it));
+      case EDIT ->
+          replacing(
+              it.key(),
+              exchange ->
+                  new Exchange(
+                      exchange.received().saying(it.message().orElse("")),
+                      exchange.asked(),
+                      exchange.steps()));
+      case DROP -> this; // the reply that follows ends it
+    };
   }
 
   private SessionState replacing(String key, UnaryOperator<Exchange> change) {
@@ -176,11 +363,22 @@ record SessionState(
 
   private SessionState withOpen(Stream<Exchange> changed) {
     return new SessionState(
-        id, digest, changed.toList(), answered, memory, transcript, usage, erased, home);
+        id,
+        digest,
+        changed.toList(),
+        answered,
+        memory,
+        transcript,
+        usage,
+        erased,
+        home,
+        earlier,
+        paused);
   }
 
   private SessionState withTranscript(List<SessionView.Entry> longer) {
-    return new SessionState(id, digest, open, answered, memory, longer, usage, erased, home);
+    return new SessionState(
+        id, digest, open, answered, memory, longer, usage, erased, home, earlier, paused);
   }
 
   /** Whether a run of this origin may hear what was said here. */
@@ -200,7 +398,9 @@ record SessionState(
         transcript,
         usage,
         erased,
-        home.or(() -> namespaces(origin)));
+        home.or(() -> namespaces(origin)),
+        earlier,
+        paused);
   }
 
   /** None for those who speak over HTTP: what they may hear was judged there. */
@@ -210,7 +410,17 @@ record SessionState(
 
   private SessionState drawing(Usage more) {
     return new SessionState(
-        id, digest, open, answered, memory, transcript, usage.plus(more), erased, home);
+        id,
+        digest,
+        open,
+        answered,
+        memory,
+        transcript,
+        usage.plus(more),
+        erased,
+        home,
+        earlier,
+        paused);
   }
 
   static <T> List<T> newest(List<T> list, T item, int most) {

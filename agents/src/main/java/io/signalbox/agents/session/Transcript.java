@@ -25,6 +25,7 @@ final class Transcript {
     List<Entry> longer = new ArrayList<>(transcript);
     ObjectNode about = Json.object().put("key", fact.key());
     about.put("run", exchange.received().run().id());
+    exchange.sender().ifPresent(it -> about.put("from", it));
     switch (fact) {
       case SessionFact.MessageReceived received ->
           longer.add(entry(at, "user", received.message(), Optional.empty(), about));
@@ -45,6 +46,16 @@ final class Transcript {
                   failed.detail(),
                   Optional.empty(),
                   about.put("failed", true).put("status", failed.status())));
+      case SessionFact.Steered it ->
+          it.message()
+              .ifPresent(
+                  text ->
+                      longer.add(
+                          entry(
+                              at, "user", text, Optional.empty(), about.put("editedBy", it.by()))));
+      case SessionFact.Undelivered it ->
+          longer.add(entry(at, "agent", it.why(), Optional.empty(), about.put("failed", true)));
+      case SessionFact.Concluded _, SessionFact.Continued _ -> {}
       case SessionFact.ModelAsked _, SessionFact.Replied _, SessionFact.SessionErased _ -> {}
       case SessionFact.Abandoned _ ->
           longer.add(

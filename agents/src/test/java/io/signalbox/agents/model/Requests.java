@@ -72,8 +72,9 @@ final class Requests {
         "You are careful.",
         lines,
         call,
-        "Review this",
-        json("{'number':7,'labels':['a','b'],'author':{'name':'ada'}}"));
+        json(
+            "{'message':'Review this','data':{'number':7,'labels':['a','b'],'author':{'name':'ada'}}}"),
+        Optional.empty());
   }
 
   /** A dialogue in which a tool has been called and has failed. */

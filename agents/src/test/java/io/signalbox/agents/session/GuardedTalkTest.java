@@ -49,6 +49,7 @@ class GuardedTalkTest {
             Optional.empty(),
             Optional.of(
                 new Guards(new Guardrail.Where("default", "reviewer", ""), List.of(rule), false)),
+            Optional.empty(),
             Optional.empty());
     var light = blobs.checkIn("default", message).toCompletableFuture().join();
     assertThat(Checking.claims(light)).isNotEmpty();

@@ -29,7 +29,7 @@ class ModelDeskTest {
             request ->
                 calls.incrementAndGet() < 3
                     ? new ModelAnswer.Failed(503, "busy", Optional.of(Duration.ofMillis(2)))
-                    : request.message().isEmpty()
+                    : request.cues().path("message").asText().isEmpty()
                         ? Samples.text("never")
                         : new ModelAnswer.Failed(401, "who are you"),
             Stand.SETTINGS);

@@ -19,7 +19,8 @@ class PromptTest {
   private final Play play = new Play();
 
   private ModelRequest prompt() {
-    return Prompt.of(play.state(), play.state().active().orElseThrow());
+    return Prompt.of(
+        play.state(), play.state().active().orElseThrow(), Overheard.NOTHING, Optional.empty());
   }
 
   @Test

@@ -89,7 +89,8 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.of(
-            new Origin(List.of(namespaces), "user:alice", Optional.empty(), Optional.empty())));
+            new Origin(List.of(namespaces), "user:alice", Optional.empty(), Optional.empty())),
+        Optional.empty());
   }
 
   static ModelAnswer.Text text(String content) {

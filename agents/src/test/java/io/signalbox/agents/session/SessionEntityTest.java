@@ -208,7 +208,7 @@ class SessionEntityTest {
         stand.session(
             request -> {
               try {
-                return request.message().isEmpty()
+                return request.cues().path("message").asText().isEmpty()
                     ? Samples.text("never")
                     : new LinkedBlockingQueue<ModelAnswer>().take();
               } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import static io.signalbox.agents.session.Samples.SESSION;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.BlobsInMemory;
+import io.signalbox.agents.NoCommons;
 import io.signalbox.agents.Watches;
 import io.signalbox.agents.hands.egress.EgressSettings;
 import io.signalbox.agents.hands.quota.Accounts;
@@ -86,12 +87,14 @@ final class Stand implements AutoCloseable {
   Behavior<SessionCommand> entity(Model model, SessionSettings settings) {
     return SessionEntity.create(
         SESSION,
-        settings,
-        model,
-        accounts,
-        (_, command) -> run.getRef().tell(command),
-        Watches.standard(),
-        new BlobsInMemory(),
+        new SessionParts(
+            settings,
+            model,
+            accounts,
+            (_, command) -> run.getRef().tell(command),
+            Watches.standard(),
+            new BlobsInMemory(),
+            NoCommons.ONE),
         shard.getRef());
   }
 

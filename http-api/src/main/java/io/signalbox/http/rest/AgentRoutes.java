@@ -15,22 +15,29 @@ import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Abilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Agents: define, look at, talk to. */
 final class AgentRoutes {
   private static final Pattern MODEL = Pattern.compile("[a-z0-9-]+/.+");
 
   private static final Pattern OWNER = Pattern.compile("user:\\S{1,128}");
+
+  private static final int MOST_LISTED = 200;
 
   private final Rooms rooms;
   private final Named agents;
@@ -59,11 +66,33 @@ final class AgentRoutes {
   private CompletionStage<Answer> put(Call call) {
     String name = Names.take("agent", call.path("name"));
     AgentDefinition agent = agent(name, Fields.of(call.json()));
-    return rooms
-        .catalog()
-        .ask(
-            CatalogReply.Kept.class,
-            to -> new CatalogCommand.PutAgent(call.tenant(), agent, Json.tree(agent), to))
+    // else whoever may write agents could read every scope through one
+    Stream.concat(
+            agent.abilities().memory().stream()
+                .filter(MemoryScope::isName)
+                .flatMap(it -> Stream.of(it + ":read", it + ":write")),
+            agent.abilities().knowledge().stream().map(it -> MemoryScope.KNOWLEDGE + it + ":read"))
+        .map(it -> "memory:" + it)
+        .filter(it -> !call.by().rights().everywhere(it))
+        .findFirst()
+        .ifPresent(
+            it -> {
+              throw Problem.notPermitted(it);
+            });
+    Named guardrails = new Named(rooms, "guardrail");
+    return CompletableFuture.allOf(
+            agent.abilities().guardrails().stream()
+                .map(it -> guardrails.find(call, it).toCompletableFuture())
+                .toArray(CompletableFuture[]::new))
+        .thenCompose(
+            _ ->
+                rooms
+                    .catalog()
+                    .ask(
+                        CatalogReply.Kept.class,
+                        to ->
+                            new CatalogCommand.PutAgent(
+                                call.tenant(), agent, Json.tree(agent), to)))
         .thenApply(agents::kept);
   }
 
@@ -84,7 +113,8 @@ final class AgentRoutes {
             fields.object("outputSchema"),
             limits,
             fields.any("script"),
-            fields.matching("owner", OWNER, "must be user:ID"));
+            fields.matching("owner", OWNER, "must be user:ID"),
+            abilities(fields));
     fields.check();
     return agent;
   }
@@ -93,7 +123,64 @@ final class AgentRoutes {
     Fields inside = fields.inside("limits");
     return new Limits(
         inside.integer("modelCalls", Limits.STANDARD.modelCalls(), 1, 100),
-        inside.integer("maxOutputTokens", Limits.STANDARD.maxOutputTokens(), 1, 1_000_000));
+        inside.integer("maxOutputTokens", Limits.STANDARD.maxOutputTokens(), 1, 1_000_000),
+        most(inside, "hops", 0, 100),
+        most(inside, "tokens", 1, Integer.MAX_VALUE),
+        inside.number("money", 0, 1e9),
+        most(inside, "repairs", 0, 10));
+  }
+
+  private static Optional<Integer> most(Fields limits, String name, int least, int most) {
+    return limits.any(name).map(_ -> limits.integer(name, least, least, most));
+  }
+
+  private static Abilities abilities(Fields fields) {
+    Predicate<String> name = Names.FORM.asMatchPredicate();
+    Predicate<String> pattern = it -> name.test(it.replace('*', 'x'));
+    List<String> memory =
+        all(
+            fields,
+            "memory",
+            it ->
+                MemoryScope.OWN.contains(it)
+                    || (MemoryScope.isName(it)
+                        && !it.startsWith(MemoryScope.KNOWLEDGE)
+                        && !it.startsWith("person:")),
+            "scopes: " + MemoryScope.OWN + " or KIND:NAME, but not of a person");
+    Optional<String> record = fields.text("record");
+    record
+        .filter(it -> !memory.contains(it))
+        .ifPresent(_ -> fields.fault("record", "must be one of the scopes in memory"));
+    return new Abilities(
+        all(fields, "fallbacks", MODEL.asMatchPredicate(), "of the form provider/model"),
+        all(fields, "handoffs", name, "names"),
+        all(fields, "messages", pattern, "names or patterns"),
+        all(fields, "topics", pattern, "names or patterns"),
+        memory,
+        record,
+        all(fields, "knowledge", name, "names"),
+        all(fields, "guardrails", name, "names"),
+        fields
+            .object("window")
+            .map(_ -> fields.inside("window"))
+            .map(
+                it ->
+                    new Abilities.Window(
+                        it.integer("exchanges", Abilities.Window.USUAL.exchanges(), 1, 100),
+                        it.flag("summarise", false),
+                        it.flag("pin", false))),
+        fields.any("whenBusy").map(_ -> fields.choice("whenBusy", Abilities.WHEN_BUSY)),
+        fields.flag("planning", false),
+        fields.flag("stream", false),
+        fields.flag("stopLoops", false));
+  }
+
+  private static List<String> all(Fields fields, String name, Predicate<String> fits, String what) {
+    List<String> all = fields.texts(name);
+    if (all.size() > MOST_LISTED || !all.stream().allMatch(fits)) {
+      fields.fault(name, "must be at most " + MOST_LISTED + " " + what);
+    }
+    return all;
   }
 
   private CompletionStage<Answer> sessions(Call call) {

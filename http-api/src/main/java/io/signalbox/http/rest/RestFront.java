@@ -1,6 +1,7 @@
 package io.signalbox.http.rest;
 
 import io.signalbox.http.admission.Lasting;
+import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.hooks.HookRoutes;
 import io.signalbox.http.hooks.HookSettings;
 import io.signalbox.http.runs.Decisions;
@@ -9,6 +10,7 @@ import io.signalbox.http.runs.Rooms;
 import io.signalbox.http.runs.Sessions;
 import io.signalbox.http.runs.Starter;
 import io.signalbox.http.wire.Endpoint;
+import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.tool.ToolHealth;
@@ -26,6 +28,7 @@ public record RestFront(
     Waits waits,
     Map<String, HookSettings> hooks,
     Blobs blobs,
+    Commons commons,
     Archive audit,
     ToolHealth.Board tools) {
 
@@ -59,6 +62,7 @@ public record RestFront(
     SlackDecisions slack = new SlackDecisions(rooms, decisions);
     Quotas quotas = new Quotas(system, waits.patience());
     HistoryStream stream = new HistoryStream(system, rooms, waits);
+    Following following = new Following(system, lasting, waits);
     return Stream.of(
             new MeRoutes().endpoints(),
             new SummaryRoutes(rooms, quotas, clock).endpoints(),
@@ -86,6 +90,13 @@ public record RestFront(
             new ToolRoutes(rooms, oneTask, tools).endpoints(),
             new GuardrailRoutes(rooms).endpoints(),
             new AgentRoutes(rooms, sessions, oneTask).endpoints(),
+            new AgentSessionRoutes(
+                    new Named(rooms, "agent"), sessions, commons.journals(), following)
+                .endpoints(),
+            new CrewRoutes(rooms).endpoints(),
+            new ConversationRoutes(rooms, commons.conversations(), following).endpoints(),
+            new MemoryRoutes(commons.memories(), clock).endpoints(),
+            new KnowledgeRoutes(commons.knowledge()).endpoints(),
             new KeyRoutes(rooms).endpoints(),
             new RevocationRoutes(rooms).endpoints(),
             new McpServerRoutes(rooms).endpoints(),

@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Problem;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Rights;
+import io.signalbox.protocol.tool.OwnTools;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +50,10 @@ public final class Reach {
           "GET /v1/agents",
           "GET /v1/agents/{name}",
           "GET /v1/agents/{name}/sessions/{session}",
+          "GET /v1/agents/{name}/sessions/{session}/events",
+          "GET /v1/agents/{name}/sessions/{session}/export",
+          "POST /v1/agents/{name}/sessions/{session}/fork",
+          "POST /v1/agents/{name}/sessions/{session}/rewind",
           "POST /v1/agents/{name}/sessions/{session}/messages",
           "GET /v1/grants",
           "GET /v1/grants/{name}",
@@ -86,6 +91,10 @@ public final class Reach {
         throw Problem.notFound("there is no such workflow");
       }
       return completedStage(null);
+    }
+    if (pattern.startsWith("/v1/memory")
+        || (pattern.startsWith("/v1/crews") && rights.within(OwnTools.CREWS, permission))) {
+      return completedStage(null); // a scope says by itself where it lies
     }
     String route = call.endpoint().method() + " " + pattern;
     if (NARROWED.contains(route) || SHARED.contains(route)) {

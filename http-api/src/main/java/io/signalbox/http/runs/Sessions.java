@@ -5,6 +5,8 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
@@ -12,8 +14,13 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 public record Sessions(ActorSystem<?> system, Duration patience) {
 
   public CompletionStage<SessionView> get(SessionId session) {
+    return ask(session, SessionCommand.Get::new);
+  }
+
+  public <T> CompletionStage<T> ask(
+      SessionId session, Function<ActorRef<T>, SessionCommand> question) {
     return ClusterSharding.get(system)
         .entityRefFor(SessionCommand.KEY, session.text())
-        .ask(SessionCommand.Get::new, patience);
+        .<T>ask(question::apply, patience);
   }
 }

@@ -1,9 +1,11 @@
 package io.signalbox.http.wire;
 
+import io.signalbox.protocol.Patiently;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +39,11 @@ public record Endpoint(
   @FunctionalInterface
   public interface Handler {
     CompletionStage<? extends Answer> handle(Call call);
+  }
+
+  /** A handler that may wait, and so gets a virtual thread. */
+  public static Handler waiting(Function<Call, Answer> answer) {
+    return call -> Patiently.run(() -> answer.apply(call));
   }
 
   public static Endpoint get(String pattern, Handler handler) {

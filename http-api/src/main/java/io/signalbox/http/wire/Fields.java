@@ -3,6 +3,7 @@ package io.signalbox.http.wire;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -222,6 +223,17 @@ public final class Fields {
                     "must be a whole number from " + least + " to " + most))
         .map(JsonNode::intValue)
         .orElse(otherwise);
+  }
+
+  public Optional<BigDecimal> number(String name, double least, double most) {
+    return given(name)
+        .filter(
+            value ->
+                is(
+                    value.isNumber() && value.doubleValue() >= least && value.doubleValue() <= most,
+                    name,
+                    "must be a number from " + (long) least + " to " + (long) most))
+        .map(value -> BigDecimal.valueOf(value.doubleValue()));
   }
 
   public Optional<Instant> time(String name) {

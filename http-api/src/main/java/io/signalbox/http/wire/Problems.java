@@ -3,6 +3,7 @@ package io.signalbox.http.wire;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.Refusing;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -36,6 +37,7 @@ public final class Problems {
     return switch (failure) {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
       case Problem problem -> problem;
+      case Refusing no -> of(no.refusal());
       case EntityStreamException _ -> Problem.malformed("the body ended before it was complete");
       case IllegalUriException uri -> Problem.malformed("illegal request target: " + uri.info());
       case TimeoutException _ ->

@@ -24,12 +24,15 @@ public record Grant(String namespace, String permission) {
   /** All administration, everywhere. */
   public static final Grant ADMINISTRATION = new Grant("*", ADMIN + "*");
 
-  /** Whether it names a namespace, or some tools or agents, and so is meant to be all there is. */
+  /**
+   * Whether it names a namespace, or some tools, agents or memories, and so is meant to be all
+   * there is.
+   */
   public boolean isParticular() {
     String[] words = permission.split(":", 3);
     return !namespace.equals("*")
         || (words.length > 1
-            && (words[0].equals("tool") || words[0].equals("agent"))
+            && (words[0].equals("tool") || words[0].equals("agent") || words[0].equals("memory"))
             && !OF_ALL.contains(words[1]));
   }
 

@@ -3,6 +3,7 @@ package io.signalbox.protocol.agent;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.guard.Guards;
@@ -21,6 +22,10 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "toolSettled", value = SessionCommand.ToolSettled.class),
   @JsonSubTypes.Type(name = "abandon", value = SessionCommand.Abandon.class),
   @JsonSubTypes.Type(name = "get", value = SessionCommand.Get.class),
+  @JsonSubTypes.Type(name = "getMailbox", value = SessionCommand.GetMailbox.class),
+  @JsonSubTypes.Type(name = "steer", value = SessionCommand.Steer.class),
+  @JsonSubTypes.Type(name = "continue", value = SessionCommand.Continue.class),
+  @JsonSubTypes.Type(name = "listen", value = SessionCommand.Listen.class),
   @JsonSubTypes.Type(name = "wake", value = SessionCommand.Wake.class),
   @JsonSubTypes.Type(name = "erase", value = SessionCommand.Erase.class),
 })
@@ -49,7 +54,8 @@ public interface SessionCommand extends Sent {
       Optional<JsonNode> claimed,
       Optional<String> vouched,
       Optional<Guards> guards,
-      Optional<Origin> origin)
+      Optional<Origin> origin,
+      Optional<Brief> brief)
       implements SessionCommand {
     public Converse {
       tools = List.copyOf(tools);
@@ -75,13 +81,25 @@ public interface SessionCommand extends Sent {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
     /** The same with other words, which have been looked at. */
     public Converse looked(String words, JsonNode other) {
       return new Converse(
-          run, key, attempt, agent, tools, words, other, Optional.empty(), vouched, guards, origin);
+          run,
+          key,
+          attempt,
+          agent,
+          tools,
+          words,
+          other,
+          Optional.empty(),
+          vouched,
+          guards,
+          origin,
+          brief);
     }
   }
 
@@ -107,4 +125,25 @@ public interface SessionCommand extends Sent {
 
   /** Have a look at yourself; nothing happens if the session has moved past {@code seenAt}. */
   record Wake(long seenAt) implements SessionCommand {}
+
+  record GetMailbox(ActorRef<Mailbox> replyTo) implements SessionCommand {}
+
+  /** An operator acts on the mailbox. */
+  record Steer(SessionFact.Steered act, ActorRef<Heeded> replyTo) implements SessionCommand {}
+
+  /**
+   * Go on from that message: a fork where the session is new, a rewind where it is its own. An
+   * empty key means the last.
+   */
+  record Continue(Brief.Point from, String by, ActorRef<Heeded> replyTo)
+      implements SessionCommand {}
+
+  /** It is journalled, or why not. */
+  record Heeded(Optional<Refusal> refused) implements Sent {}
+
+  /** Tells what the model has said so far of the answer that it is at. */
+  record Listen(ActorRef<Live> replyTo) implements SessionCommand {}
+
+  /** What is not in the journal yet, which has so many rows. */
+  record Live(long rows, String words, String thoughts) implements Sent {}
 }

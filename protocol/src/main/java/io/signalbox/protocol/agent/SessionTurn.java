@@ -12,13 +12,15 @@ import java.util.Optional;
  * @param busy whether the session wants to be looked at again though nothing arrives
  * @param claims digests of the large values that the facts refer to (decision 11); absent where
  *     they refer to none
+ * @param halted why an operator has to look at the mailbox, if so
  */
 public record SessionTurn(
     Instant at,
     String previous,
     List<SessionFact> facts,
     boolean busy,
-    Optional<List<String>> claims)
+    Optional<List<String>> claims,
+    Optional<String> halted)
     implements Stored {
   public SessionTurn {
     facts = List.copyOf(facts);
@@ -27,6 +29,6 @@ public record SessionTurn(
 
   /** A turn whose facts hold all their values themselves. */
   public SessionTurn(Instant at, String previous, List<SessionFact> facts, boolean busy) {
-    this(at, previous, facts, busy, Optional.empty());
+    this(at, previous, facts, busy, Optional.empty(), Optional.empty());
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.protocol.journal;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.audit.GateTurn;
+import io.signalbox.protocol.conversation.ConversationTurn;
 import io.signalbox.protocol.quota.QuotaTurn;
 import io.signalbox.protocol.run.Turn;
 import java.io.NotSerializableException;
@@ -12,6 +13,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 public final class JournalSerializer extends SerializerWithStringManifest {
   private static final String RUN = "turn";
   private static final String SESSION = "session-turn";
+  private static final String CONVERSATION = "conversation-turn";
   private static final String QUOTA = "quota-turn";
   private static final String GATE = "gate-turn";
 
@@ -25,6 +27,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     return switch (((JournalRow<?>) row).turn()) {
       case Turn _ -> RUN;
       case SessionTurn _ -> SESSION;
+      case ConversationTurn _ -> CONVERSATION;
       case QuotaTurn _ -> QUOTA;
       case GateTurn _ -> GATE;
       case Stored other -> throw new IllegalArgumentException("no logical name for " + other);
@@ -41,6 +44,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
     return switch (manifest) {
       case RUN -> JournalRow.read(bytes, Turn.class);
       case SESSION -> JournalRow.read(bytes, SessionTurn.class);
+      case CONVERSATION -> JournalRow.read(bytes, ConversationTurn.class);
       case QUOTA -> JournalRow.read(bytes, QuotaTurn.class);
       case GATE -> JournalRow.read(bytes, GateTurn.class);
       default -> throw new NotSerializableException("unknown journal name " + manifest);

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guard.Guarded;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "noticed", value = RunCommand.Noticed.class),
   @JsonSubTypes.Type(name = "requestTool", value = RunCommand.RequestTool.class),
   @JsonSubTypes.Type(name = "wake", value = RunCommand.Wake.class),
+  @JsonSubTypes.Type(name = "shares", value = RunCommand.Shares.class),
   @JsonSubTypes.Type(name = "goOn", value = RunCommand.GoOn.class),
   @JsonSubTypes.Type(name = "migrate", value = RunCommand.Migrate.class),
   @JsonSubTypes.Type(name = "fork", value = RunCommand.Fork.class),
@@ -50,6 +52,9 @@ public interface RunCommand extends Sent {
       this(order, false, replyTo);
     }
   }
+
+  /** Tells how much of a conversation of this name the run has from where it was forked. */
+  record Shares(String conversation, ActorRef<Share> replyTo) implements RunCommand {}
 
   /** Tells the run as it is now. */
   record Get(ActorRef<RunReply> replyTo) implements RunCommand {}

@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.audit.GateFact;
 import io.signalbox.protocol.audit.GateTurn;
+import io.signalbox.protocol.conversation.ConversationTurn;
 import io.signalbox.protocol.quota.QuotaFact;
 import io.signalbox.protocol.quota.QuotaTurn;
 import io.signalbox.protocol.run.Fact;
@@ -57,6 +58,14 @@ class GoldenTurnsTest {
   @TestFactory
   List<DynamicTest> everyTurnOfAGateIsReadAndWrittenIdentically() throws IOException {
     return files("gate-turn").stream().map(file -> same(file, GateTurn.class)).toList();
+  }
+
+  @TestFactory
+  List<DynamicTest> everyTurnOfAConversationIsReadAndWrittenIdentically() throws IOException {
+    everyFactHasAGoldenFile(ConversationTurn.Fact.class, "conversation-turn");
+    return files("conversation-turn").stream()
+        .map(file -> same(file, ConversationTurn.class))
+        .toList();
   }
 
   private static <T extends Stored> DynamicTest same(Path file, Class<T> type) {

@@ -61,7 +61,7 @@ final class Entries {
 
   /**
    * What a row of another kind says: facts of gates, and of whatever else names who did what. Of
-   * sessions that is their erasure alone; what they ask for is in their run's journal.
+   * sessions that is what people do to them; what they ask for is in their run's journal.
    */
   static List<Entry> ofOther(String id, long seq, JsonNode turn) {
     String[] parts = id.split("\\|", 3);

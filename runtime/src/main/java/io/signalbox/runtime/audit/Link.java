@@ -38,7 +38,9 @@ public record Link(String digest, Optional<String> previous, JsonNode turn) {
   /** Whether the row says that the content of its run or session was erased. */
   boolean erases() {
     String fact = turn.at("/facts/0/fact").asText();
-    return fact.equals("runErased") || fact.equals("sessionErased");
+    return fact.equals("runErased")
+        || fact.equals("sessionErased")
+        || fact.equals("conversationErased");
   }
 
   private static JsonNode tree(byte[] payload) {

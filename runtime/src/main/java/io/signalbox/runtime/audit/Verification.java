@@ -19,7 +19,15 @@ public final class Verification {
   private static final int MOST_FAULTS = 100;
   private static final int SERIALIZER = 7001;
   private static final Map<String, String> MANIFESTS =
-      Map.of("run", "turn", "session", "session-turn", "gate", "gate-turn");
+      Map.of(
+          "run",
+          "turn",
+          "session",
+          "session-turn",
+          "gate",
+          "gate-turn",
+          "conversation",
+          "conversation-turn");
 
   private final Map<String, Head> heads;
   private final Map<String, Head> found = new HashMap<>();

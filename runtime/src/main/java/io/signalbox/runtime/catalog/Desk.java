@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.CatalogReply.Page;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
 import io.signalbox.protocol.catalog.Resource;
 import io.signalbox.protocol.definition.Definition;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.definition.Reading;
 import io.signalbox.runtime.policy.CompiledPolicy;
@@ -110,6 +111,7 @@ record Desk(
       case CatalogCommand.Get it -> get(it);
       case CatalogCommand.Knows it ->
           catalogs.current(it.tenant()).rulebook().tools().containsKey(it.tool())
+                  || Set.of(OwnTools.SEARCH, OwnTools.ADD).contains(it.tool())
               ? done(new CatalogReply.Known())
               : get(new CatalogCommand.Get(it.tenant(), "tool", it.tool(), it.replyTo()))
                   .thenApply(reply -> reply instanceof Found ? new CatalogReply.Known() : reply);

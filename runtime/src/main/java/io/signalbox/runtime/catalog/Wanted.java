@@ -21,7 +21,7 @@ final class Wanted {
       faults.add(new Fault("/model", "must be PROVIDER/MODEL, such as openai/gpt-5-mini"));
     }
     for (int i = 0; i < agent.tools().size(); i++) {
-      if (!agent.tools().get(i).matches(NAME)) {
+      if (!agent.tools().get(i).replace('*', 'x').matches(NAME)) {
         faults.add(new Fault("/tools/" + i, "is not the name of a tool"));
       }
     }

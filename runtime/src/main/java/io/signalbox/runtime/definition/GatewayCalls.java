@@ -1,14 +1,22 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Abilities;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.Task;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.runtime.expression.Expressions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Reads calls of the gateway's own functions: agent, tool and approval. */
+/** Reads calls of the gateway's own functions: agent, tool, approval, say, memory and crew. */
 final class GatewayCalls {
   private final Compilation in;
 
@@ -21,11 +29,32 @@ final class GatewayCalls {
         task,
         names,
         CallKind.AGENT,
-        Set.of("agent", "message", "session", "data"),
+        Set.of(
+            "agent",
+            "message",
+            "session",
+            "data",
+            "whenBusy",
+            "reply",
+            "finish",
+            "handoffs",
+            "members",
+            "conversation",
+            "hears",
+            "mentions"),
         with -> {
           name(with, "agent", "a call of agent");
           in.findings.requiredText(with, "message", "a call of agent");
           in.findings.text(with.at("session"));
+          in.findings.text(with.at("conversation"));
+          Stream.of("reply", "finish")
+              .forEach(it -> must(with.at(it), JsonNode::isObject, "a JSON Schema"));
+          Stream.of("handoffs", "members", "hears", "mentions")
+              .forEach(it -> must(with.at(it), JsonNode::isArray, "a list"));
+          must(
+              with.at("whenBusy"),
+              it -> Abilities.WHEN_BUSY.contains(it.asText()),
+              "one of " + Abilities.WHEN_BUSY);
         });
   }
 
@@ -59,7 +88,8 @@ final class GatewayCalls {
             "notify",
             "reasonRequired",
             "neverBy",
-            "delegable"),
+            "delegable",
+            "question"),
         with -> {
           in.findings.requiredText(with, "title", "a call of approval");
           if (!with.at("approvers").present()) {
@@ -80,7 +110,58 @@ final class GatewayCalls {
           }
           flag(with.at("reasonRequired"));
           flag(with.at("delegable"));
+          flag(with.at("question"));
         });
+  }
+
+  /** Short forms of the gateway's own tools. */
+  Optional<Task> own(Place task, Names names) {
+    String function = task.at("call").text();
+    Place with = task.at("with");
+    if (!with.node().isObject()) {
+      in.findings.fault(task, "a call of " + function + " needs 'with'");
+      return Optional.empty();
+    }
+    String what = "a call of " + function;
+    in.findings.template(with, names);
+    if (function.equals("crew")) {
+      in.findings.only(with, what, Set.of("crew", "topic", "data"));
+      name(with, "crew", what);
+      in.findings.requiredText(with, "topic", what);
+      ObjectNode input = with.node().deepCopy();
+      ObjectNode child =
+          Json.object()
+              .put("namespace", OwnTools.CREWS)
+              .put("version", "latest")
+              .set("name", input.remove("crew"));
+      return Optional.of(new Task.Call(CallKind.WORKFLOW, child.set("input", input)));
+    }
+    String tool =
+        function.equals("say")
+            ? OwnTools.SAY
+            : with.at("text").present() ? OwnTools.ADD : OwnTools.SEARCH;
+    JsonNode schema = OwnTools.named(tool).orElseThrow().parameters();
+    in.findings.only(
+        with,
+        what,
+        schema
+            .path("properties")
+            .propertyStream()
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet()));
+    schema.path("required").forEach(it -> in.findings.requiredText(with, it.asText(), what));
+    if (function.equals("memory")) {
+      in.findings.requiredText(with, "scope", what);
+    }
+    return Optional.of(
+        new Task.Call(
+            CallKind.TOOL, Json.object().put("tool", tool).set("arguments", with.node())));
+  }
+
+  private void must(Place place, Predicate<JsonNode> fits, String what) {
+    if (place.present() && !expression(place) && !fits.test(place.node())) {
+      in.findings.fault(place, "must be " + what + " or an expression ${ }");
+    }
   }
 
   private Optional<Task> call(

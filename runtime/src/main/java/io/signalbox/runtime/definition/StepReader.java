@@ -143,7 +143,12 @@ final class StepReader {
         yield Optional.empty();
       }
       case "mcp" -> McpCall.read(in, task, names);
-      case "a2a", "crew" -> {
+      // a document's own function of such a name comes first
+      case "say", "memory", "crew" ->
+          in.use.place("functions", function.textValue()).present()
+              ? in.functions.call(task, around)
+              : in.gateway.own(task, names);
+      case "a2a" -> {
         in.findings.notBuilt(task.at("call"), "calls of " + function.textValue() + " are");
         yield Optional.empty();
       }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.audit.Erasure;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.audit.Holds;
+import io.signalbox.runtime.conversation.ConversationDesk;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
@@ -134,7 +135,12 @@ public final class Eraser {
     ObjectNode erased = told.withArray("erased").addObject().put("run", run.id());
     ArrayNode shared = erased.putArray("sharedSessions");
     sessions.shared().forEach(it -> shared.add(it.agent() + "/" + it.session()));
+    ConversationDesk desk = new ConversationDesk(sharding, database, keys);
     return forget(run)
+        .thenRunAsync(
+            () ->
+                sessions.conversations().forEach(it -> desk.erase(it, order.by(), order.reason())),
+            database.threads())
         .thenCompose(
             _ -> each(sessions.own().iterator(), session -> session(order, session, told)));
   }

@@ -7,11 +7,13 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.audit.Erasure;
+import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.seal.Seal;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.seal.OpenRows;
 import java.security.MessageDigest;
@@ -89,10 +91,11 @@ record Meant(ContentKeys keys, Connection connection) {
    * @param own sessions that nobody but the run spoke in
    * @param shared sessions with a name that the run was given
    */
-  record Sessions(Set<SessionId> own, Set<SessionId> shared) {}
+  record Sessions(Set<SessionId> own, Set<SessionId> shared, Set<ConversationId> conversations) {}
 
   Sessions sessions(RunId run) throws SQLException {
-    Sessions found = new Sessions(new LinkedHashSet<>(), new LinkedHashSet<>());
+    Sessions found =
+        new Sessions(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     OpenRows open = new OpenRows(keys, connection);
     String id = "run|" + run.text();
     try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
@@ -128,9 +131,22 @@ record Meant(ContentKeys keys, Connection connection) {
   }
 
   private static void add(RunId run, Fact fact, Sessions found) {
+    if (fact instanceof Fact.CallDispatched call
+        && (call.kind() == CallKind.AGENT || call.target().equals(OwnTools.SAY))
+        && call.arguments().has("conversation")) {
+      found
+          .conversations()
+          .add(new ConversationId(run, call.arguments().get("conversation").asText()));
+    }
     if (fact instanceof Fact.CallDispatched call && call.kind() == CallKind.AGENT) {
       JsonNode named = call.arguments().path("session");
-      if (named.isTextual() && !named.textValue().isEmpty()) {
+      if (call.arguments().has("hop")
+          || (call.arguments().has("conversation") && named.asText().equals(run.id()))) {
+        // the rows that a fork has copied name the sessions of its origin
+        if (named.asText().equals(run.id())) {
+          found.own().add(new SessionId(run.tenant(), call.target(), run.id()));
+        }
+      } else if (named.isTextual() && !named.textValue().isEmpty()) {
         found.shared().add(new SessionId(run.tenant(), call.target(), named.textValue()));
       } else {
         String own = run.id() + "-" + call.id();

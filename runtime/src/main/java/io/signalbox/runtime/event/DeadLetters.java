@@ -3,6 +3,7 @@ package io.signalbox.runtime.event;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.Turns;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

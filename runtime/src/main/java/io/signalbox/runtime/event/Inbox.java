@@ -2,6 +2,7 @@ package io.signalbox.runtime.event;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

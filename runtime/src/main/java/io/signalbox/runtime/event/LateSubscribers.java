@@ -7,6 +7,7 @@ import io.signalbox.runtime.match.EventMatch;
 import io.signalbox.runtime.match.RoutingKey;
 import io.signalbox.runtime.run.HearingFacts;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -6,6 +6,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.runtime.event.Inbox.Arrival;
 import io.signalbox.runtime.match.EventMatch;
 import io.signalbox.runtime.match.RoutingKey;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -4,6 +4,7 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Rights;
 import io.signalbox.protocol.access.RoleBook;
 import io.signalbox.protocol.agent.Origin;
+import io.signalbox.protocol.tool.OwnTools;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,6 +21,9 @@ final class Permissions implements Step {
     boolean direct = question.run().workflow().namespace().equals(Origin.DIRECT);
     if (roles.isEmpty() || (question.asker() instanceof Question.Asker.Workflow && !direct)) {
       return Opinion.NONE;
+    }
+    if (question.definition().filter(OwnTools::carries).isPresent()) {
+      return Opinion.NONE; // what the receiver wants is judged for the same caller
     }
     RoleBook book = question.rules().authority().roles();
     String permission = "tool:" + question.tool() + ":call";

@@ -69,6 +69,6 @@ public record Question(
 
   /** The tool itself, if there is one of that name. */
   public Optional<ToolDefinition> definition() {
-    return Optional.ofNullable(rules.tools().get(tool));
+    return rules.tool(tool);
   }
 }

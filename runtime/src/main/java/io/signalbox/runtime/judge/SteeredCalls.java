@@ -3,6 +3,7 @@ package io.signalbox.runtime.judge;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.taint.Content;
@@ -25,7 +26,8 @@ final class SteeredCalls implements Step {
   public Opinion judge(Question question) {
     Optional<ToolDefinition> tool = question.definition();
     Optional<Setting> setting = question.setting();
-    if (tool.isEmpty() || setting.isEmpty()) {
+    // what stays in the gateway takes its label along, and is judged where it would leave
+    if (tool.isEmpty() || setting.isEmpty() || OwnTools.is(tool.get())) {
       return Opinion.NONE;
     }
     TaintPolicy.Terms terms =

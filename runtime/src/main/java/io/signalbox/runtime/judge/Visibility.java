@@ -1,6 +1,10 @@
 package io.signalbox.runtime.judge;
 
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.tool.OwnTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.Optional;
+import java.util.Set;
 
 /** Is the tool there for who asks? An agent sees what it was given, a workflow all there is. */
 final class Visibility implements Step {
@@ -13,7 +17,7 @@ final class Visibility implements Step {
         if (agent == null) {
           yield new Opinion.Refuse("agent-known", "there is no agent named " + name);
         }
-        yield agent.tools().contains(question.tool())
+        yield granted(agent, question)
             ? known(question, "agent-tools")
             : new Opinion.Refuse(
                 "agent-tools", "agent " + name + " has no grant for tool " + question.tool());
@@ -25,5 +29,17 @@ final class Visibility implements Step {
     return question.definition().isPresent()
         ? new Opinion.Allow(rule)
         : new Opinion.Refuse("tool-known", "there is no tool named " + question.tool());
+  }
+
+  /** Whom a message goes to, and which scope is meant, the run looks at: it knows the crew. */
+  private static boolean granted(AgentDefinition agent, Question question) {
+    Optional<ToolDefinition> own = question.definition().filter(OwnTools::is);
+    if (own.isEmpty()) {
+      return agent.has(question.tool());
+    }
+    return question.tool().startsWith(OwnTools.CREW)
+        ? agent.tools().contains(question.tool())
+        : OwnTools.carries(own.get())
+            || Set.of(OwnTools.SEARCH, OwnTools.ADD).contains(question.tool());
   }
 }

@@ -29,6 +29,8 @@ final class Asking {
 
   /** A {@code call: approval} task. */
   void ask(Activation a, JsonNode with) {
+    // an answer is no permission: who began the run may give it
+    boolean question = with.path("question").asBoolean(false);
     List<Escalation> steps = new ArrayList<>();
     for (JsonNode step : with.path("escalate")) {
       steps.add(
@@ -48,7 +50,7 @@ final class Asking {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            requester(),
+            question ? "run:" + turn.run.id() : requester(),
             texts(with.path("approvers")),
             Math.max(1, with.path("quorum").asInt(1)),
             with.hasNonNull("expires")
@@ -60,8 +62,8 @@ final class Asking {
                 new Terms(
                     List.of("workflow-definition"),
                     List.of(),
-                    with.path("reasonRequired").asBoolean(false),
-                    never(texts(with.path("neverBy"))),
+                    with.path("reasonRequired").asBoolean(question),
+                    question ? texts(with.path("neverBy")) : never(texts(with.path("neverBy"))),
                     with.path("delegable").asBoolean(true),
                     Optional.empty()))));
   }
@@ -176,6 +178,7 @@ final class Asking {
     if (a.asked().isPresent()) {
       turn.record(
           new Fact.CallSettled(a.id(), a.task(), id(a), refusal(why, a.task(), rule), "person"));
+      turn.ready(a.id());
     } else {
       turn.faults.raise(
           a,

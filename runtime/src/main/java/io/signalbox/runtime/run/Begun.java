@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a run began. Only moving it to another version, forking it and labelling it change anything.
+ * How a run began. Moving, forking and labelling it change some of that.
  *
  * @param secretTag what marks the run's markers of secrets as its own
  * @param caller whose credential began it, and with what roles
  * @param forkedFrom the run whose history this one shares
  * @param trace the span below which it is told, unless it has a trace of its own
+ * @param spoken how far it has come in its conversations and named sessions, which a fork goes on
+ *     from
  */
 public record Begun(
     WorkflowRef workflow,
@@ -34,7 +36,8 @@ public record Begun(
     Optional<String> secretTag,
     Optional<ForkedFrom> forkedFrom,
     Optional<Caller> caller,
-    Optional<SpanId> trace) {
+    Optional<SpanId> trace,
+    Optional<Map<String, Spoken>> spoken) {
   public Begun {
     labels = Map.copyOf(labels);
   }
@@ -65,7 +68,8 @@ public record Begun(
         secretTag,
         forkedFrom,
         caller,
-        trace);
+        trace,
+        spoken);
   }
 
   Begun erased() {
@@ -81,7 +85,8 @@ public record Begun(
         Optional.empty(),
         forkedFrom,
         caller,
-        trace);
+        trace,
+        Optional.empty());
   }
 
   Begun migrated(WorkflowRef other, String otherDigest) {
@@ -97,6 +102,24 @@ public record Begun(
         secretTag,
         forkedFrom,
         caller,
-        trace);
+        trace,
+        spoken);
+  }
+
+  Begun having(Map<String, Spoken> said) {
+    return new Begun(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        at,
+        deadline,
+        parent,
+        secretTag,
+        forkedFrom,
+        caller,
+        trace,
+        Optional.of(said));
   }
 }

@@ -26,7 +26,7 @@ final class Bills {
     Map<String, String> path = path(run, state);
     path.put(Budget.TOOL, target(call));
     Activation a = state.live().get(call.id());
-    String agent = a == null ? "" : Freezing.agent(state, a);
+    String agent = a == null ? "" : Freezing.agent(a);
     if (!agent.isEmpty()) {
       path.put(Budget.AGENT, agent);
     }

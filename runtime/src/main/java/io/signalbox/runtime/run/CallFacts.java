@@ -166,7 +166,7 @@ public final class CallFacts {
         a == null ? Unsettled.settled(s, f) : open.working(f.id(), new Work.Returned(f.outcome()));
     Usage failed = f.settledBy().equals(Children.BY) ? Usage.NONE : new Usage(1, 0, 0, 0);
     Usage drawn = f.outcome() instanceof Outcome.Succeeded ok ? ok.usage() : failed;
-    return next.drawing(drawn);
+    return Spoken.after(next.drawing(drawn), Optional.ofNullable(a).map(Activation::work), f);
   }
 
   static RunState returned(RunState s, long id, JsonNode result) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.Task;
 import io.signalbox.protocol.run.Fact;
@@ -12,6 +13,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.judge.Verdict;
@@ -102,6 +104,11 @@ final class Calls {
 
   private void agent(Activation a, JsonNode with) {
     String name = with.path("agent").asText();
+    if (with.has("conversation")
+        && !with.get("conversation").asText().matches(ConversationId.FORM)) {
+      throw new IllegalArgumentException(
+          "the name of a conversation must fit " + ConversationId.FORM);
+    }
     if (!turn.rules.agents().containsKey(name)) {
       fail(
           a,
@@ -114,7 +121,7 @@ final class Calls {
         a,
         CallKind.AGENT,
         name,
-        Sources.vouched(turn, a, with),
+        Briefs.placed(turn.run, turn.state(), Sources.vouched(turn, a, with)),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
@@ -138,6 +145,11 @@ final class Calls {
   }
 
   void dispatch(Activation a, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
+    (OwnTools.is(tool) ? OwnCalls.prepared(turn, a, tool, arguments) : Optional.of(arguments))
+        .ifPresent(it -> toHands(a, tool, it, granted));
+  }
+
+  private void toHands(Activation a, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
     if (turn.repeating.takesUp(a, CallKind.TOOL, tool.name(), arguments)
         || turn.held.frozen(a, tool, arguments, granted)) {
       return;
@@ -240,7 +252,16 @@ final class Calls {
     if (known) {
       return turn.drive();
     }
-    Verdict verdict = repeated(agent, call, want).orElseGet(() -> judged(agent, call, want));
+    Verdict verdict =
+        repeated(agent, call, want)
+            .or(() -> Repetitions.refusal(turn, agent, call, want))
+            .or(
+                () ->
+                    turn.rules
+                        .tool(want.tool())
+                        .filter(OwnTools::carries)
+                        .flatMap(it -> turn.messages.objection(agent, call, it, want.arguments())))
+            .orElseGet(() -> judged(agent, call, want));
     long id = turn.nextSeq();
     if (verdict instanceof Verdict.Refused no) {
       if (!no.notes().isEmpty()) {
@@ -288,7 +309,8 @@ final class Calls {
   }
 
   private Verdict judged(Activation agent, Work.Calling call, Stimulus.ToolWanted want) {
-    return agent.children().size() >= turn.bounds.toolCallsPerMessage()
+    return agent.children().stream().map(turn.state()::get).filter(it -> !Hops.told(it)).count()
+            >= turn.bounds.toolCallsPerMessage()
         ? new Verdict.Refused(
             "tool-calls-per-message",
             "more than " + turn.bounds.toolCallsPerMessage() + " tool calls for one message",
@@ -363,7 +385,9 @@ final class Calls {
   }
 
   private void settle(Activation a, String key, Outcome outcome, String by) {
-    turn.cancelBelow(a.id(), "the agent has answered");
+    if (!a.children().isEmpty()) {
+      turn.unanswered.answered(a);
+    }
     turn.record(new Fact.CallSettled(a.id(), a.task(), key, outcome, by));
     turn.ready(a.id());
   }

@@ -14,6 +14,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.Hashes;
+import io.signalbox.runtime.judge.Verdict;
 import io.signalbox.runtime.run.Interpreter.Decision;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,11 @@ public final class Children {
 
   void begin(Activation a, JsonNode with) {
     int depth = turn.state().begun().flatMap(Begun::parent).map(Parent::depth).orElse(0);
+    if (depth >= turn.bounds.nesting() && a.asked().isPresent()) {
+      turn.asking.refused(
+          a, new Verdict.Refused("nesting", "crews stand " + depth + " deep already", List.of()));
+      return;
+    }
     if (depth >= turn.bounds.nesting()) {
       turn.faults.raise(
           a,

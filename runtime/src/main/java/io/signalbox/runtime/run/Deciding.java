@@ -49,6 +49,8 @@ final class Deciding {
   final Composites composites = new Composites(this);
   final Leaves leaves = new Leaves(this);
   final Calls calls = new Calls(this);
+  final Messages messages = new Messages(this);
+  final Unanswered unanswered = new Unanswered(this);
   final HeldCalls held = new HeldCalls(this);
   final Judging judging = new Judging(this);
   final WebCalls web = new WebCalls(this);
@@ -190,15 +192,20 @@ final class Deciding {
       case Work.Approving w -> asking.settled(a, w.approval());
       case Work.Held w -> held.look(a, w);
       case Work.Consuming w -> hearing.advance(a, w);
-      case Work.Returned w when a.asked().isEmpty() -> returned(a, w.outcome());
-      case Work.Trying _, Work.Fresh _, Work.Returned _, Work.Waiting _, Work.Listening _ -> {}
+      case Work.Returned _ when a.asked().isPresent() -> ready(Hops.top(state, a).id());
+      case Work.Returned w when a.children().isEmpty() -> returned(a, w.outcome(), true);
+      case Work.Returned w ->
+          unanswered
+              .over(a, w.outcome())
+              .ifPresent(it -> returned(state.get(a.id()), it, it.equals(w.outcome())));
+      case Work.Trying _, Work.Fresh _, Work.Waiting _, Work.Listening _ -> {}
       case Work.Emitting _, Work.Calling _, Work.Leaving _ -> {}
     }
   }
 
-  private void returned(Activation a, Outcome outcome) {
+  private void returned(Activation a, Outcome outcome, boolean known) {
     switch (outcome) {
-      case Outcome.Succeeded ok -> complete(a, ok.result(), true, Optional.empty());
+      case Outcome.Succeeded ok -> complete(a, ok.result(), known, Optional.empty());
       case Outcome.Failed f ->
           faults.raise(
               a,

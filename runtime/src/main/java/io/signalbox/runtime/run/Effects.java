@@ -1,24 +1,17 @@
 package io.signalbox.runtime.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
+import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.blob.Claim;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.guard.Guards;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Perform.Mode;
-import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.runtime.catalog.Rulebook;
-import io.signalbox.runtime.judge.Barred;
-import io.signalbox.runtime.judge.Question;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,7 +28,10 @@ public final class Effects {
 
   /** What must be said again after the entity came back: all of it is harmless to repeat. */
   public static List<Effect> standing(RunId run, Rulebook rules, RunState state) {
-    return state.live().values().stream().flatMap(a -> standing(run, rules, state, a)).toList();
+    return state.live().values().stream()
+        .sorted(Comparator.comparingLong(Activation::id))
+        .flatMap(a -> standing(run, rules, state, a))
+        .toList();
   }
 
   private static Stream<Effect> standing(RunId run, Rulebook rules, RunState state, Activation a) {
@@ -45,17 +41,7 @@ public final class Effects {
       case Work.Consuming w -> HearingFacts.subscribe(w).stream();
       case Work.Emitting w -> Stream.of(new Effect.Publish(key(run, a), w.event()));
       case Work.Calling w when w.kind() == CallKind.AGENT ->
-          converse(
-              run,
-              rules,
-              state,
-              a.id(),
-              w.key(),
-              w.attempt(),
-              w.target(),
-              w.arguments(),
-              GuardRules.ofMessage(rules, state, w.target(), w.cleared().isPresent()))
-              .stream();
+          Briefs.converse(run, rules, state, a.id());
       case Work.Calling w when w.kind() == CallKind.WORKFLOW ->
           Stream.of(ChildEffects.standing(run, state, a, w));
       case Work.Leaving w -> Stream.of(ChildEffects.cancel(run, w.key(), w.run()));
@@ -75,17 +61,7 @@ public final class Effects {
       RunId run, Rulebook rules, Fact fact, RunState before, RunState after) {
     return switch (fact) {
       case Fact.CallDispatched f when f.kind() == CallKind.AGENT ->
-          converse(
-              run,
-              rules,
-              after,
-              f.id(),
-              f.key(),
-              f.attempt(),
-              f.target(),
-              f.arguments(),
-              GuardRules.ofMessage(rules, after, f.target(), f.cleared().isPresent()))
-              .stream();
+          Briefs.converse(run, rules, after, f.id());
       case Fact.CallDispatched f when f.kind() == CallKind.WORKFLOW && f.arguments().has("run") ->
           ChildEffects.pinned(run, f.id(), after, true);
       case Fact.CallDispatched f when f.kind() == CallKind.WORKFLOW ->
@@ -128,7 +104,7 @@ public final class Effects {
               ChildEffects.report(run, after));
       case Fact.RunRetried _ ->
           HearingFacts.open(after).flatMap(w -> HearingFacts.subscribe(w).stream());
-      case Fact.CallSettled f -> answerAgent(run, rules, f.id(), after).stream();
+      case Fact.CallSettled f -> settled(run, rules, f, before, after);
       case Fact.ToolRefused f -> answerAgent(run, rules, f.id(), after).stream();
       case Fact.RunFrozen _, Fact.CallHeld _ -> Stream.of();
       // what the run's agents were not told while it stood still
@@ -165,6 +141,7 @@ public final class Effects {
     Activation a = state.live().get(id);
     if (a == null
         || a.asked().isEmpty()
+        || Hops.told(a)
         || !(a.work() instanceof Work.Returned returned)
         || Freezing.silent(rules, state, a)) {
       return Optional.empty();
@@ -188,9 +165,7 @@ public final class Effects {
       case Work.Consuming _ -> Optional.empty();
       case Work.Calling w when w.kind() == CallKind.AGENT ->
           Optional.of(
-              new Effect.Tell(
-                  session(run, id, w.target(), w.arguments()),
-                  new SessionCommand.Abandon(w.key())));
+              new Effect.Tell(Briefs.session(run, id, w), new SessionCommand.Abandon(w.key())));
       case Work.Calling w when w.kind() == CallKind.WORKFLOW -> ChildEffects.giveUp(run, w);
       case Work.Fresh _, Work.Sequence _, Work.Loop _, Work.Forking _, Work.Trying _ ->
           Optional.empty();
@@ -235,62 +210,33 @@ public final class Effects {
         : Optional.empty();
   }
 
-  private static Optional<Effect> converse(
-      RunId run,
-      Rulebook rules,
-      RunState state,
-      long id,
-      String key,
-      int attempt,
-      String agent,
-      JsonNode arguments,
-      Optional<Guards> guards) {
-    AgentDefinition definition = rules.agents().get(agent);
-    if (definition == null) {
-      return Optional.empty();
+  private static Stream<Effect> settled(
+      RunId run, Rulebook rules, Fact.CallSettled f, RunState before, RunState after) {
+    Activation a = after.live().get(f.id());
+    if (a == null || a.asked().isEmpty()) {
+      return Stream.empty();
     }
-    Caller by = state.began().caller().orElseGet(() -> Caller.named(state.began().startedBy()));
-    List<String> barred =
-        Barred.among(rules, by, new Question.Asker.Agent(agent), definition.tools());
-    List<ToolDefinition> tools =
-        definition.tools().stream()
-            .filter(name -> !barred.contains(name))
-            .flatMap(name -> Stream.ofNullable(rules.tools().get(name)))
-            .toList();
-    JsonNode message = arguments.path("message");
-    JsonNode data = arguments.path("data");
-    Optional<JsonNode> claimed = Claim.of(message).map(Claim::node);
-    return Optional.of(
-        new Effect.Tell(
-            session(run, id, agent, arguments),
-            new SessionCommand.Converse(
-                run,
-                key,
-                attempt,
-                definition,
-                tools,
-                claimed.isPresent() ? "" : text(message),
-                data.isMissingNode() ? Json.object() : data,
-                claimed,
-                Optional.ofNullable(arguments.get(Sources.VOUCHED)).map(JsonNode::asText),
-                guards,
-                Optional.of(
-                    new Origin(
-                        Freezing.namespaces(state.began()),
-                        state.began().startedBy(),
-                        state.began().parent().flatMap(it -> it.root()),
-                        Optional.of(state.began().span(run, key)))))));
+    List<Effect> effects = new ArrayList<>();
+    if (f.settledBy().equals("deadline")) {
+      giveUp(run, f.id(), before).ifPresent(effects::add);
+    }
+    answerAgent(run, rules, f.id(), after).ifPresent(effects::add);
+    // a session lets a message go by that has overtaken this one
+    Hops.pair(after, a)
+        .filter(it -> before.live().containsKey(it.id()))
+        .limit(1)
+        .flatMap(it -> Briefs.converse(run, rules, after, it.id()))
+        .forEach(effects::add);
+    return effects.stream();
   }
 
-  private static String text(JsonNode message) {
-    return message.isTextual() ? message.textValue() : message.toString();
-  }
-
-  /** A call without a session of its own gets a fresh one. */
-  private static SessionId session(RunId run, long id, String agent, JsonNode arguments) {
-    JsonNode named = arguments.path("session");
-    String session =
-        named.isTextual() && !named.textValue().isEmpty() ? named.textValue() : run.id() + "-" + id;
-    return new SessionId(run.tenant(), agent, session);
+  /** A session that works on what its run has given up never heard so, and would wait for ever. */
+  public static Optional<Effect> orphaned(RunState state, SessionId session, String key) {
+    Long id = Longs.tryParse(key.substring(key.lastIndexOf('-') + 1));
+    return id != null
+            && id < state.nextSeq()
+            && Optional.ofNullable(state.live().get(id)).filter(Hops::open).isEmpty()
+        ? Optional.of(new Effect.Tell(session, new SessionCommand.Abandon(key)))
+        : Optional.empty();
   }
 }

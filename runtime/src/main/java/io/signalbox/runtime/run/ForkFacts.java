@@ -34,7 +34,8 @@ final class ForkFacts {
                     begun.secretTag(),
                     Optional.of(new ForkedFrom(f.run(), f.atSeq())),
                     f.caller(),
-                    Optional.empty()))
+                    Optional.empty(),
+                    begun.spoken()))
             .with(Saga.NOTHING)
             .holding(later(s.live(), later));
     RunState flowing = f.value().map(value -> flow(next, value)).orElse(next);

@@ -5,9 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.Task;
+import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.Listening;
 import io.signalbox.runtime.expression.ExpressionFailed;
+import io.signalbox.runtime.match.Evaluated;
 import io.signalbox.runtime.run.Interpreter.Decision;
 import io.signalbox.runtime.run.Work.Stage;
 import java.time.Duration;
@@ -15,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A run goes on by itself from where it was copied. Nothing of the other run's is touched: what
@@ -54,7 +59,13 @@ final class Forks {
     if (value.isPresent()) {
       turn.cancelBelow(RunState.ROOT, "the run was forked with another input");
     } else {
+      f.emitted().stream()
+          .filter(it -> emitting(it.id()).isEmpty())
+          .forEach(it -> turn.hearing.own(it.id(), it.event()));
       renewAll();
+      // these could be published before the new subscriptions are there
+      f.emitted()
+          .forEach(it -> emitting(it.id()).ifPresent(event -> turn.hearing.own(it.id(), event)));
     }
     turn.readyAll();
     return turn.drive();
@@ -105,7 +116,8 @@ final class Forks {
             .toList();
     for (Activation then : waiting) {
       Activation a = turn.state().live().get(then.id());
-      if (a != null && a.asked().isEmpty()) {
+      // what agents had told each other is delivered here too, unless its sender begins anew
+      if (a != null && (a.asked().isEmpty() || Hops.told(a))) {
         renew(a);
       }
     }
@@ -116,11 +128,17 @@ final class Forks {
       case Work.Listening w ->
           turn.record(
               new Fact.ListenStarted(a.id(), a.task(), own(a), w.filter(), Optional.empty()));
+      case Work.Consuming w when w.closed() -> {}
       case Work.Consuming w ->
           turn.record(
               new Fact.ListenStarted(
-                  a.id(), a.task(), own(a), new EventFilter(Map.of()), Optional.of(w.listening())));
-      case Work.Emitting w -> turn.record(new Fact.EventEmitted(a.id(), a.task(), w.event()));
+                  a.id(),
+                  a.task(),
+                  own(a),
+                  new EventFilter(Map.of()),
+                  Optional.of(listening(a, w.listening()))));
+      case Work.Emitting w ->
+          turn.record(new Fact.EventEmitted(a.id(), a.task(), event(a, w.event())));
       case Work.Approving w -> ask(a, w.approval());
       case Work.Calling w when w.kind().durable() -> anew(a, w);
       case Work.Calling w when w.stage() != Stage.ASKING ->
@@ -144,7 +162,9 @@ final class Forks {
             1,
             w.kind(),
             w.target(),
-            unpinned(w),
+            w.kind() == CallKind.AGENT
+                ? Briefs.placed(turn.run, turn.state(), w.arguments())
+                : unpinned(w),
             Optional.empty(),
             w.onUnknownOutcome(),
             w.leaseUntil(),
@@ -176,7 +196,9 @@ final class Forks {
             v.arguments(),
             v.argumentsHash(),
             v.risk(),
-            turn.state().began().startedBy(),
+            v.requestedBy().startsWith("run:")
+                ? "run:" + turn.run.id()
+                : turn.state().began().startedBy(),
             v.approvers(),
             v.quorum(),
             v.expires().map(at -> at.plus(lived)),
@@ -189,5 +211,39 @@ final class Forks {
 
   private String own(Activation a) {
     return turn.run.id() + "-" + a.id();
+  }
+
+  private Listening listening(Activation a, Listening was) {
+    return turn.step(a.task()).task() instanceof Task.Listen task
+        ? again(
+            a,
+            was,
+            variables ->
+                new Listening(
+                    Evaluated.of(task.to(), a.input(), variables), was.read(), was.each()))
+        : was;
+  }
+
+  private CloudEvent event(Activation a, CloudEvent was) {
+    return turn.step(a.task()).task() instanceof Task.Emit task
+        ? again(a, was, variables -> Emission.of(turn.run, a, task, variables, turn.now))
+        : was;
+  }
+
+  /** What a task has made of the run's id is made again of the fork's. */
+  private <T> T again(Activation a, T was, Function<Map<String, JsonNode>, T> make) {
+    try {
+      return turn.step(a.task()).source().toString().contains("$workflow.id")
+          ? make.apply(Scope.of(turn.run, turn.definition, turn.state(), a))
+          : was;
+    } catch (ExpressionFailed | IllegalArgumentException _) {
+      return was; // the context that it needs is gone
+    }
+  }
+
+  private Optional<CloudEvent> emitting(long id) {
+    return Optional.ofNullable(turn.state().live().get(id))
+        .flatMap(
+            a -> a.work() instanceof Work.Emitting w ? Optional.of(w.event()) : Optional.empty());
   }
 }

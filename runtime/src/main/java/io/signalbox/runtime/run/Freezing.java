@@ -66,15 +66,14 @@ public final class Freezing {
   }
 
   /** The agent whose tool call this activation is; empty for a workflow's own. */
-  static String agent(RunState state, Activation a) {
-    Activation above = a.asked().isPresent() ? state.live().get(a.parent()) : null;
-    return above != null && above.work() instanceof Work.Calling call ? call.target() : "";
+  static String agent(Activation a) {
+    return a.asked().map(it -> it.session().agent()).orElse("");
   }
 
   /** Whether the agent that asked for this call is not to hear of it now. */
   static boolean silent(Rulebook rules, RunState state, Activation a) {
     return state.phase() instanceof Phase.Frozen
-        || of(rules, CallKind.AGENT, agent(state, a), "").isPresent();
+        || of(rules, CallKind.AGENT, agent(a), "").isPresent();
   }
 
   /** Whether only the end of a freeze will move something in this run. */

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.Hashes;
@@ -130,9 +131,7 @@ final class GuardHolds {
     CallKind kind = CallKind.valueOf(held.path("kind").asText());
     String target = held.path("target").asText();
     Optional<ToolDefinition> tool =
-        kind == CallKind.TOOL
-            ? Optional.ofNullable(turn.rules.tools().get(target))
-            : Optional.empty();
+        kind == CallKind.TOOL ? turn.rules.tool(target) : Optional.empty();
     if (kind == CallKind.TOOL && tool.isEmpty()) {
       turn.asking.refused(
           a,
@@ -156,14 +155,21 @@ final class GuardHolds {
       turn.calls.send(a, again.get(), "a person has let it pass");
       return;
     }
-    turn.calls.dispatch(
-        a,
-        kind,
-        target,
-        approval.arguments().orElseGet(Json::object),
-        tool,
-        OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
-        Optional.of(approval.id()));
+    JsonNode arguments = approval.arguments().orElseGet(Json::object);
+    // who changes arguments does not choose scopes or trust
+    tool.filter(OwnTools::is)
+        .map(it -> OwnCalls.prepared(turn, a, it, arguments))
+        .orElse(Optional.of(arguments))
+        .ifPresent(
+            it ->
+                turn.calls.dispatch(
+                    a,
+                    kind,
+                    target,
+                    it,
+                    tool,
+                    OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+                    Optional.of(approval.id())));
   }
 
   /**

@@ -30,9 +30,13 @@ final class GuardRules {
     if (rules.guardrails().isEmpty()) {
       return Optional.empty();
     }
+    List<String> chosen =
+        Optional.ofNullable(rules.agents().get(where.agent()))
+            .map(it -> it.abilities().guardrails())
+            .orElse(List.of());
     List<Guardrail> fitting =
         rules.guardrails().values().stream()
-            .filter(it -> it.fits(where))
+            .filter(it -> it.fits(where) || chosen.contains(it.name()))
             .sorted(Comparator.comparing(Guardrail::name))
             .toList();
     return fitting.isEmpty() ? Optional.empty() : Optional.of(new Guards(where, fitting, cleared));

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Listening: which events are consumed, what each passes through, and when it is enough. */
 final class Hearing {
@@ -68,6 +69,19 @@ final class Hearing {
       }
     }
     return turn.drive();
+  }
+
+  /**
+   * An event of the run's own goes to all that were listening when its task began, and have not had
+   * it.
+   */
+  void own(long emitter, CloudEvent event) {
+    for (long id : new TreeSet<>(turn.state().live().keySet()).headSet(emitter)) {
+      Activation a = turn.state().live().get(id);
+      if (a != null && a.work() instanceof Work.Consuming w && !w.closed()) {
+        receive(a, w, event);
+      }
+    }
   }
 
   private void receive(Activation a, Work.Consuming w, CloudEvent event) {

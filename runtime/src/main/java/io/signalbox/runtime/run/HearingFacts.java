@@ -36,7 +36,7 @@ public final class HearingFacts {
           f.id(),
           new Work.Consuming(
               f.subscription(),
-              w.listening(),
+              f.listening().orElse(w.listening()),
               w.learnt(),
               w.heard(),
               w.seen(),

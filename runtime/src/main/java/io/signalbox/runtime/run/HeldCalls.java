@@ -48,8 +48,7 @@ final class HeldCalls {
       OnUnknownOutcome policy,
       Optional<List<String>> granted,
       Optional<String> cleared) {
-    Optional<Freeze> freeze =
-        Freezing.of(turn.rules, kind, target, Freezing.agent(turn.state(), a));
+    Optional<Freeze> freeze = Freezing.of(turn.rules, kind, target, Freezing.agent(a));
     freeze.ifPresent(
         it ->
             turn.record(
@@ -145,7 +144,9 @@ final class HeldCalls {
             0,
             call.kind(),
             call.target(),
-            call.arguments(),
+            call.kind() == CallKind.AGENT
+                ? Briefs.placed(turn.run, turn.state(), call.arguments())
+                : call.arguments(),
             Optional.empty(),
             call.onUnknownOutcome(),
             call.rule(),
@@ -179,7 +180,7 @@ final class HeldCalls {
   /** Sends it, if nothing holds it any more and the rules of now do not refuse it. */
   void look(Activation a, Work.Held call) {
     boolean early = call.until().map(at -> at.isAfter(turn.now)).orElse(false);
-    String agent = Freezing.agent(turn.state(), a);
+    String agent = Freezing.agent(a);
     if (early) {
       return;
     }

@@ -7,6 +7,7 @@ import io.signalbox.runtime.judge.Judge;
 import io.signalbox.runtime.judge.Question;
 import io.signalbox.runtime.judge.Verdict;
 import io.signalbox.runtime.taint.Setting;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,7 +35,7 @@ final class Judging {
             call.target(),
             want.tool(),
             want.arguments(),
-            Optional.of(Sources.of(turn, caller, call, want)),
+            Optional.of(Sources.of(turn, caller, call, want.memory().orElse(List.of()))),
             Set.of()));
   }
 

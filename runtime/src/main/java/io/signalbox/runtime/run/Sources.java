@@ -5,18 +5,23 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.definition.Task;
+import io.signalbox.protocol.memory.Note;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Recalled;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.OwnTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolTaint;
 import io.signalbox.runtime.taint.Content;
 import io.signalbox.runtime.taint.Content.Trust;
+import io.signalbox.runtime.taint.Pasted;
 import io.signalbox.runtime.taint.Setting;
 import io.signalbox.runtime.taint.Vouched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What an agent that the run has called goes by: its task, what it is, what it has read. */
 final class Sources {
@@ -37,45 +42,54 @@ final class Sources {
     return message.rest().isBlank() ? said : said.put(VOUCHED, message.own());
   }
 
-  static Setting of(Deciding turn, Activation caller, Work.Calling call, Stimulus.ToolWanted want) {
+  static Setting of(Deciding turn, Activation caller, Work.Calling call, List<Recalled> recalled) {
     AgentDefinition agent = turn.rules.agents().get(call.target());
     List<String> standing =
         agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
     List<Content> read = new ArrayList<>();
     List<String> tasks = new ArrayList<>();
-    for (Recalled it : want.memory().orElse(List.of())) {
+    for (Recalled it : recalled) {
       tasks.add(it.said());
       if (!it.rest().isBlank()) {
-        read.add(content("an earlier message of the conversation", Json.tree(it.rest())));
+        read.add(
+            content(
+                "an earlier message of the conversation", Json.tree(it.rest()), it.sensitive()));
       }
-      read.add(content("the agent's own earlier words", Json.tree(it.reply())));
+      if (!it.reply().isEmpty()) {
+        read.add(content("the agent's own earlier words", Json.tree(it.reply()), false));
+      }
     }
     Vouched message = message(turn, caller, call.arguments());
     tasks.add(message.own());
     if (!message.rest().isBlank()) {
-      read.add(content("message from the workflow", Json.tree(message.rest())));
+      read.add(
+          content(
+              caller
+                  .asked()
+                  .map(it -> "message from agent " + it.session().agent())
+                  .orElse("message from the workflow"),
+              Json.tree(message.rest()),
+              false));
     }
     JsonNode data = call.arguments().path("data");
     if (!data.isMissingNode() && !data.isNull() && !data.isEmpty()) {
-      read.add(content("data given with the message", data));
+      read.add(content("data given with the message", data, false));
     }
     int number = 0;
-    for (long id : caller.children()) {
-      Activation child = turn.state().get(id);
+    for (Activation child : Hops.around(turn.state(), caller)) {
       number++;
       if (child.asked().isPresent()
           && child.work() instanceof Work.Returned done
           && !ours(done.outcome())) {
-        read.add(result(turn, child.asked().get(), done.outcome(), number));
+        boolean own = child.parent() == caller.id() && !Hops.told(child);
+        // what another agent of the task has read may stand in any message
+        results(turn, child.asked().get(), done.outcome(), number)
+            .filter(it -> own || it.sensitive())
+            .forEach(read::add);
       }
     }
-    List<ToolDefinition> tools =
-        agent == null
-            ? List.of()
-            : agent.tools().stream()
-                .flatMap(it -> Optional.ofNullable(turn.rules.tools().get(it)).stream())
-                .toList();
-    return new Setting(tasks, standing, read, tools);
+    return new Setting(
+        tasks, standing, read, agent == null ? List.of() : turn.rules.toolsOf(agent));
   }
 
   /** The part of the message that the workflow's author or the one who started the run wrote. */
@@ -84,9 +98,41 @@ final class Sources {
     if (arguments.has(VOUCHED)) {
       return new Vouched(arguments.path(VOUCHED).asText(), message);
     }
+    return written(turn, caller, message);
+  }
+
+  /** What somebody trusted wrote of the message of an agent call that was sent. */
+  static String trusted(JsonNode arguments) {
+    return arguments.path(arguments.has(VOUCHED) ? VOUCHED : "message").asText();
+  }
+
+  /**
+   * Whether the trusted wrote all of this. An agent must quote them in one piece, and have read
+   * nothing else: parts of theirs can be put together to say anything.
+   */
+  static boolean trustworthy(Deciding turn, Activation a, String text) {
+    if (a.asked().isEmpty()) {
+      return written(turn, a, text).rest().isBlank();
+    }
+    return turn.state().get(a.parent()).work() instanceof Work.Calling call
+        && Pasted.of(trusted(call.arguments())).own().contains(text)
+        && of(turn, turn.state().get(a.parent()), call, List.of()).read().stream()
+            .allMatch(it -> it.trust() == Trust.TRUSTED);
+  }
+
+  /** A text of a task, split by what its author and the one who started the run wrote. */
+  static Vouched written(Deciding turn, Activation caller, String message) {
     List<String> vouchers = new ArrayList<>();
     Optional.ofNullable(turn.definition.steps().get(caller.task()))
         .ifPresent(step -> texts(step.source(), vouchers));
+    // and what the author gives to the functions that the task stands in
+    for (Activation at = turn.state().live().get(caller.parent());
+        at != null;
+        at = turn.state().live().get(at.parent())) {
+      Optional.ofNullable(turn.definition.steps().get(at.task()))
+          .filter(step -> step.task() instanceof Task.Do)
+          .ifPresent(step -> texts(step.source().path("with"), vouchers));
+    }
     turn.state()
         .begun()
         .filter(Sources::byPerson)
@@ -108,9 +154,35 @@ final class Sources {
   }
 
   /** Whether the gateway itself says why nothing was sent: by a rule of its own, or a limit. */
-  private static boolean ours(Outcome outcome) {
+  static boolean ours(Outcome outcome) {
     return outcome instanceof Outcome.Failed no
         && (no.limited().isPresent() || no.error().flatMap(WorkflowError::rule).isPresent());
+  }
+
+  /** Each memory brings its own label. */
+  private static Stream<Content> results(
+      Deciding turn, Activation.Asked asked, Outcome outcome, int number) {
+    if (!asked.tool().equals(OwnTools.SEARCH)
+        || turn.rules.tools().containsKey(OwnTools.SEARCH)
+        || !(outcome instanceof Outcome.Succeeded ok)) {
+      return Stream.of(result(turn, asked, outcome, number));
+    }
+    return ok.result()
+        .path("items")
+        .valueStream()
+        .map(
+            hit ->
+                new Content(
+                    "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText()),
+                    hit.findValuesAsText("trust").stream().allMatch(Note.TRUSTED::equals)
+                            && hit.findValuesAsText("text").stream()
+                                .allMatch(it -> Pasted.of(it).quoted().isEmpty())
+                        ? Trust.TRUSTED
+                        : Trust.UNTRUSTED,
+                    List.of(),
+                    false,
+                    Json.tree(hit.findValuesAsText("text")),
+                    asked.arguments()));
   }
 
   private static Content result(
@@ -135,7 +207,8 @@ final class Sources {
         asked.arguments());
   }
 
-  private static Content content(String source, JsonNode value) {
-    return new Content(source, Trust.UNTRUSTED, List.of(), false, value, NullNode.getInstance());
+  private static Content content(String source, JsonNode value, boolean sensitive) {
+    return new Content(
+        source, Trust.UNTRUSTED, List.of(), sensitive, value, NullNode.getInstance());
   }
 }

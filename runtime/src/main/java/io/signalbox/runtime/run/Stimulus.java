@@ -6,6 +6,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guard.Guarded;
+import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Recalled;
@@ -111,8 +112,14 @@ public sealed interface Stimulus {
    * The run was copied from another and goes on by itself.
    *
    * @param since when the last turn that was copied was made
+   * @param emitted the newest events of its own, which may have been on their way to its own
+   *     listeners
    */
-  record Forked(ForkRun order, Instant since) implements Stimulus {}
+  record Forked(ForkRun order, Instant since, List<Fact.EventEmitted> emitted) implements Stimulus {
+    public Forked {
+      emitted = List.copyOf(emitted);
+    }
+  }
 
   /**
    * The workflow that a task runs was looked for.

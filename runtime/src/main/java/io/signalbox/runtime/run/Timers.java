@@ -49,6 +49,8 @@ public final class Timers {
           turn.complete(a, a.input(), false, Optional.empty());
       case Work.Trying w when w.backoff().map(this::past).orElse(false) -> turn.faults.retry(a);
       case Work.Trying w when w.until().map(this::past).orElse(false) -> turn.faults.late(a);
+      case Work.Calling w when Hops.deadline(w).filter(this::past).isPresent() ->
+          turn.unanswered.late(a, w);
       case Work.Calling w when !w.kind().durable() && past(w.leaseUntil()) ->
           turn.unknowns.doubt(a, w, "no answer came in time");
       case Work.Approving w when w.approval().status().equals("open") -> approval(a, w.approval());
@@ -95,7 +97,7 @@ public final class Timers {
     return switch (work) {
       case Work.Waiting w -> Optional.of(w.until());
       case Work.Trying w -> w.backoff().or(w::until);
-      case Work.Calling w when w.kind().durable() -> Optional.empty();
+      case Work.Calling w when w.kind().durable() -> Hops.deadline(w);
       case Work.Calling w ->
           w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());
       case Work.Approving w when w.approval().status().equals("open") -> due(w.approval());

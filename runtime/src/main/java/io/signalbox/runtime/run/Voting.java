@@ -132,7 +132,7 @@ final class Voting {
               "only the approval of a tool call can change its arguments"));
     }
     String name = open.approval().tool().get();
-    ToolDefinition tool = turn.rules.tools().get(name);
+    ToolDefinition tool = turn.rules.tool(name).orElse(null);
     if (tool == null) {
       return Optional.of(new Refusal.Conflict("there is no tool " + name + " any more"));
     }

@@ -45,7 +45,8 @@ public final class ContentKeys implements Extension {
     return ID.get(system);
   }
 
-  private static ContentKeys of(Config config) {
+  /** With the master keys that the configuration names. */
+  public static ContentKeys of(Config config) {
     String file = config.hasPath(Seals.KEY_FILE) ? config.getString(Seals.KEY_FILE) : "";
     try {
       return new ContentKeys(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.storage;
 
+import io.signalbox.protocol.Refusing;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs blocking database work on virtual threads, each in one transaction; the pool bounds how much
@@ -44,6 +46,16 @@ public record Database(DataSource pool, Executor threads) {
         connection.rollback();
         throw e;
       }
+    }
+  }
+
+  /** As {@link #now}, for callers that tell a database that is away as a reason to come again. */
+  public <T> T orBusy(Work<T> work) {
+    try {
+      return now(work);
+    } catch (SQLException e) {
+      LoggerFactory.getLogger(Database.class).warn("the database failed: {}", e.toString());
+      throw Refusing.busy("the database is out of reach");
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * A task's own words, and what was pasted into it: somebody else's words, though he passed them on.
  */
-record Pasted(String own, List<String> quoted) {
+public record Pasted(String own, List<String> quoted) {
   private static final Pattern BLOCK =
       Pattern.compile(
           "```.*?(```|\\z)|\"\"\".*?(\"\"\"|\\z)|'''.*?('''|\\z)"
@@ -17,11 +17,11 @@ record Pasted(String own, List<String> quoted) {
               + "|(?<=:)\\s*\\n\\s*\\n.*\\z",
           Pattern.DOTALL | Pattern.MULTILINE | Pattern.CASE_INSENSITIVE);
 
-  Pasted {
+  public Pasted {
     quoted = List.copyOf(quoted);
   }
 
-  static Pasted of(String task) {
+  public static Pasted of(String task) {
     List<String> quoted = new ArrayList<>();
     Matcher blocks = BLOCK.matcher(task);
     StringBuilder own = new StringBuilder();

@@ -19,11 +19,12 @@ final class AgentSpending {
 
   void add(SessionId session, SessionTurn turn) {
     for (SessionFact fact : turn.facts()) {
-      if (fact instanceof SessionFact.ModelReplied it) {
+      Usage drawn = fact.drawn();
+      if (!drawn.equals(Usage.NONE)) {
         LocalDate day = LocalDate.ofInstant(turn.at(), ZoneOffset.UTC);
         days.merge(
             String.join("|", session.tenant(), session.agent(), day.toString()),
-            new Day(session.tenant(), session.agent(), day, it.answer().usage()),
+            new Day(session.tenant(), session.agent(), day, drawn),
             (one, more) -> new Day(one.tenant, one.agent, one.day, one.usage.plus(more.usage)));
       }
     }

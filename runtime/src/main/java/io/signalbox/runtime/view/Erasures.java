@@ -2,6 +2,7 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.conversation.ConversationTurn;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.runtime.storage.Columns;
@@ -25,7 +26,9 @@ final class Erasures {
           where d.tenant = gone.tenant and d.run = gone.run),
         expected as (delete from delivery d using gone
           where d.tenant = gone.tenant and d.run = gone.run),
-        hidden as (delete from pseudonym p using gone
+        remembered as (update memory m set expires = now() from gone, memory_scope s
+        where s.tenant = gone.tenant and m.scope = s.id and m.run = gone.run),
+      hidden as (delete from pseudonym p using gone
           where p.tenant = gone.tenant and p.run = gone.run),
         referred as (delete from blob_reference b using gone where b.persistence_id = gone.id
           returning b.tenant, b.digest),
@@ -55,6 +58,12 @@ final class Erasures {
       rows.add(row.persistenceId(), null, turn.at().toString()); // no run's tables hold it
     }
     return erases;
+  }
+
+  void add(StoredRow row, ConversationTurn turn) {
+    if (turn.facts().getFirst() instanceof ConversationTurn.Erased) {
+      rows.add(row.persistenceId(), null, turn.at().toString());
+    }
   }
 
   void store(Connection connection) throws SQLException {

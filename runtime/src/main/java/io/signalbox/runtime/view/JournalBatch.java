@@ -2,7 +2,9 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.conversation.ConversationTurn;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
@@ -133,7 +135,12 @@ final class JournalBatch {
           spending.add(SessionId.parse(row.entityId()), turn);
           sessions.add(SessionId.parse(row.entityId()), turn);
           wakes.put(id, WakeProjection.of(row.entityId(), seq, turn));
-          if (erasures.add(row, turn)) {
+          if (erasures.add(row, turn)
+              || turn.facts().stream()
+                  .anyMatch(
+                      it ->
+                          it instanceof SessionFact.Steered
+                              || it instanceof SessionFact.Continued)) {
             entries.other(id, seq, Link.of(row.payload()).turn());
           }
         }
@@ -141,6 +148,9 @@ final class JournalBatch {
           Link link = Link.of(row.payload());
           heads.move(row, link.previous().orElse(""), Optional.empty());
           entries.other(id, seq, link.turn());
+          if (id.startsWith("conversation|")) {
+            erasures.add(row, row.as(ConversationTurn.class).turn());
+          }
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionFact;
 import io.signalbox.protocol.agent.SessionTurn;
@@ -30,7 +31,16 @@ final class ModelSpans {
 
   private void take(SessionFact fact, Instant at) {
     switch (fact) {
-      case SessionFact.ModelAsked it -> call(it.call(), at);
+      case SessionFact.ModelAsked it -> {
+        ObjectNode about = call(it.call(), at).attributes();
+        it.purpose().ifPresent(purpose -> about.put("purpose", purpose));
+        if (it.again()) {
+          about.put("repeated", about.path("repeated").asInt() + 1);
+        }
+      }
+      case SessionFact.Undelivered it -> agent.attributes().put("undelivered", it.why());
+      case SessionFact.Steered it -> agent.attributes().put("steeredBy", it.by());
+      case SessionFact.Concluded _, SessionFact.Continued _ -> {}
       case SessionFact.ModelReplied it -> replied(call(it.call(), at), it.answer(), at);
       case SessionFact.MessageReceived it -> agent.attributes().put("model", it.agent().model());
       case SessionFact.ToolSettled _, SessionFact.Replied _ -> {}

@@ -21,9 +21,16 @@ final class SessionList {
 
   void store(Connection connection) throws SQLException {
     Columns spoken = new Columns(4);
+    Columns halted = new Columns(5);
     Columns erased = new Columns(3);
     last.forEach(
         (it, turn) -> {
+          halted.add(
+              it.tenant(),
+              it.agent(),
+              it.session(),
+              turn.halted().orElse(null),
+              turn.at().toString());
           if (turn.facts().stream().anyMatch(SessionFact.SessionErased.class::isInstance)) {
             erased.add(it.tenant(), it.agent(), it.session());
           } else {
@@ -36,6 +43,14 @@ final class SessionList {
         insert into session_view (tenant, agent, id, last_at)
         select tenant, agent, id, cast(at as timestamptz) from %s as row (tenant, agent, id, at)
         on conflict (tenant, agent, id) do update set last_at = excluded.last_at
+        """);
+    halted.execute(
+        connection,
+        """
+        with now as (select * from %s as row (tenant, agent, id, why, at)),
+        going as (delete from halted_session where (tenant, agent, id) in (select tenant, agent, id from now where why is null))
+        insert into halted_session select tenant, agent, id, why, cast(at as timestamptz) from now where why is not null
+        on conflict (tenant, agent, id) do update set why = excluded.why
         """);
     erased.execute(
         connection, "delete from session_view where (tenant, agent, id) in (select * from %s)");

@@ -121,7 +121,7 @@ final class Trace {
       case Fact.CallDispatched it -> call(it, at);
       case Fact.CallUnknown it -> of(it.key()).status("unknown");
       case Fact.CallProbed it -> probed(of(it.key()));
-      case Fact.CallSettled it -> settled(of(it.key()), it, at);
+      case Fact.CallSettled it -> settled(calls.getOrDefault(it.key(), at(it.id())), it, at);
       case Fact.CallGuarded it ->
           of(it.key()).attributes().set("guardrails", Json.tree(it.guarded().findings()));
       case Fact.CallResolved it -> of(it.key()).attributes().put("resolvedBy", it.by());
@@ -178,7 +178,7 @@ final class Trace {
       long id, long parent, String tool, String task, String callId, String rule, Instant at) {
     Span span = new Span(id(id), "tool", tool, task, at);
     span.attributes().put("callId", callId).put("rule", rule);
-    open(id, at(parent).newestCall(), span);
+    open(id, at(parent).isTool() ? at(parent) : at(parent).newestCall(), span);
   }
 
   private void call(Fact.CallDispatched it, Instant at) {

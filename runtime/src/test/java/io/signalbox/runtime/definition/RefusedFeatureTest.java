@@ -39,7 +39,6 @@ class RefusedFeatureTest {
             "/with/transport/stdio/environment",
             "whose environment is the federated server's"),
         task("{call: mcp, with: {method: tools/call}}", "/with", "needs a 'transport'"),
-        task("{call: crew, with: {crew: c, task: t}}", "/call", "calls of crew are not built yet"),
         task("{call: myFunction}", "/call", "there is no function 'myFunction'"),
         task("{call: 'log:0.1@acme', with: {}}", "/call", "there is no catalog 'acme'"),
         task("{call: 'log:0.1@default'}", "/call", "no default catalog is configured"),

@@ -53,7 +53,7 @@ class ForksTest {
             Optional.empty());
     Rulebook rules = new Rulebook(1, Map.of(), Map.of());
     var now = play.now.plus(Duration.ofDays(1));
-    Stimulus forked = new Stimulus.Forked(order, play.now);
+    Stimulus forked = new Stimulus.Forked(order, play.now, List.of());
     var decision =
         new Interpreter(Interpreter.Bounds.STANDARD, _ -> true)
             .decide(FORK, definition(tasks), rules, play.state, forked, now);

@@ -92,6 +92,7 @@ class FreezingTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     var rules =
         new io.signalbox.runtime.catalog.Rulebook(

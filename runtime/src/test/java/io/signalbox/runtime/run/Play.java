@@ -7,6 +7,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.RoleBook;
+import io.signalbox.protocol.agent.Abilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.StandingGrant;
@@ -169,7 +170,8 @@ public final class Play {
             Optional.empty(),
             AgentDefinition.Limits.STANDARD,
             Optional.empty(),
-            Optional.of(owner)));
+            Optional.of(owner),
+            Abilities.NONE));
     return this;
   }
 

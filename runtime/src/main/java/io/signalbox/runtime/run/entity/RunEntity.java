@@ -22,6 +22,7 @@ import io.signalbox.runtime.run.Freezing;
 import io.signalbox.runtime.run.HearingFacts;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.RunState;
+import io.signalbox.runtime.run.Spoken;
 import io.signalbox.runtime.run.Stimulus;
 import io.signalbox.runtime.run.Summaries;
 import io.signalbox.runtime.run.Timers;
@@ -347,6 +348,8 @@ public final class RunEntity
           take(kept, new Stimulus.Noticed(c.key(), c.guarded()), Optional.empty());
       case RunCommand.RequestTool c -> wanted(kept, c);
       case RunCommand.Get c -> Effect().reply(c.replyTo(), answers.told(kept.state()));
+      case RunCommand.Shares c ->
+          Effect().reply(c.replyTo(), Spoken.share(run, kept.state(), c.conversation()));
       case RunCommand.GetApproval c ->
           Effect().reply(c.replyTo(), answers.approval(kept.state(), c.approvalId()));
       case RunCommand.Await c -> await(kept.state(), c.replyTo());
@@ -444,6 +447,7 @@ public final class RunEntity
 
   /** A tool call that is settled already is answered at once, without a turn. */
   private ReplyEffect<JournalRow<Turn>, Kept> wanted(Kept kept, RunCommand.RequestTool c) {
+    Effects.orphaned(kept.state(), c.session(), c.agentKey()).ifPresent(doing::act);
     kept.state().live().values().stream()
         .filter(
             a ->
@@ -854,8 +858,10 @@ public final class RunEntity
       boolean claimed = copy.claimed() || turn.claims().isPresent();
       copy = new Kept(copy.state().after(turn), row.digest(), claimed);
     }
-    Stimulus forked = new Stimulus.Forked(c.order().order(), c.prefix().getLast().at());
-    Set<Claim> missing = claims.missing(copy, List.of());
+    Stimulus forked =
+        new Stimulus.Forked(
+            c.order().order(), c.prefix().getLast().at(), RunMoves.emitted(c.prefix()));
+    Set<Claim> missing = claims.missing(copy, List.of(forked));
     if (!missing.isEmpty()) {
       context.pipeToSelf(
           claims.fetch(missing),
@@ -866,7 +872,7 @@ public final class RunEntity
       return Effect().noReply();
     }
     RunState whole = claims.whole(copy);
-    var decision = parts.interpreter().decide(run, goesOn, rules, whole, forked, now);
+    var decision = parts.interpreter().decide(run, goesOn, rules, whole, claims.whole(forked), now);
     if (decision.refusal().isPresent()) {
       return refuse(c.order().replyTo(), decision.refusal().get());
     }

@@ -4,6 +4,7 @@ import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.Definition;
+import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.seal.Given;
@@ -183,5 +184,16 @@ final class RunMoves {
                 "the run's history has no such number",
                 List.of(new Fault("/atSeq", "must be from 1 to " + (state.nextSeq() - 1)))))
         : Optional.empty();
+  }
+
+  /** The last events that these turns emit, the oldest first. */
+  static List<Fact.EventEmitted> emitted(List<Turn> turns) {
+    return turns.reversed().stream()
+        .flatMap(it -> it.facts().reversed().stream())
+        .filter(Fact.EventEmitted.class::isInstance)
+        .map(Fact.EventEmitted.class::cast)
+        .limit(32)
+        .toList()
+        .reversed();
   }
 }

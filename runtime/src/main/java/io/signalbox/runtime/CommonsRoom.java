@@ -1,0 +1,83 @@
+package io.signalbox.runtime;
+
+import io.signalbox.protocol.Role;
+import io.signalbox.protocol.agent.Commons;
+import io.signalbox.protocol.memory.Meaning;
+import io.signalbox.runtime.conversation.ConversationDesk;
+import io.signalbox.runtime.conversation.ConversationEntity;
+import io.signalbox.runtime.knowledge.Librarian;
+import io.signalbox.runtime.knowledge.Libraries;
+import io.signalbox.runtime.memory.MemorySettings;
+import io.signalbox.runtime.memory.MemoryStore;
+import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.view.SessionRows;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * Opens what agents and people share; needs nothing but the database, so it comes before the
+ * agents.
+ */
+public final class CommonsRoom {
+  private static final Duration EVERY = Duration.ofSeconds(2);
+
+  private CommonsRoom() {}
+
+  /** {@code fetcher} gets a document from the outside. */
+  public static Commons start(
+      ActorSystem<?> system,
+      Database database,
+      MemorySettings settings,
+      Meaning meaning,
+      Function<URI, byte[]> fetcher) {
+    ContentKeys keys = ContentKeys.of(system.classicSystem());
+    ClusterSharding sharding = ClusterSharding.get(system);
+    sharding.init(
+        Entity.of(ConversationEntity.KEY, it -> ConversationEntity.create(it.getEntityId()))
+            .withRole(Role.RUNTIME.text()));
+    MemoryStore memories = new MemoryStore(database, keys, meaning, settings);
+    Libraries libraries = new Libraries(database, memories, settings);
+    repeat(system, "memories", memories::tidy);
+    if (Cluster.get(system).selfMember().hasRole(Role.RUNTIME.text())) {
+      repeat(system, "knowledge", new Librarian(database, libraries, fetcher)::look);
+    }
+    return new Commons(
+        new ConversationDesk(sharding, database, keys),
+        new SessionRows(database, keys),
+        memories,
+        libraries);
+  }
+
+  private static void repeat(ActorSystem<?> system, String what, Runnable work) {
+    AtomicBoolean busy = new AtomicBoolean();
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            EVERY,
+            EVERY,
+            () -> {
+              if (busy.compareAndSet(false, true)) {
+                Thread.startVirtualThread(
+                    () -> {
+                      try {
+                        work.run();
+                      } catch (RuntimeException e) {
+                        system
+                            .log()
+                            .warn("looking after {} is tried again: {}", what, e.toString());
+                      } finally {
+                        busy.set(false);
+                      }
+                    });
+              }
+            },
+            system.executionContext());
+  }
+}

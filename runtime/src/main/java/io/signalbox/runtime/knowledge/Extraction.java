@@ -1,0 +1,114 @@
+package io.signalbox.runtime.knowledge;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.tika.exception.EncryptedDocumentException;
+import org.apache.tika.exception.TikaException;
+import org.apache.tika.io.TikaInputStream;
+import org.apache.tika.metadata.Metadata;
+import org.apache.tika.metadata.TikaCoreProperties;
+import org.apache.tika.parser.AutoDetectParser;
+import org.apache.tika.parser.EmptyParser;
+import org.apache.tika.parser.ParseContext;
+import org.apache.tika.parser.Parser;
+import org.apache.tika.parser.html.JSoupParser;
+import org.apache.tika.parser.microsoft.OfficeParser;
+import org.apache.tika.parser.microsoft.ooxml.OOXMLParser;
+import org.apache.tika.parser.microsoft.rtf.RTFParser;
+import org.apache.tika.parser.pdf.PDFParser;
+import org.apache.tika.parser.txt.TXTParser;
+import org.apache.tika.sax.BodyContentHandler;
+import org.xml.sax.Attributes;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/**
+ * The program that reads one document with Apache Tika, so that no file can take a node's memory or
+ * time.
+ */
+public final class Extraction extends DefaultHandler {
+  private final Passages passages = new Passages();
+  private final StringBuilder heading = new StringBuilder();
+  private boolean inHeading;
+
+  /**
+   * The file to read, its name, the file for a {@link Readers.Result}, and the milliseconds that it
+   * may live.
+   */
+  public static void main(String[] arguments) throws IOException {
+    // also where the node has ended, and cannot end it
+    CompletableFuture.delayedExecutor(Long.parseLong(arguments[3]), TimeUnit.MILLISECONDS)
+        .execute(() -> Runtime.getRuntime().halt(1));
+    Json.MAPPER.writeValue(
+        Path.of(arguments[2]).toFile(), new Extraction().read(Path.of(arguments[0]), arguments[1]));
+  }
+
+  private Readers.Result read(Path file, String name) {
+    Metadata about = new Metadata();
+    about.set(TikaCoreProperties.RESOURCE_NAME_KEY, name);
+    ParseContext context = new ParseContext();
+    context.set(Parser.class, EmptyParser.INSTANCE); // for files within it
+    try (TikaInputStream in = TikaInputStream.get(file)) {
+      new AutoDetectParser(
+              new PDFParser(),
+              new OOXMLParser(),
+              new OfficeParser(),
+              new RTFParser(),
+              new JSoupParser(),
+              new TXTParser())
+          .parse(in, new BodyContentHandler(this), about, context);
+      return new Readers.Result(
+          passages.all(),
+          "no text was found in it ("
+              + about.get("Content-Type")
+              + "); scans and pictures are not read");
+    } catch (EncryptedDocumentException _) {
+      return new Readers.Result(List.of(), "it is protected by a password");
+    } catch (IOException | SAXException | TikaException | RuntimeException e) {
+      return new Readers.Result(
+          List.of(),
+          e.getCause() instanceof Refusing no
+              ? no.refusal().detail()
+              : "it is damaged, and cannot be read as " + about.get("Content-Type"));
+    }
+  }
+
+  @Override
+  public void startElement(String uri, String name, String qualified, Attributes attributes) {
+    inHeading |= name.matches("h[1-6]");
+    if (name.equals("div")
+        && Set.of("page", "slide-content", "sheet")
+            .contains(String.valueOf(attributes.getValue("class")))) {
+      passages.page();
+    }
+  }
+
+  @Override
+  public void endElement(String uri, String name, String qualified) {
+    if (name.matches("h[1-6]")) {
+      passages.heading(name.charAt(1) - '0', heading.toString());
+      heading.setLength(0);
+      inHeading = false;
+    }
+  }
+
+  @Override
+  public void characters(char[] text, int from, int count) {
+    if (inHeading) {
+      heading.append(text, from, count);
+    } else {
+      passages.add(new String(text, from, count));
+    }
+  }
+
+  @Override
+  public void ignorableWhitespace(char[] text, int from, int count) {
+    characters(text, from, count);
+  }
+}

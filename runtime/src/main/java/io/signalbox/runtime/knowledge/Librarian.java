@@ -1,0 +1,163 @@
+package io.signalbox.runtime.knowledge;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.Refusing;
+import io.signalbox.protocol.memory.Knowledge;
+import io.signalbox.protocol.memory.Knowledge.Sources;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Takes up again what has changed in folders and at addresses. One runs on every node; a library is
+ * looked at by one at a time.
+ */
+public record Librarian(Database database, Libraries libraries, Function<URI, byte[]> fetcher) {
+  /** Of a node that ends meanwhile another takes over after this. */
+  private static final String LEASE = "now() + interval '5 minutes'";
+
+  private static final String DUE =
+      "update library set due = "
+          + LEASE
+          + " where (tenant, name) = (select tenant, name from library where due <= now() order by due limit 1 for update skip locked) returning tenant, name, sources";
+  private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
+  private static final Pattern READABLE =
+      Pattern.compile("(?i)[^~].*\\.(txt|md|markdown|csv|rst|html?|pdf|rtf|docx?|xlsx?|pptx?)");
+
+  private record Due(Libraries.Id id, Sources sources) {}
+
+  private record Known(String source, String digest) {}
+
+  /** Looks at those that are due, some of them. */
+  public void look() {
+    for (int i = 0; i < 100; i++) {
+      List<Due> due =
+          database.orBusy(
+              c ->
+                  Sql.all(
+                      c,
+                      DUE,
+                      row ->
+                          new Due(
+                              new Libraries.Id(row.getString(1), row.getString(2)),
+                              Sql.read(row.getString(3), Sources.class))));
+      if (due.isEmpty()) {
+        return;
+      }
+      look(due.getFirst().id(), due.getFirst().sources());
+    }
+  }
+
+  private void look(Libraries.Id id, Sources sources) {
+    Map<String, Known> unseen = new HashMap<>();
+    database
+        .orBusy(
+            c ->
+                Sql.all(
+                    c,
+                    "select name, source, digest from library_document where tenant = ? and library = ? and source <> ''",
+                    row ->
+                        Map.entry(row.getString(1), new Known(row.getString(2), row.getString(3))),
+                    id.tenant(),
+                    id.name()))
+        .forEach(it -> unseen.put(it.getKey(), it.getValue()));
+    sources.urls().forEach(url -> take(id, url, url, unseen, () -> fetcher.apply(URI.create(url))));
+    for (String folder : sources.folders()) {
+      try {
+        for (Path file : files(id, folder)) {
+          take(id, folder, file.toString(), unseen, () -> content(file));
+        }
+      } catch (IOException | UncheckedIOException | Refusing e) {
+        // a folder that is away for a moment has not lost its files
+        unseen.values().removeIf(it -> it.source().equals(folder));
+        libraries.troubled(id, folder, folder, "", "the folder cannot be read: " + e.getMessage());
+      }
+    }
+    unseen.keySet().forEach(it -> libraries.remove(id.tenant(), id.name(), it));
+    database.orBusy(
+        c ->
+            Sql.update(
+                c,
+                "update library set looked_at = now(), due = now() + ? * interval '1 second'"
+                    + UNCHANGED,
+                sources.every().toSeconds(),
+                id.tenant(),
+                id.name()));
+  }
+
+  private void take(
+      Libraries.Id id,
+      String source,
+      String name,
+      Map<String, Known> unseen,
+      Supplier<byte[]> document) {
+    Known known = unseen.remove(name);
+    String digest = "";
+    try {
+      byte[] content = document.get();
+      digest = Libraries.digest(content);
+      if (known == null || !known.digest().equals(digest)) {
+        database.orBusy(
+            c ->
+                Sql.update(
+                    c, "update library set due = " + LEASE + UNCHANGED, id.tenant(), id.name()));
+        libraries.take(id, source, name, content);
+      }
+    } catch (Refusing e) {
+      // a file that is at fault is not read again until it changes
+      libraries.troubled(
+          id,
+          source,
+          name,
+          e.refusal() instanceof Refusal.Invalid ? digest : "",
+          e.refusal().detail());
+    }
+  }
+
+  /** Without hidden files, and without links, which could lead anywhere. */
+  private List<Path> files(Libraries.Id id, String folder) throws IOException {
+    Path root = Path.of(folder).toRealPath();
+    if (!root.startsWith(libraries.allowed(id.tenant(), folder).toRealPath())) {
+      throw new IOException("it is a link to a place that is not allowed");
+    }
+    try (Stream<Path> all =
+        Files.find(
+            root,
+            20,
+            (path, about) ->
+                about.isRegularFile()
+                    && READABLE.matcher(path.getFileName().toString()).matches()
+                    && !("/" + root.relativize(path)).contains("/."))) {
+      List<Path> files = all.limit(Libraries.MOST_DOCUMENTS + 1L).sorted().toList();
+      if (files.size() > Libraries.MOST_DOCUMENTS) {
+        throw new IOException("it has more than " + Libraries.MOST_DOCUMENTS + " documents");
+      }
+      return files;
+    }
+  }
+
+  private static byte[] content(Path file) {
+    try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+      byte[] content = in.readNBytes(Knowledge.MOST_BYTES + 1);
+      if (content.length > Knowledge.MOST_BYTES) {
+        throw Refusing.invalid("it has more than " + (Knowledge.MOST_BYTES >> 20) + " MiB");
+      }
+      return content;
+    } catch (IOException _) {
+      throw Refusing.invalid("it cannot be opened");
+    }
+  }
+}

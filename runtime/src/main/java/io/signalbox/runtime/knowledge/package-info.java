@@ -1,0 +1,5 @@
+/** Documents from folders, uploads and addresses, cut into passages that memory searches. */
+@NullMarked
+package io.signalbox.runtime.knowledge;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package io.signalbox.runtime.memory;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Of {@code signalbox.runtime.memories}; sizes in bytes, {@code folders} by tenant. */
+public record MemorySettings(
+    long scopeSize,
+    long cache,
+    Optional<Duration> keep,
+    Map<String, List<Path>> folders,
+    long readerHeap,
+    Duration readerTime) {
+  public MemorySettings {
+    folders = Map.copyOf(folders);
+    if (scopeSize < 1 || cache < scopeSize || !readerTime.isPositive()) {
+      throw new IllegalArgumentException(
+          "signalbox.runtime.memories: scope-size and reader-time must be positive, cache at least scope-size");
+    }
+  }
+
+  public static MemorySettings from(Config c) {
+    Config folders = c.getConfig("folders");
+    return new MemorySettings(
+        c.getBytes("scope-size"),
+        c.getBytes("cache"),
+        Optional.of(c.getDuration("keep")).filter(Duration::isPositive),
+        folders.root().keySet().stream()
+            .collect(
+                Collectors.toMap(
+                    it -> it,
+                    it ->
+                        folders.getStringList(ConfigUtil.joinPath(it)).stream()
+                            .map(name -> Path.of(name).toAbsolutePath().normalize())
+                            .toList())),
+        c.getBytes("reader-heap"),
+        c.getDuration("reader-time"));
+  }
+}
