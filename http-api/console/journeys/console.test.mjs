@@ -6,6 +6,7 @@ import { deciding } from './deciding.mjs'
 import { keyboard, mouse } from './hands.mjs'
 import { looking } from './looking.mjs'
 import { operating } from './operating.mjs'
+import { teaming } from './teaming.mjs'
 import { watching } from './watching.mjs'
 import { browserPath, World } from './world.mjs'
 
@@ -40,5 +41,5 @@ describe('the console in a browser', { skip: browserPath ? false : 'there is no 
   for (const [title, journey] of Object.entries({ ...deciding, ...watching, ...building })) {
     for (const hands of [mouse, keyboard]) go(`${title}, ${hands.name}`, journey, hands)
   }
-  for (const [title, journey] of Object.entries(operating)) go(title, journey, keyboard)
+  for (const [title, journey] of Object.entries({ ...operating, ...teaming })) go(title, journey, keyboard)
 })

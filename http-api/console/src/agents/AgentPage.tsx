@@ -16,6 +16,7 @@ import { Value } from '../ui/Value'
 import { heading, several } from '../workflow/names'
 import { AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
+import { Mailbox } from './Mailbox'
 
 type Agent = Schemas['Agent']
 
@@ -33,6 +34,7 @@ export default function AgentPage() {
       <div className={css.pair}>
         <Talk key={now} agent={name} session={now} open={open} />
         <div>
+          {now && <Mailbox agent={name} session={now} />}
           <h2>What it may do</h2>
           <May agent={agent} />
           <Spent agent={name} />

@@ -1,6 +1,6 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { gateway, got } from '../api/gateway'
+import { gateway, got, read } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { Page } from '../ui/Shell'
 import { Board, Table } from '../ui/Table'
@@ -12,8 +12,9 @@ const KINDS = { event: 'An event for a run', start: 'An event that should have s
 
 export default function DeadLettersPage() {
   const { rows, ready, more } = usePages(['/v1/dead-letters'], (cursor, signal) => got(gateway.GET('/v1/dead-letters', { params: { query: { cursor } }, signal })), 10_000)
+  const halted = useQuery({ ...read('/v1/mailboxes'), refetchInterval: 10_000 }).data?.items ?? []
   return (
-    <Page title={!ready ? 'Dead letters' : rows.length === 0 ? 'Everything has arrived' : 'Some things did not arrive'} lead="Events and messages that were tried again and again, and then given up.">
+    <Page title={!ready ? 'Dead letters' : rows.length + halted.length === 0 ? 'Everything has arrived' : 'Some things did not arrive'} lead="Events and messages that were tried again and again, and then given up.">
       {rows.length > 0 && <Board title="Dead letters">
         <Table label="Dead letters" rows={rows} of={({ id }) => id} more={more} empty="" columns={[
           { name: 'What', show: ({ kind, body }) => <details><summary>{KINDS[kind]}</summary><Raw value={body} /></details> },
@@ -21,6 +22,13 @@ export default function DeadLettersPage() {
           { name: 'For', show: ({ run }) => <Link to="/runs/$id" params={{ id: run }}>{run}</Link> },
           { name: 'Given up', show: ({ at }) => moment(at) },
           { name: 'Acts', acts: true, show: ({ id }) => <Resend id={id} /> },
+        ]} />
+      </Board>}
+      {halted.length > 0 && <Board title="Mailboxes of agents">
+        <Table label="Mailboxes" rows={halted} of={({ agent, session }) => `${agent}/${session}`} empty="" columns={[
+          { name: 'Agent', show: ({ agent, session }) => <Link to="/agents/$name" params={{ name: agent }} search={{ session } as never}>{agent}</Link> },
+          { name: 'Why', show: ({ why }) => (why === 'paused' ? 'It is paused' : 'A message could not be handled') },
+          { name: 'Since', show: ({ since }) => moment(since) },
         ]} />
       </Board>}
     </Page>

@@ -111,6 +111,8 @@ function Question({ id }: { id: string }) {
 
   const open = approval.status === 'open'
   const voted = decide.isSuccess
+  // A member of a crew is asked for words, not for a yes.
+  const words = approval.requestedBy.startsWith('run:') && !!approval.terms?.reasonRequired
   const steps = next(workflow, approval.task)
   const after = steps.length > 0 ? steps : ['The run goes on']
   return (
@@ -162,14 +164,15 @@ function Question({ id }: { id: string }) {
       <section className={css.decide}>
         {!open || voted ? <p className={css.done} data-no={approval.status !== 'approved' && !open ? true : undefined} role="status"><Check size={18} aria-hidden />{outcome(approval)}</p> : (
           <>
-            <h3>What happens next</h3>
-            <Junction routes={[
+            {!words && <h3>What happens next</h3>}
+            {!words && <Junction routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The others are asked again'] : []), ...(approval.tool ? [`${approval.tool} is used`] : ['The answer is yes']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
               { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['Nothing is sent', `${agentOf(approval) ? 'The agent' : 'The run'} is told why`] : ['The answer is no', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
-            ]} />
+            ]} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
-              <Label>Reason <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked ? 'say why, so that they can do better' : approval.terms?.reasonRequired ? 'needed' : 'needed to reject'}</span></Label><Input ref={field} />
+              <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'say why, so that they can do better' : approval.terms?.reasonRequired ? 'needed' : 'needed to reject'}</span></Label><Input ref={field} />
             </TextField>
+            {words && <p><Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>Send the answer</Button></p>}
             {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Nothing was decided: it is about other values now.' : decide.error instanceof Refusal ? decide.error.message : 'The gateway did not answer. Nothing was decided; try again.'}</p>}
           </>
         )}

@@ -9,6 +9,7 @@ export type Arguments = Record<string, unknown>
 /** Who asks, as a sentence begins: `agent:reviewer` is "The agent reviewer". */
 export function asker(by: string): string {
   const [kind, ...name] = by.split(':')
+  if (kind === 'run') return 'The run'
   if (kind === 'event') return `An event from ${name.join(':')}`
   return kind === 'user' || name.length === 0 ? name.join(':') || by : `The ${kind} ${name.join(':')}`
 }

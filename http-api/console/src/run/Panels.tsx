@@ -47,9 +47,10 @@ export function Between({ calls, workflow }: { calls: Call[]; workflow: string }
   const said = talks.flatMap((call) => {
     const to = agents.indexOf(call.target) + 1
     if (to === 0) return []
+    const from = agents.indexOf((call.what as { hop?: { from: string } } | undefined)?.hop?.from ?? '') + 1
     const answer = (call.answer as { message?: unknown } | undefined)?.message ?? call.answer ?? call.fault
-    return [{ key: `${call.key}>`, at: call.at, from: 0, to, text: short((call.what as { message?: unknown } | undefined)?.message ?? call.what) },
-      ...(call.ended ? [{ key: `${call.key}<`, at: call.ended, from: to, to: 0, text: short(answer) }] : [])]
+    return [{ key: `${call.key}>`, at: call.at, from, to, text: short((call.what as { message?: unknown } | undefined)?.message ?? call.what) },
+      ...(call.ended ? [{ key: `${call.key}<`, at: call.ended, from: to, to: from, text: short(answer) }] : [])]
   }).sort((a, b) => a.at.localeCompare(b.at)).slice(-MOST)
   const names = [workflow, ...agents]
   return (

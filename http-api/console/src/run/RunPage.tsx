@@ -5,6 +5,7 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, got, read } from '../api/gateway'
 import { written } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
+import { Conversation } from '../crews/Conversation'
 import { asker } from '../pages/decision'
 import { Ask } from '../ui/Ask'
 import { Failed, Pending } from '../ui/Between'
@@ -58,6 +59,7 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
   const { title, lead } = standing(run, approval, now)
   const lost = run.waitingFor.filter(({ kind }) => kind === 'outcome')
   const started = history.started
+  const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
   const note = (block: Block) => {
     const step = history.steps.get(pointer(block))
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
@@ -66,6 +68,7 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
     <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<Steer run={run} approval={asks?.id} />}>
       {!history.up && <p role="status" className={css.cut}>The gateway does not answer. What you see is the last that is known; it goes on by itself.</p>}
       {lost.map((hold) => <Settle key={hold.id ?? hold.task} run={run} hold={hold} />)}
+      {conversations.map((name) => <Conversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} />)}
       <div className={css.desk}>
         <section className={css.board} aria-label="Steps" data-theme="dark">
           {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? `, by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'The end'}
@@ -74,8 +77,8 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
         <div className={css.side}>
           <Diagnosis id={run.id} status={run.status} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
-          <Outside calls={history.calls} />
-          <Between calls={history.calls} workflow={run.workflow.name} />
+          <Outside calls={history.calls.filter(({ target }) => !target.startsWith('conversation.'))} />
+          {conversations.length === 0 && <Between calls={history.calls} workflow={run.workflow.name} />}
           <Times blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
           <About run={run} />
         </div>

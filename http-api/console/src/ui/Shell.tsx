@@ -4,7 +4,7 @@ import { useEffect, useState, type ReactNode } from 'react'
 import { useLive } from '../api/live'
 import { me, mine } from '../api/reads'
 import { Button } from './Button'
-import { Agent, Approvals, Cluster, Home, Key, Letter, Limits, Moon, More, Policies, Runs, Seal, SignOut, Sun, Tool, Workflows } from './icons'
+import { Agent, Approvals, Cluster, Crew, Home, Key, Letter, Limits, Memory, Moon, More, Policies, Runs, Seal, SignOut, Sun, Tool, Workflows } from './icons'
 import { Logo } from './Logo'
 import { said } from '../workflow/condition'
 import css from './Shell.module.css'
@@ -15,10 +15,12 @@ const PLACES = [
   { to: '/runs', label: 'Runs', icon: Runs },
   { to: '/workflows', label: 'Workflows', icon: Workflows },
   { to: '/agents', label: 'Agents', icon: Agent },
+  { to: '/crews', label: 'Crews', icon: Crew },
 ]
 
 /** For those who run the place. */
 export const ROOMS = [
+  { to: '/memory', label: 'Memory', icon: Memory },
   { to: '/tools', label: 'Tools', icon: Tool },
   { to: '/policies', label: 'Policies', icon: Policies },
   { to: '/access', label: 'Roles and keys', icon: Key },

@@ -1,0 +1,59 @@
+import { useQuery } from '@tanstack/react-query'
+import { Link, useNavigate, useSearch } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, got, read, type Schemas } from '../api/gateway'
+import { Chosen, Typed } from '../crews/Inputs'
+import { usePages } from '../operate/usePages'
+import { Aspect } from '../ui/Aspect'
+import { Button } from '../ui/Button'
+import { FormDialog } from '../ui/Form'
+import { Page } from '../ui/Shell'
+import { Bar, Board, Table } from '../ui/Table'
+import { moment } from '../ui/time'
+import css from './AgentPage.module.css'
+
+const remember = (scope: string, body: Schemas['Note']) => got(gateway.POST('/v1/memory/{scope}', { params: { path: { scope } }, body: { ...body, trust: 'trusted' } }))
+const TEXT = { name: 'text', needed: true, lines: 4, prose: true, hint: 'Agents will trust it, since you say it' }
+
+export default function MemoryPage() {
+  const scopes = useQuery(read('/v1/memory', { query: { limit: 500 } })).data?.items.map((it) => it.scope) ?? []
+  const { scope = scopes[0] } = useSearch({ strict: false }) as { scope?: string }
+  const go = useNavigate()
+  const open = (next: string) => void go({ to: '/memory', search: { scope: next } as never })
+  const [draft, write] = useState('')
+  const [query, search] = useState('')
+  return (
+    <Page title="Memory" lead="What agents remember, and the documents that they know." actions={
+      <FormDialog button="Remember …" look="main" title="Remember something" act="Keep it" fields={[{ name: 'scope', label: 'For whom', needed: true, value: scope, hint: 'Such as agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
+    }>
+      {!scope ? <p className="quiet">Nothing is remembered yet.</p> : (
+        <Board title={query ? 'The best first' : 'The newest first'}>
+          <form onSubmit={(event) => { event.preventDefault(); search(draft.trim()) }}>
+            <Bar><Chosen label="Whose" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><Typed label="Look for" change={write} /><Button type="submit">Search</Button></Bar>
+          </form>
+          {scope.startsWith('knowledge:') && <Troubles name={scope.replace('knowledge:', '')} />}
+          <Memories scope={scope} query={query} />
+        </Board>
+      )}
+    </Page>
+  )
+}
+
+function Troubles({ name }: { name: string }) {
+  return useQuery(read('/v1/knowledge/{name}', { path: { name } })).data?.documents.filter((it) => it.trouble).map((it) => <p key={it.name} className={css.fault}>{it.name}: {it.trouble}</p>)
+}
+
+function Memories({ scope, query }: { scope: string; query: string }) {
+  const { rows, ready, more } = usePages(['/v1/memory/{scope}', scope, query], (cursor, signal) => got(gateway.GET('/v1/memory/{scope}', { params: { path: { scope }, query: { query, cursor, limit: 20 } }, signal })))
+  return (
+    <Table label="Memories" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'There is nothing here.' : '…'} columns={[
+      { name: 'From', show: ({ by, at, source: { run, page, heading } }) => <>{run ? <Link to="/runs/$id" params={{ id: run }}>{by}</Link> : by}<p className="quiet">{page ? [heading, `page ${page}`].filter(Boolean).join(', ') : moment(at)}</p></> },
+      { name: 'What', show: ({ text, supersededBy, contradicts }) => <div className={css.words}>{supersededBy ? <><del>{text}</del> <span className="quiet">corrected since</span></> : text}{contradicts.map((it) => <p key={it.id}><Aspect state="caution" word="At odds with" small /> {it.text}</p>)}</div> },
+      { name: 'Trust', show: ({ trust }) => <Aspect state={trust === 'trusted' ? 'done' : 'caution'} word={trust === 'trusted' ? 'Trusted' : 'Hearsay'} small /> },
+      { name: 'Acts', acts: true, show: ({ id, text, about, supersededBy, source }) => !source.document && <>
+        {!supersededBy && <FormDialog button="Correct …" title="Correct this" act="Keep it" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, { text: it.text!, about, supersedes: id })} />}
+        <FormDialog button="Forget …" title="Forget this?" act="Forget it" stop fields={[]} send={() => got(gateway.DELETE('/v1/memory/{scope}/{id}', { params: { path: { scope, id } } }))}><p>It goes for good, with all that it has corrected. Runs that have read it keep it until they are erased.</p></FormDialog>
+      </> },
+    ]} />
+  )
+}

@@ -1,0 +1,55 @@
+import { Link } from '@tanstack/react-router'
+import { useEffect, useState, type CSSProperties } from 'react'
+import { gateway, got, type Schemas } from '../api/gateway'
+import { follow } from '../api/stream'
+import { Button } from '../ui/Button'
+import { FormDialog } from '../ui/Form'
+import { Board } from '../ui/Table'
+import { clock } from '../ui/time'
+import { Value } from '../ui/Value'
+import css from './Crews.module.css'
+
+type Remark = Schemas['Remark']
+const SHOWN = 30
+const DOES: Record<Remark['kind'], string> = { say: 'to', reply: 'to', handoff: 'hands off to', ask: 'asks', tell: 'tells', answer: 'answers' }
+
+/** What was said in a run, live, with a line for each member. */
+export function Conversation({ run, name, live }: { run: string; name: string; live: boolean }) {
+  const [all, setAll] = useState<Remark[]>([])
+  const [most, show] = useState(SHOWN)
+  useEffect(() => {
+    const stop = new AbortController()
+    void follow(`/v1/runs/${run}/conversations/${name}?limit=500`, {
+      signal: stop.signal, done: () => !live,
+      hear: (sent) => setAll((before) => [...before, ...sent.map(({ data }) => JSON.parse(data) as Remark).filter(({ position }) => position > (before.at(-1)?.position ?? 0))]),
+    })
+    return () => stop.abort()
+  }, [run, name, live])
+  const shown = all.slice(-most)
+  const names = [...new Set(shown.flatMap(({ by, to }) => (to ? [by, to] : [by])))]
+  return (
+    <Board title={name === 'main' ? 'What is said' : `What is said in ${name}`} actions={live && (
+      <FormDialog button="Say something …" look="plain" title="Say something to the crew" act="Say it" fields={[{ name: 'text', label: 'Your words', needed: true, lines: 3, prose: true, hint: 'Each member hears them before it thinks again' }]}
+        send={({ text }) => got(gateway.POST('/v1/runs/{id}/conversations/{conversation}', { params: { path: { id: run, conversation: name } }, body: { text: text! } }))} />
+    )}>
+      {all.length > most && <Button look="quiet" onPress={() => show(most + 10 * SHOWN)}>Show earlier ones ({all.length - most})</Button>}
+      <div className={css.sequence} style={{ '--lines': names.length } as CSSProperties}>
+        <p className={css.names} aria-hidden>{names.map((it) => <b key={it} title={it}>{it}</b>)}</p>
+        <ol aria-live="polite">
+          {shown.map(({ position, at, kind, by, to, text, data, session }) => {
+            const [from, target] = [names.indexOf(by), names.indexOf(to ?? by)]
+            return (
+              <li key={position}>
+                <div className={css.lines} aria-hidden style={{ '--by': from, '--from': Math.min(from, target), '--span': Math.abs(target - from) } as CSSProperties}>{target !== from && <i data-back={target < from || undefined} />}</div>
+                <div className={css.words}>
+                  <p className="quiet">{session ? <Link to="/agents/$name" params={{ name: by }} search={{ session } as never}>{by}</Link> : by}{to && ` ${DOES[kind]} ${to}`}, {clock(at)}</p>
+                  {data === undefined ? <p>{text}</p> : <Value value={data} />}
+                </div>
+              </li>
+            )
+          })}
+        </ol>
+      </div>
+    </Board>
+  )
+}

@@ -1,0 +1,39 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { useNavigate, useParams } from '@tanstack/react-router'
+import { useMemo } from 'react'
+import { gateway, got, read, type Schemas } from '../api/gateway'
+import { written } from '../api/reads'
+import { Blocks } from '../blocks/Blocks'
+import { ButtonLink } from '../ui/Button'
+import { FormDialog } from '../ui/Form'
+import { Page } from '../ui/Shell'
+import { heading } from '../workflow/names'
+import { read as parse } from '../workflow/tree'
+import { Builder } from './Builder'
+import css from './Crews.module.css'
+
+export default function CrewPage() {
+  const { name } = useParams({ strict: false }) as { name?: string }
+  return name ? <Kept key={name} name={name} /> : <Page title="A new crew" lead="Say who is in it, how they work together, and when they stop."><Builder /></Page>
+}
+
+function Kept({ name }: { name: string }) {
+  const crew = useSuspenseQuery(read('/v1/crews/{name}', { path: { name } })).data
+  const workflow = { namespace: 'crews', name, version: crew.version }
+  const text = useSuspenseQuery(written(workflow)).data
+  const { main } = useMemo(() => parse(text), [text])
+  const go = useNavigate()
+  const editor = `/workflows/crews/${name}`
+  return (
+    <Page wide title={heading(name)} lead={crew.description} actions={<>
+      <ButtonLink look="quiet" href={editor}>Open its workflow</ButtonLink>
+      <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start it" fields={[{ name: 'topic', label: 'What it is to do', needed: true, lines: 3, prose: true }]}
+        send={(input) => got(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
+    </>}>
+      <div className={css.pair}>
+        <Builder kept={crew} />
+        <section className={css.blocks} aria-label="Steps">{main && <Blocks list={main} start="Starts with a topic" end="The result" selected={null} select={() => void go({ to: editor })} />}</section>
+      </div>
+    </Page>
+  )
+}

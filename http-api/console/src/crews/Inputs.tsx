@@ -1,0 +1,22 @@
+import { useId } from 'react'
+
+interface Given { label: string; value?: string; change: (value: string) => void }
+
+export function Typed({ label, value = '', change, number, needed }: Given & { number?: boolean; needed?: boolean }) {
+  const id = useId()
+  return <div><label htmlFor={id}>{label}</label><input id={id} defaultValue={value} required={needed} {...(number && { type: 'number', min: 0, step: 'any' })} onChange={(event) => change(event.target.value)} /></div>
+}
+
+/** `options` are values, or values with their words; `none` is what no value is called. */
+export function Chosen({ label, value = '', change, options, none }: Given & { options: (string | [string, string])[]; none?: string }) {
+  const id = useId()
+  return (
+    <div>
+      <label htmlFor={id}>{label}</label>
+      <select id={id} value={value} onChange={(event) => change(event.target.value)}>
+        {none && <option value="">{none}</option>}
+        {options.map((it) => (typeof it === 'string' ? [it, it] : it)).map(([name, words]) => <option key={name} value={name}>{words}</option>)}
+      </select>
+    </div>
+  )
+}
