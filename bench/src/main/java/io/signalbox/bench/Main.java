@@ -1,6 +1,8 @@
 package io.signalbox.bench;
 
 import io.signalbox.bench.crash.CrashBench;
+import io.signalbox.bench.crews.AgentsBench;
+import io.signalbox.bench.crews.CrewsBench;
 import io.signalbox.bench.failover.FailoverBench;
 import io.signalbox.bench.fairness.FairnessBench;
 import io.signalbox.bench.governance.GovernanceBench;
@@ -8,6 +10,7 @@ import io.signalbox.bench.hostile.HostileBench;
 import io.signalbox.bench.kit.Options;
 import io.signalbox.bench.kit.WrongUsage;
 import io.signalbox.bench.listen.ListenBench;
+import io.signalbox.bench.memory.MemoryBench;
 import io.signalbox.bench.partitions.PartitionsBench;
 import io.signalbox.bench.quota.QuotaBench;
 import io.signalbox.bench.rolling.RollingBench;
@@ -27,6 +30,9 @@ public final class Main {
   private static final Map<String, Bench> BENCHES =
       new TreeMap<>(
           Map.ofEntries(
+              Map.entry("agents", new AgentsBench()),
+              Map.entry("crews", new CrewsBench()),
+              Map.entry("memory", new MemoryBench()),
               Map.entry("crash", new CrashBench()),
               Map.entry("failover", new FailoverBench()),
               Map.entry("fairness", new FairnessBench()),

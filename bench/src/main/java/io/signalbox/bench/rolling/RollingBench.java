@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.Bench;
 import io.signalbox.bench.kit.Builds;
+import io.signalbox.bench.kit.Insisting;
 import io.signalbox.bench.kit.Nodes;
 import io.signalbox.bench.kit.Options;
 import io.signalbox.bench.kit.Postgres;
@@ -34,6 +35,8 @@ public final class RollingBench implements Bench {
         - rest: {wait: {milliseconds: 20}}
       """;
 
+  private static final String SESSION = "/v1/agents/old/sessions/old";
+  private static final int EXCHANGES = 52;
   private static final int FLAT_OUT = 10_000; // a second: more than the callers get done
   private static final Duration WINDOW = Duration.ofSeconds(15);
   private static final int MOST_WINDOWS = 24;
@@ -65,11 +68,20 @@ public final class RollingBench implements Bench {
             Nodes.start(
                 scratch.folder().resolve("data"),
                 postgres.fresh("rolling"),
-                List.of("-Xms512m", "-Xmn256m"),
+                List.of(
+                    "-Xms512m", "-Xmn256m", "-XX:TieredStopAtLevel=" + (options.quick() ? 1 : 4)),
                 first,
                 3)) {
       try (Wire wire = nodes.running().getFirst().server().connect()) {
         wire.deploy(WORKFLOW);
+      }
+      Insisting client = Insisting.of(nodes);
+      client.put(
+          "/v1/agents/old",
+          Map.of("model", "scripted/old", "script", List.of(Map.of("reply", "{{message}}"))));
+      // enough for a snapshot
+      for (int i = 0; i < EXCHANGES; i++) {
+        client.post(SESSION + "/messages", Map.of("content", "before"));
       }
       warm(nodes, options.quick() ? 1 : MOST_WINDOWS);
       Duration settle = options.quick() ? SETTLE.dividedBy(4) : SETTLE;
@@ -80,6 +92,10 @@ public final class RollingBench implements Bench {
         callers.now(Callers.Phase.AFTER);
         Pause.of(steady);
         Map<Callers.Phase, Callers.Seen> seen = callers.end();
+        client.post(SESSION + "/messages", Map.of("content", "after"));
+        if (client.get(SESSION).path("transcript").size() < 2 * (EXCHANGES + 1)) {
+          throw new IOException("a session has lost what was said in it before");
+        }
         System.out.print(options.json() ? json(seen, leaving) + "\n" : text(seen, leaving));
         return seen.values().stream().allMatch(it -> it.failed == 0) ? 0 : 1;
       }

@@ -1,0 +1,95 @@
+package io.signalbox.bench.crews;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A stand-in for a model, in the wire format of OpenAI's chat completions, and for a service that
+ * acts.
+ */
+final class StandIn implements AutoCloseable {
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4_096);
+
+  /**
+   * {@code model} makes the next message of those so far; {@code service} gets an Idempotency-Key
+   * and a body.
+   */
+  StandIn(UnaryOperator<JsonNode> model, BiConsumer<String, JsonNode> service) throws IOException {
+    server.setExecutor(Thread::startVirtualThread);
+    server.createContext(
+        "/chat/completions",
+        it ->
+            serve(
+                it,
+                body -> {
+                  ObjectNode answer = Json.object();
+                  answer
+                      .putArray("choices")
+                      .addObject()
+                      .put("finish_reason", "stop")
+                      .set("message", model.apply(body.path("messages")));
+                  answer.putObject("usage").put("prompt_tokens", 100).put("completion_tokens", 10);
+                  return answer;
+                }));
+    server.createContext(
+        "/act",
+        it ->
+            serve(
+                it,
+                body -> {
+                  service.accept(
+                      String.valueOf(it.getRequestHeaders().getFirst("Idempotency-Key")), body);
+                  return body;
+                }));
+    server.start();
+  }
+
+  private static void serve(HttpExchange exchange, UnaryOperator<JsonNode> answer)
+      throws IOException {
+    try (exchange) {
+      byte[] body =
+          Json.MAPPER.writeValueAsBytes(
+              answer.apply(Json.MAPPER.readTree(exchange.getRequestBody())));
+      exchange.getResponseHeaders().set("Content-Type", "application/json");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** For a gateway's Java, with these besides. */
+  List<String> flags(String... more) {
+    return Stream.concat(
+            Stream.of(
+                "-Dsignalbox.agents.models.openai.base-url=" + url(),
+                "-Dsignalbox.agents.models.openai.timeout=5m"),
+            Stream.of(more))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+
+  /** As long as the model thinks. */
+  static void think() {
+    LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+  }
+}

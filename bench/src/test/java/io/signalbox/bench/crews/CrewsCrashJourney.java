@@ -1,0 +1,16 @@
+package io.signalbox.bench.crews;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.bench.kit.Options;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The short form of {@code bench crews}. */
+class CrewsCrashJourney {
+  @Test
+  void crewsLoseNothingWithANode() throws Exception {
+    CrewsBench bench = new CrewsBench();
+    assertThat(bench.run(Options.of(List.of("--quick"), bench.options(), bench.flags()))).isZero();
+  }
+}
