@@ -275,7 +275,7 @@ class ProcessesJourney {
                   - finder:
                       do:
                         - ready: {call: approval, with: {title: Go, approvers: ['role:admin']}}
-                        - tell: {emit: {event: {with: {source: 'urn:test', type: found, subject: '${ $workflow.id }'}}}}
+                        - tell: {emit: {event: {with: {source: 'https://example.com', type: found, subject: '${ $workflow.id }'}}}}
           - rest: {wait: {milliseconds: 1}}
         """);
     String run = client.start("events", "");
