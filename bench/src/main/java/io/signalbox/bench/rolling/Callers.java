@@ -5,7 +5,6 @@ import io.signalbox.bench.kit.Nodes;
 import io.signalbox.bench.kit.Progress;
 import io.signalbox.bench.kit.Wire;
 import io.signalbox.boot.postgres.Pause;
-import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +41,7 @@ final class Callers implements AutoCloseable {
   }
 
   private static final int CALLERS = 64;
-
-  /** Three a pause: longer than the six seconds for which a node that has ended holds its keys. */
-  private static final int TRIES = 600;
-
+  private static final int TRIES = 100;
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final String RUN =
       "{\"workflow\": {\"namespace\": \"bench\", \"name\": \"brief\"}}";
@@ -146,11 +142,7 @@ final class Callers implements AutoCloseable {
       }
       Wire.Answer answer =
           wire.post("/v1/runs?wait=PT20S", RUN, "application/json", "Idempotency-Key: " + key);
-      if (answer.status() == 201 && !answer.body().contains("\"completed\"")) {
-        // its wait was over, and the same key gives this same answer for good
-        answer = wire.get("/v1/runs/" + Json.MAPPER.readTree(answer.body()).path("id").asText());
-      }
-      return answer.status() < 300 && answer.body().contains("\"completed\"")
+      return answer.status() == 201 && answer.body().contains("\"completed\"")
           ? Optional.empty()
           : Optional.of(answer.toString());
     } catch (IOException cutOff) {
