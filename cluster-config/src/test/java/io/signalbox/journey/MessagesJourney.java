@@ -193,6 +193,19 @@ class MessagesJourney {
   }
 
   @Test
+  void aReplyInAnAgentsPlacePassesThatAgentsGuardrails() throws Exception {
+    crews.put(
+        "guardrails/discreet",
+        "{agents: [discreet], checks: [{detector: words, any: [got salary], 'on': [output], action: block}]}");
+    crews.agent(
+        "discreet",
+        "handoffs: [parrot]\nscript: [" + sends("handoff", "parrot", "'{{message}}'") + "]");
+    assertThat(crews.reply("discreet", "a", "weather")).isEqualTo("got weather");
+    crews.send("indiscreet", "discreet", "b", "salary");
+    is(client.ended("indiscreet").at("/error/status"), "403");
+  }
+
+  @Test
   void trustGoesAlongAndIsNotMadeOnTheWay() throws Exception {
     MODEL.outside().on("/mail", _ -> Outside.Said.json(200, "{}"));
     crews.put(

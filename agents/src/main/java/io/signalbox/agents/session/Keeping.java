@@ -53,7 +53,9 @@ record Keeping(Commons commons, Blobs blobs, Watch watch) {
     return new Outcome.Succeeded(result, exchange.usage());
   }
 
-  /** A finish and a handoff were tool calls, which no guardrail for replies has seen yet. */
+  /**
+   * What a tool call has ended the turn with, this agent's guardrails for replies have not seen.
+   */
   private Optional<Outcome> withheld(Exchange exchange, ObjectNode result) {
     if (GuardedTalk.held(result) && exchange.brief().floor().isPresent()) {
       return Optional.of(
@@ -64,7 +66,7 @@ record Keeping(Commons commons, Blobs blobs, Watch watch) {
     return exchange
         .received()
         .guards()
-        .filter(_ -> result.has("finished") || result.has("handoff"))
+        .filter(_ -> result.has("finished") || result.has("handoff") || result.has("answeredBy"))
         .flatMap(
             guards -> {
               var seen =
