@@ -18,7 +18,7 @@ export const isOver = (events: Happening[]) => ENDS.includes(events.findLast(({ 
 
 const STATES: Record<string, State> = {
   'task.started': 'running', 'task.entered': 'running', 'task.iterated': 'running', 'task.retried': 'running', 'task.completed': 'done', 'task.faulted': 'failed', 'task.cancelled': 'skipped', 'task.skipped': 'skipped',
-  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running', 'tool.held': 'waits', 'tool.unknown': 'unknown', 'tool.called': 'running', 'message.sent': 'running', 'tool.resolved': 'running',
+  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running', 'tool.held': 'waits', 'tool.unknown': 'unknown', 'tool.called': 'running', 'model.called': 'running', 'message.sent': 'running', 'tool.resolved': 'running',
   'approval.requested': 'asks', 'approval.expired': 'running',
 }
 
@@ -62,7 +62,7 @@ function outside({ type, task, time, data }: Happening, calls: Map<string, Call>
   const key = data.key as string | undefined
   if (!key) return
   const call = calls.get(key)
-  if (['tool.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
+  if (['tool.called', 'model.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
     calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', at: call?.at ?? time, state: 'running', attempts: Number(data.attempt ?? 1), what: data.arguments })
     return
   }

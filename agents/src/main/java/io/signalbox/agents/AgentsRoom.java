@@ -1,12 +1,14 @@
 package io.signalbox.agents;
 
 import io.signalbox.agents.commons.OwnHand;
+import io.signalbox.agents.door.ModelHand;
 import io.signalbox.agents.guard.watch.Watch;
 import io.signalbox.agents.hands.AtOnce;
 import io.signalbox.agents.hands.CheckedDoor;
 import io.signalbox.agents.hands.Hands;
 import io.signalbox.agents.hands.HandsSettings;
 import io.signalbox.agents.hands.RunDoor;
+import io.signalbox.agents.hands.a2a.Pushing;
 import io.signalbox.agents.hands.connector.ConnectorHand;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.fuse.Fuses;
@@ -25,6 +27,7 @@ import io.signalbox.agents.hands.web.Fetch;
 import io.signalbox.agents.hands.web.Wire;
 import io.signalbox.agents.model.Models;
 import io.signalbox.agents.notify.Courier;
+import io.signalbox.agents.route.Routing;
 import io.signalbox.agents.session.ModelAccounts;
 import io.signalbox.agents.session.SessionEntity;
 import io.signalbox.agents.session.SessionParts;
@@ -32,6 +35,7 @@ import io.signalbox.protocol.Places;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.Role;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.a2a.Pushes;
 import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.Blobs;
@@ -50,6 +54,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -139,6 +144,7 @@ public final class AgentsRoom {
             settings.models().prices(),
             settings.estimate(),
             settings.sessions().modelTimeout(),
+            new Routing(InstantSource.system()),
             InstantSource.system());
     RunDoor runs = CheckedDoor.before(RunDoor.sharded(system), blobs);
     SessionParts parts =
@@ -166,6 +172,7 @@ public final class AgentsRoom {
                         settings.hands(),
                         servers,
                         either(new OwnHand(commons), new ConnectorHand(system, blobs)),
+                        new ModelHand(models, payers, watch, runs)::carryOut,
                         runs,
                         accounts,
                         watch,
@@ -229,6 +236,19 @@ public final class AgentsRoom {
       } catch (Setback e) {
         throw Refusing.invalid(
             e.outcome() instanceof Outcome.Failed no ? no.detail() : "no answer came");
+      }
+    };
+  }
+
+  /**
+   * Tells receivers the states of A2A tasks, where calls may go; waits, and says whether it was
+   * taken.
+   */
+  public static BiPredicate<Pushes.Push, String> pusher(AgentsSettings settings) {
+    return (push, state) -> {
+      try (Wire wire =
+          new Wire(settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+        return Pushing.tell(wire.talk(Duration.ofSeconds(15)), push, state);
       }
     };
   }

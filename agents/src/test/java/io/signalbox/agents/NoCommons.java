@@ -1,6 +1,7 @@
 package io.signalbox.agents;
 
 import io.signalbox.protocol.Refusing;
+import io.signalbox.protocol.a2a.Pushes;
 import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.agent.SessionJournals;
 import io.signalbox.protocol.conversation.Conversations;
@@ -15,7 +16,8 @@ public final class NoCommons {
           away(Conversations.class),
           away(SessionJournals.class),
           away(Memories.class),
-          away(Knowledge.class));
+          away(Knowledge.class),
+          away(Pushes.class));
 
   private NoCommons() {}
 

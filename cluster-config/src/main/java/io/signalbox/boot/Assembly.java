@@ -106,7 +106,8 @@ final class Assembly implements AutoCloseable {
             database,
             settings.runtime().memories(),
             settings.agents().meaning(),
-            AgentsRoom.fetcher(settings.agents()));
+            AgentsRoom.fetcher(settings.agents()),
+            AgentsRoom.pusher(settings.agents()));
     AgentsRoom.Doors agents =
         AgentsRoom.start(
             system,
@@ -159,6 +160,7 @@ final class Assembly implements AutoCloseable {
         blobs,
         commons,
         agents.tools(),
+        settings.agents().models().prices().byModel().keySet(),
         metrics,
         health::latest,
         JournalPace.of(system)::delay);

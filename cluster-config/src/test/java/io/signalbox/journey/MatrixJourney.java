@@ -61,6 +61,10 @@ class MatrixJourney {
           "GET /v1/grants",
           "GET /v1/grants/{name}",
           "GET /v1/blobs/{digest}",
+          "GET /v1/models",
+          "POST /v1/chat/completions",
+          "POST /v1/responses",
+          "POST /v1/embeddings",
           "POST /mcp",
           "GET /mcp",
           "DELETE /mcp");
@@ -80,6 +84,11 @@ class MatrixJourney {
   private final Client anybody = GATEWAY.client().as("");
 
   private record Route(String method, String pattern, boolean open) {
+    /** Jobs and tasks are their caller's own, whatever anybody's rights. */
+    boolean isPersonal() {
+      return pattern.startsWith("/jobs") || pattern.startsWith("/a2a");
+    }
+
     @Override
     public String toString() {
       return method + " " + pattern;
@@ -151,13 +160,15 @@ class MatrixJourney {
       soft.assertThat(reply.status()).as("without any right: %s", route).isEqualTo(200);
       return;
     }
-    String rule = reply.status() == 403 ? reply.json().path("rule").asText() : "";
+    String rule = reply.status() == 403 ? reply.json().findPath("rule").asText() : "";
     soft.assertThat(rule)
         .as("without the right: %s %s", route, reply.response().body())
         .startsWith("permission:");
     if (rule.startsWith("permission:")) {
       permissions.put(route, rule.substring("permission:".length()));
-      soft.assertThat(reply.json().path("detail").asText()).contains(permissions.get(route));
+      soft.assertThat(
+              reply.json().path("detail").asText(reply.json().at("/error/message").asText()))
+          .contains(permissions.get(route));
       if (rule.startsWith("permission:admin:")) {
         Client member = anybody.as(ACME.token("mia", "all"));
         soft.assertThat(ask(member, route, seeds).status())
@@ -178,7 +189,7 @@ class MatrixJourney {
         .expect(201);
     Client nat = anybody.as(ACME.token("nat"));
     for (Route route : routes) {
-      if (route.open() || SHARED.contains(route.toString())) {
+      if (route.open() || SHARED.contains(route.toString()) || route.isPersonal()) {
         continue;
       }
       Client.Reply reply = ask(nat, route, seeds);
@@ -244,7 +255,7 @@ class MatrixJourney {
           .as("with the right: %s %s", route, reply.response().body())
           .isNotIn(401, 500, 503)
           .matches(status -> status != 403 || route.pattern().startsWith("/v1/approvals"));
-      if (route.method().equals("GET") && !route.pattern().equals("/mcp")) {
+      if (route.method().equals("GET") && !route.pattern().equals("/mcp") && !route.isPersonal()) {
         soft.assertThat(reply.status())
             .as("with the right: %s %s", route, reply.response().body())
             .isEqualTo(200);

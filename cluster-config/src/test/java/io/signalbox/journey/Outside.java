@@ -1,6 +1,7 @@
 package io.signalbox.journey;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -157,6 +158,20 @@ final class Outside implements AutoCloseable {
           ? Said.json(404, "{\"message\":\"nothing here\"}")
           : behaviour.get().answer(request);
     } catch (Exception e) {
+      throw new IOException(e);
+    }
+  }
+
+  /** From now on, such a path is answered by hand. */
+  void raw(String path, HttpHandler handler) {
+    server.createContext(path, handler);
+  }
+
+  /** Returns once the service is closed. */
+  void awaitClosing() throws IOException {
+    try {
+      closing.await();
+    } catch (InterruptedException e) {
       throw new IOException(e);
     }
   }

@@ -129,6 +129,8 @@ final class Seeds {
         .put("/v1/crews/" + MARKER + "-crew", "{process: swarm, members: [" + MARKER + "-agent]}")
         .expect(201);
     put(admin, "knowledge", "books", "{}");
+    put(admin, "model-routes", "route", "models: [{model: nowhere/" + MARKER + "}]");
+    admin.send("PUT", "/jobs/" + MARKER + "-job", "").expect(200);
     admin.send("PUT", "/v1/knowledge/" + MARKER + "-books/documents/own.txt", MARKER).expect(200);
     admin.post("/v1/memory/agent:" + MARKER + "-scope", "text: " + MARKER).expect(201);
     String freeze =
@@ -171,6 +173,9 @@ final class Seeds {
             Map.entry("audit/name", MARKER + "-hold"),
             Map.entry("agents/session", MARKER + "-session"),
             Map.entry("freezes/id", freeze),
+            Map.entry("model-routes/name", MARKER + "-route"),
+            Map.entry("jobs/job", MARKER + "-job"),
+            Map.entry("a2a/skill", MARKER + "-agent"),
             Map.entry("crews/name", MARKER + "-crew"),
             Map.entry("knowledge/name", MARKER + "-books"),
             Map.entry("knowledge/document", "own.txt"),
@@ -293,7 +298,10 @@ final class Seeds {
           case "POST /v1/tools/{name}/call" -> "{arguments: {}}";
           case "PUT /v1/mcp-servers/{name}" -> "{transport: http, url: 'http://127.0.0.1:1/x'}";
           case "POST /v1/mcp-servers/{name}/accept" -> "{}";
-          case "POST /mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
+          case "PUT /v1/model-routes/{name}" -> "{models: [{model: nowhere/m}]}";
+          case "POST /a2a", "POST /a2a/{skill}" ->
+              "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";
+          case "POST /mcp", "POST /jobs/{job}/mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
           case "PUT /v1/agents/{name}" -> "{model: scripted/x, script: [{reply: x}]}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";

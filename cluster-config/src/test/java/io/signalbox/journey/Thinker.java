@@ -39,7 +39,7 @@ record Thinker(Outside outside) {
             .formatted(tool, Client.yaml(arguments)));
   }
 
-  private static Outside.Said message(String yaml) throws IOException {
+  static Outside.Said message(String yaml) throws IOException {
     return Outside.Said.json(
         200,
         Client.yaml(

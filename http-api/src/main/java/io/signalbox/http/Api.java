@@ -1,7 +1,11 @@
 package io.signalbox.http;
 
+import io.signalbox.http.a2a.A2aDoor;
 import io.signalbox.http.admission.Lasting;
+import io.signalbox.http.jobs.Jobs;
+import io.signalbox.http.mcp.McpDoors;
 import io.signalbox.http.mcp.McpFront;
+import io.signalbox.http.openai.ModelDoor;
 import io.signalbox.http.rest.RestFront;
 import io.signalbox.http.runs.Decisions;
 import io.signalbox.http.runs.Rooms;
@@ -48,9 +52,20 @@ final class Api {
             doors.commons(),
             doors.audit(),
             doors.tools());
+    Jobs jobs = new Jobs(rooms, starter);
     return Stream.of(
             rest.endpoints(rooms, starter, decisions, lasting),
             mcp.endpoints(rooms, starter, decisions, lasting),
+            jobs.endpoints(),
+            new ModelDoor(jobs, lasting, doors.models(), clock).endpoints(),
+            new A2aDoor(
+                    rooms,
+                    starter,
+                    decisions,
+                    doors.commons().pushes(),
+                    lasting,
+                    new McpDoors(settings.host(), settings.mcp()))
+                .endpoints(),
             new SessionRoutes(rooms.access(), new SessionCookie(settings.site())).endpoints())
         .flatMap(List::stream)
         .toList();

@@ -20,6 +20,7 @@ import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -32,6 +33,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param links the keeper of links that decide
  * @param blobs where large values are kept
  * @param tools how tools fare on this node
+ * @param models those of providers that the configuration names
  * @param prometheus the metrics as Prometheus text
  * @param health what readiness depends on; answers from memory, at once
  * @param journal how long a write of the journal takes just now; answers from memory too
@@ -47,6 +49,7 @@ public record Doors(
     Blobs blobs,
     Commons commons,
     ToolHealth.Board tools,
+    Set<String> models,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,
     Supplier<Duration> journal) {

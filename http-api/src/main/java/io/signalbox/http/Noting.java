@@ -32,7 +32,17 @@ final class Noting {
 
   /** What is journalled by the runs, events and messages themselves. */
   private static final List<String> ELSEWHERE =
-      List.of("/v1/runs", "/v1/events", "/v1/hooks", "/v1/approvals", "/mcp", "/a2a", "/v1/chat");
+      List.of(
+          "/v1/runs",
+          "/v1/events",
+          "/v1/hooks",
+          "/v1/approvals",
+          "/mcp",
+          "/a2a",
+          "/v1/chat",
+          "/v1/responses",
+          "/v1/embeddings",
+          "/jobs");
 
   private final Trail trail;
   private final InstantSource clock;

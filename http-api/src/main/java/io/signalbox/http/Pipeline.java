@@ -3,6 +3,7 @@ package io.signalbox.http;
 import io.signalbox.http.admission.Admission;
 import io.signalbox.http.homes.Passage;
 import io.signalbox.http.mcp.McpDoors;
+import io.signalbox.http.openai.OpenAiErrors;
 import io.signalbox.http.runs.Reach;
 import io.signalbox.http.runs.Shown;
 import io.signalbox.http.wire.Answer;
@@ -109,7 +110,10 @@ final class Pipeline {
       // what is not served yet may well be served in a moment
     }
     return drained.thenApply(
-        _ -> Responses.render(Problem.notReady(why, SOON).answer(Call.instance(request))));
+        _ ->
+            Responses.render(
+                OpenAiErrors.at(
+                    request, Problem.notReady(why, SOON).answer(Call.instance(request)))));
   }
 
   private CompletionStage<HttpResponse> enter(HttpRequest request, Router.Match match) {
@@ -133,7 +137,7 @@ final class Pipeline {
       HttpRequest request, Router.Match match, Optional<Principal> who) {
     return turn(match.endpoint(), who)
         .thenCompose(_ -> budget.within(size(request), () -> act(request, match, who)))
-        .thenApply(Responses::render);
+        .thenApply(answer -> Responses.render(OpenAiErrors.at(request, answer)));
   }
 
   /** Strangers share one line; what tells of health and shows documents never waits. */
@@ -179,7 +183,8 @@ final class Pipeline {
   private CompletionStage<HttpResponse> failed(HttpRequest request, Throwable failure) {
     Answer.Document answer =
         challenge.around(request, Problems.of(failure).answer(Call.instance(request)));
-    return drain(request, settings.bodyLimit(), system).thenApply(_ -> Responses.render(answer));
+    return drain(request, settings.bodyLimit(), system)
+        .thenApply(_ -> Responses.render(OpenAiErrors.at(request, answer)));
   }
 
   /**

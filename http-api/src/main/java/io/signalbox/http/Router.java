@@ -73,7 +73,10 @@ final class Router {
       }
       rest = rest.tail();
     }
-    segments.add(current);
+    // clients of A2A take its address for a base, and post to the slash below it
+    if (!current.isEmpty() || segments.isEmpty() || !segments.getFirst().equals("a2a")) {
+      segments.add(current);
+    }
     return segments;
   }
 

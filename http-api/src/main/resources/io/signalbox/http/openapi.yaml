@@ -25,6 +25,9 @@ tags:
   - {name: guardrails}
   - {name: agents}
   - {name: crews}
+  - {name: models, description: In the form of OpenAI's API}
+  - {name: jobs, description: For agents that run elsewhere}
+  - {name: a2a, description: Agent2Agent 1.0 and 0.3}
   - {name: memory}
   - {name: keys, description: Needs the role admin}
   - {name: audit, description: Needs the role admin}
@@ -1634,10 +1637,215 @@ paths:
           content: {application/json: {schema: {type: object, required: [decision, rule, rules], properties: {decision: {enum: [allow, ask, deny]}, rule: {type: string}, reason: {type: string}, approvers: {type: array, items: {type: string}}, rules: {type: array, items: {type: object}}, shadow: {type: array, items: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/model-routes:
+    get:
+      operationId: listModelRoutes
+      summary: All routes of models
+      tags: [models]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: Routes, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoutePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/model-routes/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getModelRoute
+      summary: One route
+      tags: [models]
+      responses:
+        "200": {description: The route, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putModelRoute
+      summary: Name a chain of models; needs the role admin
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+      responses:
+        "201": {description: Kept, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteModelRoute
+      summary: Delete a route
+      tags: [models]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/chat/completions:
+    post:
+      operationId: createChatCompletion
+      summary: A chat completion
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /v1/responses:
+    post:
+      operationId: createResponse
+      summary: A response
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /v1/embeddings:
+    post:
+      operationId: createEmbeddings
+      summary: Embeddings
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /v1/models:
+    get:
+      operationId: listModels
+      summary: The routes, agents and priced models that the caller may ask
+      tags: [models]
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1/chat/completions:
+    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    post:
+      operationId: createJobChatCompletion
+      summary: A chat completion, from the journal where the job has had this request
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1/responses:
+    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    post:
+      operationId: createJobResponse
+      summary: A response, from the journal where the job has had this request
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1/embeddings:
+    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    post:
+      operationId: createJobEmbeddings
+      summary: Embeddings, from the journal where the job has had this request
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1/models:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    get:
+      operationId: listJobModels
+      summary: The routes, agents and priced models that the caller may ask
+      tags: [jobs]
+      responses:
+        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    get:
+      operationId: getJob
+      summary: The job's run
+      tags: [jobs]
+      responses:
+        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: openJob
+      summary: Open the job, as any first request does
+      tags: [jobs]
+      parameters: [{$ref: "#/components/parameters/Idle"}]
+      responses:
+        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: endJob
+      summary: End the job; its name cannot be used again while its run is kept
+      tags: [jobs]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /jobs/{job}/mcp:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    post:
+      operationId: jobMcp
+      summary: The job's tools, by the Model Context Protocol
+      tags: [jobs]
+      parameters:
+        - {$ref: "#/components/parameters/Idle"}
+        - {$ref: "#/components/parameters/Process"}
+        - {name: hold, in: query, description: "Seconds until a call is answered as not done yet; also as the header Signalbox-Hold", schema: {type: string}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "202": {description: A notification was taken}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: endJobMcpSession
+      summary: End an MCP session; the job goes on
+      tags: [jobs]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /.well-known/agent-card.json:
+    get:
+      operationId: agentCard
+      summary: The gateway's card, without skills
+      tags: [a2a]
+      security: []
+      responses:
+        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /a2a:
+    post:
+      operationId: a2a
+      summary: All skills of the caller; `metadata.skill` of a message chooses
+      tags: [a2a]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /a2a/{skill}:
+    parameters: [{$ref: "#/components/parameters/Skill"}]
+    post:
+      operationId: a2aSkill
+      summary: One skill
+      tags: [a2a]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /a2a/{skill}/.well-known/agent-card.json:
+    parameters: [{$ref: "#/components/parameters/Skill"}]
+    get:
+      operationId: skillCard
+      summary: The card of one skill
+      tags: [a2a]
+      responses:
+        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /a2a/{skill}/0.3/.well-known/agent-card.json:
+    parameters: [{$ref: "#/components/parameters/Skill"}]
+    get:
+      operationId: olderSkillCard
+      summary: The card of one skill, for clients of 0.3
+      tags: [a2a]
+      responses:
+        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: An API key}
   parameters:
+    Job: {name: job, in: path, required: true, description: Any name that the caller chooses, schema: {type: string, minLength: 1, maxLength: 200}}
+    Idle: {name: idle, in: query, description: "Seconds without requests, or a duration, after which a job that this request opens ends; also as the header Signalbox-Idle", schema: {type: string, default: PT24H}}
+    Process: {name: Signalbox-Process, in: header, description: A name that the process chooses anew at each start, schema: {type: string}}
+    Skill: {name: skill, in: path, required: true, description: "An agent's name, crew.NAME or workflow.NAMESPACE.NAME", schema: {type: string}}
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: nextCursor of the page before, schema: {type: string}}
@@ -1648,6 +1856,17 @@ components:
   requestBodies:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
+    ModelError:
+      description: An error in OpenAI's form
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error]
+            properties:
+              error:
+                type: object
+                properties: {message: {type: string}, type: {type: string}, param: {type: [string, "null"]}, code: {type: string}, rule: {type: string}, run: {type: string}}
     Up: {description: Up, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Down: {description: Down, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Steered: {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
@@ -1672,6 +1891,48 @@ components:
         text/html: {schema: {type: string}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
+    ModelRequest:
+      type: object
+      description: As OpenAI's API has it
+      required: [model]
+      additionalProperties: true
+      properties:
+        model: {type: string, description: "PROVIDER/MODEL, a route, or agent:NAME; any other name is a model of the provider openai"}
+    ModelRoute:
+      type: object
+      required: [models]
+      properties:
+        name: {type: string}
+        description: {type: string}
+        models:
+          type: array
+          minItems: 1
+          maxItems: 16
+          items:
+            type: object
+            required: [model]
+            properties:
+              model: {type: string, description: PROVIDER/MODEL}
+              order: {type: integer, minimum: 0, description: "The lowest first; without one its place in the list, or 0 where it has a weight"}
+              weight: {type: integer, minimum: 1, description: Among those of one order}
+              when:
+                type: object
+                properties: {minInputTokens: {type: integer}, maxInputTokens: {type: integer}, tools: {type: boolean}, images: {type: boolean}, callers: {type: array, items: {type: string}}}
+              maxOutputTokens: {type: integer, minimum: 1}
+              maxInFlight: {type: integer, minimum: 1, description: At each node}
+        retries: {type: integer, minimum: 0, maximum: 5, description: Further rounds; 1 unless given}
+        firstToken: {type: string, format: duration}
+        betweenTokens: {type: string, format: duration}
+        circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}}
+        cache: {type: string, format: duration, description: How long the very same request gets the same reply}
+        live: {type: boolean, description: Whether words are streamed while another model could still take over}
+        version: {type: string}
+        digest: {type: string}
+        createdAt: {type: string, format: date-time}
+    ModelRoutePage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}}
     Me:
       type: object
       required: [principal, name, tenant, roles, permissions, localAdmin, operator]
@@ -2280,7 +2541,7 @@ components:
       type: object
       required: [kind, description, risk, config]
       properties:
-        kind: {enum: [http, sql], description: Tools that come with the gateway are of kind builtin}
+        kind: {enum: [http, sql, a2a], description: Tools that come with the gateway are of kind builtin}
         description: {type: string, minLength: 1}
         parameters: {type: object, description: JSON Schema of the arguments}
         result: {type: object, description: JSON Schema of the result}
@@ -2356,7 +2617,7 @@ components:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [kind, description, parameters, risk, onUnknownOutcome, timeout, approvers, config]
       properties:
-        kind: {enum: [http, sql, builtin]}
+        kind: {enum: [http, sql, a2a, builtin]}
         description: {type: string}
         parameters: {type: object}
         result: {type: object}

@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -94,6 +95,7 @@ final class Served {
         new BlobsInMemory(),
         NoCommons.ONE,
         (_, _) -> Optional.empty(),
+        Set.of(),
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),
         () -> Duration.ZERO);

@@ -48,6 +48,7 @@ class StrangersTest {
             doors.blobs(),
             doors.commons(),
             doors.tools(),
+            doors.models(),
             doors.prometheus(),
             doors.health(),
             () -> Duration.ofSeconds(10));

@@ -38,4 +38,18 @@ public final class Patiently {
   public static <T> CompletableFuture<T> run(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
   }
+
+  /** Waits so long; throws {@link CancellationException} where the thread is interrupted. */
+  public static void pause(Duration time) {
+    try {
+      new CompletableFuture<Duration>()
+          .completeOnTimeout(time, time.toNanos(), TimeUnit.NANOSECONDS)
+          .get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e); // nobody lets it fail
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("given up");
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime;
 
 import io.signalbox.protocol.Role;
+import io.signalbox.protocol.a2a.Pushes;
 import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.memory.Meaning;
 import io.signalbox.runtime.conversation.ConversationDesk;
@@ -9,12 +10,14 @@ import io.signalbox.runtime.knowledge.Librarian;
 import io.signalbox.runtime.knowledge.Libraries;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.MemoryStore;
+import io.signalbox.runtime.notify.PushTable;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.SessionRows;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -30,13 +33,16 @@ public final class CommonsRoom {
 
   private CommonsRoom() {}
 
-  /** {@code fetcher} gets a document from the outside. */
+  /**
+   * {@code fetcher} gets a document from the outside, {@code pusher} tells it the state of a task.
+   */
   public static Commons start(
       ActorSystem<?> system,
       Database database,
       MemorySettings settings,
       Meaning meaning,
-      Function<URI, byte[]> fetcher) {
+      Function<URI, byte[]> fetcher,
+      BiPredicate<Pushes.Push, String> pusher) {
     ContentKeys keys = ContentKeys.of(system.classicSystem());
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(
@@ -44,15 +50,18 @@ public final class CommonsRoom {
             .withRole(Role.RUNTIME.text()));
     MemoryStore memories = new MemoryStore(database, keys, meaning, settings);
     Libraries libraries = new Libraries(database, memories, settings);
+    PushTable pushes = new PushTable(database, pusher);
     repeat(system, "memories", memories::tidy);
     if (Cluster.get(system).selfMember().hasRole(Role.RUNTIME.text())) {
+      repeat(system, "pushes", pushes::look);
       repeat(system, "knowledge", new Librarian(database, libraries, fetcher)::look);
     }
     return new Commons(
         new ConversationDesk(sharding, database, keys),
         new SessionRows(database, keys),
         memories,
-        libraries);
+        libraries,
+        pushes);
   }
 
   private static void repeat(ActorSystem<?> system, String what, Runnable work) {

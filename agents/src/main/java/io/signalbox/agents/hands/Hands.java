@@ -7,6 +7,7 @@ import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.mcp.McpServers;
 import io.signalbox.agents.hands.quota.Accounts;
 import io.signalbox.protocol.Places;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -36,6 +38,7 @@ public final class Hands extends AbstractBehavior<Perform> {
   private final Toolbox toolbox;
   private final AtOnce atOnce;
   private final RunDoor runs;
+  private final Function<Perform, RunCommand.Performed> models;
   private final Accounts accounts;
   private final WatchedCalls watched;
   private final Fuses fuses;
@@ -46,6 +49,7 @@ public final class Hands extends AbstractBehavior<Perform> {
       HandsSettings settings,
       McpServers servers,
       Hand cluster,
+      Function<Perform, RunCommand.Performed> models,
       RunDoor runs,
       Accounts accounts,
       Watch watch,
@@ -59,6 +63,7 @@ public final class Hands extends AbstractBehavior<Perform> {
     this.atOnce = atOnce;
     atOnce.with(Optional.of(toolbox));
     this.runs = runs;
+    this.models = models;
     this.watched = new WatchedCalls(watch);
     this.fuses = fuses;
     this.places = places;
@@ -71,6 +76,9 @@ public final class Hands extends AbstractBehavior<Perform> {
         settings,
         McpServers.none(),
         cluster,
+        it ->
+            new RunCommand.Performed(
+                it.key(), it.attempt(), new Outcome.Unknown("no models are within reach here")),
         runs,
         accounts,
         watch,
@@ -83,6 +91,7 @@ public final class Hands extends AbstractBehavior<Perform> {
    * The same with servers of the Model Context Protocol and connectors within reach.
    *
    * @param cluster the hand for tools that need the cluster: its own, and those of connectors
+   * @param models carries out calls of models, with guardrails and budgets of its own
    * @param atOnce may use these hands' tools as long as they are open
    * @param places one for each call under way
    */
@@ -90,6 +99,7 @@ public final class Hands extends AbstractBehavior<Perform> {
       HandsSettings settings,
       McpServers servers,
       Hand cluster,
+      Function<Perform, RunCommand.Performed> models,
       RunDoor runs,
       Accounts accounts,
       Watch watch,
@@ -99,7 +109,8 @@ public final class Hands extends AbstractBehavior<Perform> {
     return Behaviors.setup(
         context ->
             new Hands(
-                context, settings, servers, cluster, runs, accounts, watch, fuses, atOnce, places));
+                context, settings, servers, cluster, models, runs, accounts, watch, fuses, atOnce,
+                places));
   }
 
   /** The tools that come with the gateway. */
@@ -127,7 +138,11 @@ public final class Hands extends AbstractBehavior<Perform> {
     Runnable call =
         () -> {
           try {
-            runs.tell(order.run(), watched.carryOut(order, this::counted));
+            runs.tell(
+                order.run(),
+                order.kind() == CallKind.MODEL
+                    ? models.apply(order)
+                    : watched.carryOut(order, this::counted));
           } finally {
             places.leave().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);
           }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.hands;
 
+import io.signalbox.agents.hands.a2a.A2aHand;
 import io.signalbox.agents.hands.auth.Authorizations;
 import io.signalbox.agents.hands.auth.Tokens;
 import io.signalbox.agents.hands.call.HttpCallHand;
@@ -45,6 +46,7 @@ public final class Toolbox implements AutoCloseable {
   private final Vault vault;
   private final Hand http;
   private final Hand openapi;
+  private final Hand a2a;
   private final Hand httpTool;
   private final Hand sqlTool;
   private final Hand process;
@@ -64,6 +66,7 @@ public final class Toolbox implements AutoCloseable {
     this.process = new ProcessHand(settings.processes(), clock);
     this.mcp = new McpHand(servers);
     this.cluster = cluster;
+    this.a2a = new A2aHand(http, settings.credentials(), clock);
     this.sqlTool = new SqlHand(datasources, clock, settings.web().maxResponseBytes());
   }
 
@@ -164,6 +167,9 @@ public final class Toolbox implements AutoCloseable {
     if (order.kind() == CallKind.OPENAPI) {
       return openapi;
     }
+    if (order.kind() == CallKind.A2A) {
+      return a2a;
+    }
     if (order.kind() == CallKind.PROCESS) {
       return process;
     }
@@ -178,6 +184,7 @@ public final class Toolbox implements AutoCloseable {
       case "http" -> httpTool;
       case "sql" -> sqlTool;
       case "mcp" -> mcp;
+      case "a2a" -> a2a;
       case "builtin" ->
           builtins
               .hand(tool.name())

@@ -18,17 +18,28 @@ import kamon.trace.Span;
 final class ChatSpan {
   private ChatSpan() {}
 
+  static Span begun(
+      String operation, String provider, String model, Duration took, ModelAnswer answer) {
+    Span span =
+        Kamon.clientSpanBuilder(operation + " " + model, "signalbox.model")
+            .doNotTrackMetrics()
+            .tag("gen_ai.operation.name", operation)
+            .tag("gen_ai.provider.name", provider)
+            .tag("gen_ai.request.model", model)
+            .tag("gen_ai.usage.input_tokens", answer.usage().inputTokens())
+            .tag("gen_ai.usage.output_tokens", answer.usage().outputTokens())
+            .start(Instant.now().minus(took));
+    return answer instanceof ModelAnswer.Failed it
+        ? span.tag("error.type", String.valueOf(it.status())).fail("")
+        : span;
+  }
+
   static void tell(String provider, ModelRequest request, Duration took, ModelAnswer answer) {
     Instant now = Instant.now();
     Span span =
-        Kamon.clientSpanBuilder("chat " + request.model(), "signalbox.model")
-            .tag("gen_ai.operation.name", "chat")
-            .tag("gen_ai.provider.name", provider)
-            .tag("gen_ai.request.model", request.model())
-            .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens())
-            .tag("gen_ai.usage.input_tokens", answer.usage().inputTokens())
-            .tag("gen_ai.usage.output_tokens", answer.usage().outputTokens())
-            .start(now.minus(took));
+        begun("chat", provider, request.model(), took, answer)
+            .trackMetrics()
+            .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens());
     Traces.content(
         span,
         "gen_ai.system_instructions",
@@ -41,9 +52,7 @@ final class ChatSpan {
       case ModelAnswer.Text it ->
           output(span, it.content(), List.of(), it.declined() ? "content_filter" : "stop");
       case ModelAnswer.ToolCalls it -> output(span, it.content(), it.calls(), "tool_call");
-      case ModelAnswer.Failed it -> {
-        var _ = span.tag("error.type", String.valueOf(it.status())).fail("");
-      }
+      case ModelAnswer.Failed _ -> {}
     }
     span.finish(now);
   }

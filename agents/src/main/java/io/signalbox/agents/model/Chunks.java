@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.model.Chat;
 
 /** Chat completions that come in pieces though one answer was asked for, as some servers send. */
 final class Chunks {
@@ -48,19 +50,35 @@ final class Chunks {
         .forEach(
             field -> {
               String name = field.getKey();
-              JsonNode value = field.getValue();
+              JsonNode value =
+                  name.equals("content") && field.getValue().isArray()
+                      ? TextNode.valueOf(Chat.text(field.getValue()))
+                      : field.getValue();
               JsonNode before = whole.path(name);
               if (name.equals("tool_calls")) {
                 ArrayNode calls = whole.withArray(name);
-                value.forEach(call -> merge(at(calls, call.path("index").asInt()), call));
+                value.forEach(call -> merge(at(calls, place(calls, call)), call));
               } else if (value.isObject() && before instanceof ObjectNode object) {
                 merge(object, value);
               } else if (value.isTextual() && before.isTextual() && grows(name)) {
                 whole.put(name, before.textValue() + value.textValue());
-              } else if (!value.isNull()) {
+              } else if (!value.isNull() && !(before.isTextual() && value.asText().isEmpty())) {
                 whole.set(name, value.deepCopy());
               }
             });
+  }
+
+  /**
+   * Some servers give every call the same index, or none: a name under another id begins the next.
+   */
+  private static int place(ArrayNode calls, JsonNode call) {
+    int index = call.path("index").asInt(calls.size() - 1);
+    boolean next =
+        calls.has(index)
+            && !call.at("/function/name").asText("").isEmpty()
+            && !call.path("id").asText("").isEmpty()
+            && !call.path("id").equals(calls.get(index).path("id"));
+    return next ? calls.size() : index;
   }
 
   private static boolean grows(String name) {

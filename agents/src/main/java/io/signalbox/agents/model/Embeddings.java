@@ -9,7 +9,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.memory.Meaning;
 import java.io.IOException;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -54,9 +53,8 @@ public final class Embeddings implements Meaning {
       var response =
           wire.post(
               at.at("/embeddings"),
-              new OpenAiFormat(at.baseUrl().getHost()).headers(at.apiKey()),
-              Json.object().put("model", model).set("input", Json.tree(texts)).toString(),
-              BodyHandlers.ofString());
+              OpenAiFormat.at(at.baseUrl().getHost()).headers(at.apiKey()),
+              Json.object().put("model", model).set("input", Json.tree(texts)).toString());
       JsonNode data =
           response.statusCode() == 200 ? Reply.json(response.body()).path("data") : Json.object();
       if (data.size() != texts.size()

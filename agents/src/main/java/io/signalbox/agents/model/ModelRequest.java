@@ -2,6 +2,7 @@ package io.signalbox.agents.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ public record ModelRequest(
     List<Line> lines,
     int call,
     JsonNode cues,
-    Optional<Utterance> live) {
+    Optional<Utterance> live,
+    Pace pace) {
   public ModelRequest {
     tools = List.copyOf(tools);
     lines = List.copyOf(lines);
@@ -32,5 +34,30 @@ public record ModelRequest(
   /** The model's name without its provider. */
   public String model() {
     return agent.model().substring(agent.model().indexOf('/') + 1);
+  }
+
+  /** The same of one model of a route. */
+  public ModelRequest to(ModelRoute.Leg leg, Pace within) {
+    int most =
+        Math.min(agent.limits().maxOutputTokens(), leg.maxOutputTokens().orElse(Integer.MAX_VALUE));
+    return new ModelRequest(
+        tenant,
+        new AgentDefinition(
+            agent.name(),
+            agent.role(),
+            agent.goal(),
+            agent.instructions(),
+            leg.model(),
+            agent.tools(),
+            agent.outputSchema(),
+            new AgentDefinition.Limits(agent.limits().modelCalls(), most),
+            agent.script()),
+        tools,
+        system,
+        lines,
+        call,
+        cues,
+        live,
+        within);
   }
 }

@@ -1,10 +1,13 @@
 package io.signalbox.agents.model;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.egress.EgressSettings;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.model.Chat;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
 /** Every provider under its name; finds the one that {@code provider/model} asks for. */
@@ -38,24 +42,38 @@ public final class Models implements Model {
    */
   public static Models of(ModelsSettings settings, EgressSettings reach) {
     Egress egress = new Egress(settings.within(reach));
-    long most = settings.maxAnswerBytes();
-    String openai = settings.openai().baseUrl().getHost();
-    // servers that copy OpenAI's API on other hosts often want no key
-    boolean keyed = OpenAiFormat.isOpenAi(openai);
-    return new Models(
-        Map.of(
-            "scripted",
-            new ScriptedModel(),
-            "openai",
-            new Provider(
-                "openai", settings.openai(), keyed, most, egress, new OpenAiFormat(openai)),
-            "anthropic",
-            new Provider(
-                "anthropic", settings.anthropic(), true, most, egress, new AnthropicFormat()),
-            "ollama",
-            new Provider("ollama", settings.ollama(), false, most, egress, new OllamaFormat())),
-        settings.prices(),
-        settings.maxInFlight());
+    Map<String, Model> all =
+        new HashMap<>(Map.of("scripted", new ScriptedModel(), "a2a", new RemoteModel()));
+    settings
+        .providers()
+        .forEach(
+            (name, it) -> all.put(name, new Provider(name, it, settings.maxAnswerBytes(), egress)));
+    return new Models(all, settings.prices(), settings.maxInFlight());
+  }
+
+  /**
+   * Asks {@code provider/model} with a request in OpenAI's form, for a chat completion or for
+   * embeddings, and may change it.
+   *
+   * @return a failure, or a text to which the whole answer is attached in that form
+   */
+  public ModelAnswer complete(
+      String tenant, String name, ObjectNode request, Optional<Utterance> live, Pace pace) {
+    String[] parts = name.split("/", 2);
+    if (parts.length < 2
+        || parts[1].isEmpty()
+        || !(providers.get(parts[0]) instanceof Provider provider)) {
+      return new ModelAnswer.Failed(404, "there is no provider " + parts[0] + " with such a model");
+    }
+    long began = System.nanoTime();
+    ModelAnswer answer =
+        inTurn(tenant, () -> provider.complete(request.put("model", parts[1]), live, pace));
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    // callers write any name they like, and each would be a series of its own
+    Meter.note(parts[0], prices.byModel().containsKey(name) ? parts[1] : "other", took, answer);
+    ChatSpan.begun(Chat.embeds(request) ? "embeddings" : "chat", parts[0], parts[1], took, answer)
+        .finish();
+    return answer.costing(prices.of(name).of(answer.usage()));
   }
 
   @Override
@@ -71,7 +89,7 @@ public final class Models implements Model {
               .formatted(name, providers.keySet()));
     }
     long began = System.nanoTime();
-    ModelAnswer answer = inTurn(provider.get(), request);
+    ModelAnswer answer = inTurn(request.tenant(), () -> provider.get().ask(request));
     answer = answer.costing(prices.of(name).of(answer.usage()));
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     Meter.note(name.substring(0, slash), request.model(), took, answer);
@@ -79,12 +97,12 @@ public final class Models implements Model {
     return answer;
   }
 
-  private ModelAnswer inTurn(Model provider, ModelRequest request) {
-    if (!enter(request.tenant())) {
+  private ModelAnswer inTurn(String tenant, Supplier<ModelAnswer> call) {
+    if (!enter(tenant)) {
       return new ModelAnswer.Failed(429, "this node makes too many model calls already");
     }
     try {
-      return provider.ask(request);
+      return call.get();
     } finally {
       leave();
     }

@@ -1,14 +1,17 @@
 package io.signalbox.agents.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.model.Reply.Finish;
 import io.signalbox.agents.model.Reply.Wanted;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.ModelAnswer.Call;
-import java.nio.charset.StandardCharsets;
+import io.signalbox.protocol.Refusing;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.job.Want;
+import io.signalbox.protocol.model.Chat;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +26,13 @@ record OllamaFormat() implements Format {
   private static final int MOST_ROOM = 262_144;
 
   @Override
-  public String path() {
+  public String path(String model) {
     return "/api/chat";
+  }
+
+  @Override
+  public Optional<String> embeddings(String model) {
+    return Optional.of("/v1/embeddings");
   }
 
   @Override
@@ -33,22 +41,30 @@ record OllamaFormat() implements Format {
   }
 
   @Override
-  public ObjectNode body(ModelRequest request, ToolNames names) {
-    ObjectNode body = Json.object().put("model", request.model());
-    ArrayNode messages = body.putArray("messages");
-    messages.addObject().put("role", "system").put("content", request.system());
-    request.lines().forEach(line -> messages.add(message(line, names)));
-    if (!request.tools().isEmpty()) {
-      body.set("tools", OpenAiFormat.tools(request, names));
+  public ObjectNode body(ObjectNode chat) {
+    Chats.oneChoice(chat);
+    ObjectNode body = Json.object();
+    Chats.copy(chat, body, "model", "tools");
+    if (chat.path("tool_choice").asText().equals("none")) {
+      body.remove("tools");
     }
-    int most = request.agent().limits().maxOutputTokens();
-    ObjectNode options = Json.object().put("num_predict", most).put("num_ctx", room(body, most));
+    Map<String, String> tools = new HashMap<>();
+    chat.path("messages").forEach(it -> body.withArrayProperty("messages").add(message(it, tools)));
+    if (chat.at("/response_format/type").asText().startsWith("json")) {
+      JsonNode schema = chat.at("/response_format/json_schema/schema");
+      body.set("format", schema.isObject() ? schema : TextNode.valueOf("json"));
+    }
+    int most = Chat.limit(chat).orElse(AgentDefinition.Limits.STANDARD.maxOutputTokens());
+    ObjectNode options = Json.object().put("num_predict", most).put("num_ctx", room(chat, most));
+    Chats.copy(
+        chat, options, "temperature", "top_p", "seed", "frequency_penalty", "presence_penalty");
+    Chats.stops(chat).ifPresent(it -> options.set("stop", it));
     return body.put("stream", false).put("truncate", false).set("options", options);
   }
 
   /** In steps, since the model is loaded anew for every other number. */
-  private static int room(ObjectNode body, int most) {
-    long needed = body.toString().getBytes(StandardCharsets.UTF_8).length / 2L + most;
+  private static int room(ObjectNode chat, int most) {
+    long needed = Load.of(chat).bytes() / 2 + most;
     int room = LEAST_ROOM;
     while (room < needed && room < MOST_ROOM) {
       room *= 2;
@@ -56,30 +72,39 @@ record OllamaFormat() implements Format {
     return room;
   }
 
-  private static ObjectNode message(Line line, ToolNames names) {
-    return switch (line) {
-      case Line.User user -> Json.object().put("role", "user").put("content", user.text());
-      case Line.Agent agent -> said(agent, names);
-      case Line.Tool tool ->
-          Json.object()
-              .put("role", "tool")
-              .put("tool_name", names.wire(tool.tool()))
-              .put("tool_call_id", tool.callId())
-              .put("content", tool.text());
-    };
-  }
-
-  private static ObjectNode said(Line.Agent agent, ToolNames names) {
-    ObjectNode message = Json.object().put("role", "assistant").put("content", agent.text());
-    agent.attached().ifPresent(thinking -> message.set("thinking", thinking));
-    if (!agent.calls().isEmpty()) {
-      ArrayNode calls = message.putArray("tool_calls");
-      for (Call call : agent.calls()) {
-        ObjectNode function = calls.addObject().put("id", call.id()).putObject("function");
-        function.put("name", names.wire(call.tool()));
-        function.set("arguments", Reply.shown(call.arguments()));
-      }
+  /** Results are known by their tool's name, which {@code tools} keeps by the id of the call. */
+  private static ObjectNode message(JsonNode given, Map<String, String> tools) {
+    ObjectNode message =
+        Json.object()
+            .put("role", Chat.instructs(given) ? "system" : given.path("role").asText())
+            .put("content", Chat.text(given.path("content")));
+    Chats.parts(given).stream()
+        .filter(it -> !it.has("text"))
+        .forEach(
+            it ->
+                message
+                    .withArrayProperty("images")
+                    .add(
+                        Chats.inline(it.at("/image_url/url").asText())
+                            .orElseThrow(
+                                () ->
+                                    Refusing.invalid(
+                                        "it takes text, and images as data: addresses"))
+                            .base64()));
+    Optional.ofNullable(given.get(Chats.THOUGHTS)).ifPresent(it -> message.set("thinking", it));
+    for (Want call : Want.in(given)) {
+      tools.put(call.id(), call.name());
+      message
+          .withArrayProperty("tool_calls")
+          .addObject()
+          .put("id", call.id())
+          .putObject("function")
+          .put("name", call.name())
+          .set("arguments", Reply.shown(call.arguments()));
     }
+    Chats.copy(given, message, "tool_call_id");
+    Optional.ofNullable(tools.get(given.path("tool_call_id").asText()))
+        .ifPresent(it -> message.put("tool_name", it));
     return message;
   }
 
@@ -90,7 +115,10 @@ record OllamaFormat() implements Format {
     for (JsonNode call : message.path("tool_calls")) {
       JsonNode function = call.path("function");
       calls.add(
-          new Wanted(function.path("name").asText(), Reply.arguments(function.path("arguments"))));
+          new Wanted(
+              call.path("id").asText(),
+              function.path("name").asText(),
+              Chat.arguments(function.path("arguments"))));
     }
     return new Reply(
         message.path("content").asText(),

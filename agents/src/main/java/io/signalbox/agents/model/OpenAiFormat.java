@@ -6,19 +6,32 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.Reply.Finish;
 import io.signalbox.agents.model.Reply.Wanted;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.ModelAnswer.Call;
+import io.signalbox.protocol.Prints;
+import io.signalbox.protocol.model.Chat;
 import io.signalbox.protocol.run.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Chat completions, as OpenAI made them and many others copy them with additions of their own. What
  * a server adds to a message it gets back with it: some refuse to go on without.
  */
-record OpenAiFormat(String host) implements Format {
+record OpenAiFormat(Dialect dialect) implements Format {
+  /** Whose copy it is. */
+  enum Dialect {
+    OPENAI,
+    AZURE,
+    /** Azure's dated API versions, which name the deployment in the path. */
+    AZURE_DATED,
+    GEMINI,
+    MISTRAL,
+    OTHER
+  }
+
   private static final String OLD_LIMIT = "max_tokens";
   private static final String NEW_LIMIT = "max_completion_tokens";
 
@@ -31,13 +44,29 @@ record OpenAiFormat(String host) implements Format {
     return host.equals("openai.com") || host.endsWith(".openai.com");
   }
 
+  /** As far as the host tells. */
+  static OpenAiFormat at(String host) {
+    boolean azure = Stream.of(".azure.com", ".azure.us", ".azure.cn").anyMatch(host::endsWith);
+    return new OpenAiFormat(
+        isOpenAi(host) ? Dialect.OPENAI : azure ? Dialect.AZURE : Dialect.OTHER);
+  }
+
   private boolean isAzure() {
-    return host.endsWith(".azure.com") || host.endsWith(".azure.us") || host.endsWith(".azure.cn");
+    return dialect == Dialect.AZURE || dialect == Dialect.AZURE_DATED;
   }
 
   @Override
-  public String path() {
-    return "/chat/completions";
+  public String path(String model) {
+    return deployment(model) + "/chat/completions";
+  }
+
+  @Override
+  public Optional<String> embeddings(String model) {
+    return Optional.of(deployment(model) + "/embeddings");
+  }
+
+  private String deployment(String model) {
+    return dialect == Dialect.AZURE_DATED ? "/deployments/" + ProviderSettings.segment(model) : "";
   }
 
   @Override
@@ -51,63 +80,66 @@ record OpenAiFormat(String host) implements Format {
   }
 
   @Override
-  public ObjectNode body(ModelRequest request, ToolNames names) {
-    ObjectNode body = Json.object().put("model", request.model());
-    ArrayNode messages = body.putArray("messages");
-    messages.addObject().put("role", "system").put("content", request.system());
-    request.lines().forEach(line -> messages.add(message(line, names)));
-    if (!request.tools().isEmpty()) {
-      body.set("tools", tools(request, names));
-    }
-    String limit = isOpenAi(host) || isAzure() ? NEW_LIMIT : OLD_LIMIT;
-    return body.put(limit, request.agent().limits().maxOutputTokens()).put("stream", false);
-  }
-
-  static ArrayNode tools(ModelRequest request, ToolNames names) {
-    ArrayNode tools = Json.MAPPER.createArrayNode();
-    for (var tool : request.tools()) {
-      ObjectNode function = tools.addObject().put("type", "function").putObject("function");
-      function.put("name", names.wire(tool.name())).put("description", tool.description());
-      function.set("parameters", ToolSchema.of(tool.parameters()));
-    }
-    return tools;
-  }
-
-  private static ObjectNode message(Line line, ToolNames names) {
-    return switch (line) {
-      case Line.User user -> Json.object().put("role", "user").put("content", user.text());
-      case Line.Agent agent -> said(agent, names);
-      case Line.Tool tool ->
-          Json.object()
-              .put("role", "tool")
-              .put("tool_call_id", tool.callId())
-              .put("content", tool.text());
-    };
-  }
-
-  private static ObjectNode said(Line.Agent agent, ToolNames names) {
-    JsonNode attached = agent.attached().orElseGet(Json::object);
-    ObjectNode message = Json.object().put("role", "assistant");
-    message.put("content", agent.text().isBlank() ? null : agent.text());
-    message.setAll((ObjectNode) attached.deepCopy());
-    message.remove("tool_calls");
-    if (!agent.calls().isEmpty()) {
-      ArrayNode calls = message.putArray("tool_calls");
-      for (Call call : agent.calls()) {
-        ObjectNode wanted = calls.addObject();
-        wanted.setAll(object(attached.path("tool_calls").path(calls.size() - 1)));
-        wanted.put("id", call.id()).put("type", "function");
-        ObjectNode function = object(wanted.path("function"));
-        function.put("name", names.wire(call.tool()));
-        function.put("arguments", Reply.shown(call.arguments()).toString());
-        wanted.set("function", function);
+  public ObjectNode body(ObjectNode chat) {
+    boolean own = dialect == Dialect.OPENAI || isAzure();
+    Optional<Integer> limit = Chat.limit(chat);
+    chat.remove(List.of(OLD_LIMIT, NEW_LIMIT, "stream_options"));
+    limit.ifPresent(it -> chat.put(own ? NEW_LIMIT : OLD_LIMIT, it));
+    for (JsonNode it : chat.path("messages")) {
+      if (it instanceof ObjectNode message) {
+        message.remove(List.of(Chats.BLOCKS, Chats.FAILED));
+        if (!own && Chat.instructs(message)) {
+          message.put("role", "system");
+        }
+        // Gemini refuses a call without its signature, and names this for calls that others made
+        if (dialect == Dialect.GEMINI
+            && message.at("/tool_calls/0") instanceof ObjectNode call
+            && !call.has("extra_content")) {
+          call.putObject("extra_content")
+              .putObject("google")
+              .put("thought_signature", "skip_thought_signature_validator");
+        }
       }
     }
-    return message;
+    return (dialect == Dialect.MISTRAL ? strict(chat) : chat).put("stream", false);
   }
 
-  private static ObjectNode object(JsonNode node) {
-    return node instanceof ObjectNode object ? object.deepCopy() : Json.object();
+  /**
+   * Mistral refuses fields that it does not know, and ids of calls other than nine letters and
+   * digits.
+   */
+  private static ObjectNode strict(ObjectNode chat) {
+    Optional.ofNullable(chat.remove("seed")).ifPresent(it -> chat.set("random_seed", it));
+    for (JsonNode message : chat.path("messages")) {
+      nine(message, "tool_call_id");
+      message.path("tool_calls").forEach(it -> nine(it, "id"));
+    }
+    return chat.remove(List.of("user", "store", "service_tier"));
+  }
+
+  private static void nine(JsonNode holder, String name) {
+    if (holder instanceof ObjectNode it
+        && it.has(name)
+        && !it.get(name).asText().matches("[A-Za-z0-9]{9}")) {
+      it.put(name, Prints.of(it.get(name)).substring(0, 9));
+    }
+  }
+
+  /** All that it said stays, in the types that OpenAI's clients expect. */
+  @Override
+  public ObjectNode completion(Reply reply) {
+    ObjectNode whole = Chats.object(reply.about());
+    if (whole.at(Chat.MESSAGE) instanceof ObjectNode message) {
+      whole.withObject("/choices/0").put("finish_reason", reply.finishReason());
+      message.put("role", "assistant").put("content", reply.text().isEmpty() ? null : reply.text());
+      for (JsonNode call : message.path("tool_calls")) {
+        if (call.path("function") instanceof ObjectNode function
+            && function.path("arguments").asText("").isBlank()) {
+          function.put("arguments", Chat.arguments(function.path("arguments")).toString());
+        }
+      }
+    }
+    return whole;
   }
 
   @Override
@@ -118,10 +150,13 @@ record OpenAiFormat(String host) implements Format {
     for (JsonNode call : message.path("tool_calls")) {
       JsonNode function = call.path("function");
       calls.add(
-          new Wanted(function.path("name").asText(), Reply.arguments(function.path("arguments"))));
+          new Wanted(
+              call.path("id").asText(),
+              function.path("name").asText(),
+              Chat.arguments(function.path("arguments"))));
     }
     return new Reply(
-        Parts.text(message.path("content")),
+        Chat.text(message.path("content")),
         Parts.refusal(message),
         calls,
         finish(choice.path("finish_reason")),
@@ -154,7 +189,7 @@ record OpenAiFormat(String host) implements Format {
   }
 
   private static Optional<JsonNode> attached(JsonNode message) {
-    ObjectNode rest = object(message);
+    ObjectNode rest = Chats.object(message);
     if (!rest.path("content").isArray()) {
       rest.remove("content");
     }
@@ -162,8 +197,9 @@ record OpenAiFormat(String host) implements Format {
     rest.properties().removeIf(field -> field.getValue().isNull());
     ArrayNode calls = Json.MAPPER.createArrayNode();
     for (JsonNode call : message.path("tool_calls")) {
-      ObjectNode more = object(call).remove(List.of("id", "type", "index"));
-      ObjectNode function = object(call.path("function")).remove(List.of("name", "arguments"));
+      ObjectNode more = Chats.object(call).remove(List.of("id", "type", "index"));
+      ObjectNode function =
+          Chats.object(call.path("function")).remove(List.of("name", "arguments"));
       more.set("function", function);
       calls.add(function.isEmpty() ? more.without("function") : more);
     }
@@ -182,7 +218,7 @@ record OpenAiFormat(String host) implements Format {
       return Optional.of(other);
     }
     boolean old = refused.has(OLD_LIMIT);
-    if (words.contains(NEW_LIMIT)) {
+    if (words.contains(NEW_LIMIT) && Chat.limit(refused).isPresent()) {
       JsonNode most = other.remove(old ? OLD_LIMIT : NEW_LIMIT);
       return Optional.of(other.set(old ? NEW_LIMIT : OLD_LIMIT, most));
     }
@@ -191,7 +227,9 @@ record OpenAiFormat(String host) implements Format {
 
   @Override
   public ObjectNode streamed(ObjectNode body) {
-    body.putObject("stream_options").put("include_usage", true);
+    if (dialect != Dialect.MISTRAL) {
+      body.putObject("stream_options").put("include_usage", true);
+    }
     return body.put("stream", true);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.model.Chat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Flow;
@@ -19,6 +20,9 @@ final class Pieces implements Flow.Subscriber<String> {
   private final Map<Integer, ObjectNode> blocks = new TreeMap<>();
   private boolean begun;
   private boolean ended;
+  private boolean garbled;
+  private volatile boolean speaks;
+  private volatile long lastAt = System.nanoTime();
 
   Pieces(Utterance heard) {
     this.heard = heard;
@@ -36,21 +40,32 @@ final class Pieces implements Flow.Subscriber<String> {
     ended |= data.equals("[DONE]");
     try {
       if (data.startsWith("{") && Reply.json(data) instanceof ObjectNode piece) {
+        long before = heard.length();
+        boolean calls =
+            !piece.at("/choices/0/delta/tool_calls").isEmpty()
+                || !piece.at("/message/tool_calls").isEmpty()
+                || piece.has("delta");
         take(piece);
+        // pings, and chunks that only name the role, are no tokens
+        if (calls || heard.length() > before) {
+          lastAt = System.nanoTime();
+          speaks = true;
+        }
       }
     } catch (JsonProcessingException _) {
-      // one line of a server that answers whole all the same
+      // else one line of a server that answers whole all the same
+      garbled |= line.startsWith("data:");
     }
   }
 
   private void take(ObjectNode piece) {
     JsonNode choice = piece.at("/choices/0");
-    if (choice.has("delta")) {
+    if (choice.has("delta") && !piece.hasNonNull("error")) {
       JsonNode delta = choice.get("delta");
       begun = true;
       ended |= choice.hasNonNull("finish_reason");
       heard.add(
-          delta.path("content").asText(""),
+          Chat.text(delta.path("content")),
           delta.path("reasoning_content").asText(delta.path("reasoning").asText("")));
     } else if (piece.hasNonNull("error")) {
       whole.setAll(piece);
@@ -121,7 +136,17 @@ final class Pieces implements Flow.Subscriber<String> {
 
   /** Whether it stopped before its end: half an answer is none. */
   boolean broken() {
-    return begun && !ended;
+    return garbled || (begun && !ended);
+  }
+
+  /** Whether a token has come. */
+  boolean speaks() {
+    return speaks;
+  }
+
+  /** Nanoseconds since the last token, or since the beginning. */
+  long silence() {
+    return System.nanoTime() - lastAt;
   }
 
   /** As the answer would have been in one piece, or as {@link Chunks} takes it. */

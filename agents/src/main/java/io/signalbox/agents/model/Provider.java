@@ -6,129 +6,233 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.web.RetryAfter;
+import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.model.Chat;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 
 /** Models behind HTTP; turns whatever goes wrong into a plain answer. */
 final class Provider implements Model {
-  private static final Logger LOG = LoggerFactory.getLogger(Provider.class);
   private final String name;
-  private final ProviderSettings settings;
-  private final boolean needsKey;
-  private final Wire wire;
+  private final Supply supply;
   private final Format format;
+  private final Wire wire;
 
-  Provider(
-      String name,
-      ProviderSettings settings,
-      boolean needsKey,
-      long maxBytes,
-      Egress egress,
-      Format format) {
+  Provider(String name, Supply supply, long maxBytes, Egress egress) {
     this.name = name;
-    this.settings = settings;
-    this.needsKey = needsKey;
-    this.wire = new Wire(settings.timeout(), maxBytes, egress);
-    this.format = format;
+    this.supply = supply;
+    this.format = supply.format();
+    this.wire = new Wire(supply.at().timeout(), maxBytes, egress);
+  }
+
+  /**
+   * One request on its way.
+   *
+   * @param lost what the model is taken to have drawn where its answer does not arrive
+   */
+  private record Errand(
+      ObjectNode chat, Optional<Utterance> live, Pace pace, Supplier<Optional<Usage>> lost) {
+    ModelAnswer broken(int status, String why) {
+      return new ModelAnswer.Failed(status, why, Optional.empty(), Optional.empty(), lost.get());
+    }
   }
 
   @Override
   public ModelAnswer ask(ModelRequest request) {
-    if (needsKey && settings.apiKey().isEmpty()) {
+    ToolNames names = ToolNames.of(request.tools().stream().map(ToolDefinition::name).toList());
+    return run(
+        new Errand(
+            Chats.of(request, names),
+            live(request.live(), request.pace()),
+            request.pace(),
+            Optional::empty),
+        reply -> reply.answer(name, request, names));
+  }
+
+  /**
+   * Answers a request in OpenAI's form with a text to which the whole answer is attached in that
+   * form. Changes the request.
+   */
+  ModelAnswer complete(ObjectNode request, Optional<Utterance> heard, Pace pace) {
+    // the pieces of these are not put together here
+    boolean whole =
+        Chat.embeds(request)
+            || request.path("n").asInt(1) > 1
+            || request.path("logprobs").asBoolean();
+    Optional<Utterance> live = live(heard, pace).filter(_ -> !whole);
+    Errand errand =
+        new Errand(
+            request,
+            live,
+            pace,
+            () ->
+                Optional.of(
+                    new Usage(
+                        1,
+                        Load.of(request).tokens(),
+                        Load.tokens(live.map(Utterance::length).orElse(0L)),
+                        0)));
+    return run(errand, reply -> Completions.of(name, request, format, reply));
+  }
+
+  private Optional<Utterance> live(Optional<Utterance> heard, Pace pace) {
+    return heard
+        .or(() -> pace.needsStream() ? Optional.of(new Utterance()) : Optional.empty())
+        .filter(_ -> format.streams());
+  }
+
+  private ModelAnswer run(Errand it, Function<Reply, ModelAnswer> then) {
+    if (supply.needsKey() && supply.at().apiKey().isEmpty()) {
       return new ModelAnswer.Failed(
           422,
           "%s has no key: set the environment variable %s or signalbox.agents.models.%s.api-key"
-              .formatted(name, settings.keyVariable(), name));
+              .formatted(name, supply.at().keyVariable(), name));
     }
-    ToolNames names = ToolNames.of(request.tools().stream().map(ToolDefinition::name).toList());
     try {
-      HttpResponse<String> response = asked(format.body(request, names), request.live());
-      return isRefusal(response) ? refused(response) : understood(response.body(), request, names);
+      HttpResponse<String> response = asked(it);
+      return response.statusCode() / 100 == 2
+          ? understood(it, response.body(), then)
+          : refused(response);
+    } catch (Refusing e) {
+      return new ModelAnswer.Failed(400, name + " cannot be asked so: " + e.getMessage());
     } catch (Setback e) {
       return e.outcome() instanceof Outcome.Failed no
           ? new ModelAnswer.Failed(no.status(), name + ": " + no.detail())
-          : new ModelAnswer.Failed(403, name + ": nothing was sent");
-    } catch (HttpTimeoutException e) {
-      return new ModelAnswer.Failed(504, name + " did not answer within " + settings.timeout());
-    } catch (IOException e) {
+          : it.broken(502, name + ": the stream ended before the answer did");
+    } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException e) {
       return new ModelAnswer.Failed(
-          503, "%s cannot be reached at %s: %s".formatted(name, settings.baseUrl(), e));
+          503, "%s cannot be reached at %s: %s".formatted(name, supply.at().baseUrl(), e));
+    } catch (HttpTimeoutException _) {
+      boolean begun = it.live().filter(heard -> heard.length() > 0).isPresent();
+      return it.broken(
+          504,
+          name + (begun ? " fell silent for " : " did not answer within ") + patience(it, begun));
+    } catch (IOException e) {
+      return it.broken(503, "the connection to %s broke: %s".formatted(name, e));
     }
   }
 
   /** Asks a second time where a server only minds how it was asked; a refusal costs nothing. */
-  private HttpResponse<String> asked(ObjectNode whole, Optional<Utterance> live)
-      throws IOException, Setback {
-    ObjectNode body = live.isPresent() ? format.streamed(whole) : whole;
-    HttpResponse<String> first = send(body, live);
-    if (first.statusCode() != 400 && first.statusCode() != 422) {
-      return first;
+  private HttpResponse<String> asked(Errand it) throws IOException, Setback {
+    String model = it.chat().path("model").asText();
+    if (Chat.embeds(it.chat())) {
+      return entered(
+          it,
+          supply
+              .at()
+              .at(
+                  format
+                      .embeddings(model)
+                      .orElseThrow(() -> Refusing.invalid("it has no embeddings"))),
+          it.chat().toString());
     }
-    Optional<ObjectNode> other = format.instead(body, first.body());
+    URI to = supply.at().at(format.path(model));
+    ObjectNode whole = format.body(it.chat());
+    ObjectNode body = it.live().isPresent() ? format.streamed(whole) : whole;
+    HttpResponse<String> first = entered(it, to, body.toString());
+    Optional<ObjectNode> other =
+        first.statusCode() == 400 || first.statusCode() == 422
+            ? format.instead(body, first.body())
+            : Optional.empty();
     if (other.isEmpty()) {
       return first;
     }
-    HttpResponse<String> second = send(other.get(), live);
+    HttpResponse<String> second = entered(it, to, other.get().toString());
     return second.statusCode() == first.statusCode() ? first : second;
   }
 
-  private HttpResponse<String> send(ObjectNode body, Optional<Utterance> live)
+  private HttpResponse<String> entered(Errand it, URI to, String body) throws IOException, Setback {
+    if (supply.signIn().isEmpty()) {
+      return send(it, to, format.headers(supply.at().apiKey()), body);
+    }
+    SignIn signIn = supply.signIn().get();
+    Map<String, String> headers = signIn.headers(to, body, wire);
+    HttpResponse<String> response = send(it, to, headers, body);
+    return response.statusCode() == 401 && signIn.renews(headers)
+        ? send(it, to, signIn.headers(to, body, wire), body)
+        : response;
+  }
+
+  private HttpResponse<String> send(Errand it, URI to, Map<String, String> headers, String body)
       throws IOException, Setback {
-    Map<String, String> headers = format.headers(settings.apiKey());
-    Optional<Pieces> pieces = live.map(Pieces::new);
+    Pieces pieces = new Pieces(it.live().orElseGet(Utterance::new));
     HttpResponse<String> response =
         wire.post(
-            settings.at(format.path()),
+            to,
             headers,
-            body.toString(),
-            pieces
-                .map(it -> BodyHandlers.fromLineSubscriber(it, Pieces::joined, null))
-                .orElseGet(BodyHandlers::ofString));
-    if (pieces.filter(Pieces::broken).isPresent()) {
-      throw Setback.failed("communication", 502, "the stream ended before the answer did");
+            body,
+            it.live().isPresent()
+                ? BodyHandlers.fromLineSubscriber(pieces, Pieces::joined, null)
+                : BodyHandlers.ofString(),
+            () ->
+                it.pace().until().filter(Instant.now()::isAfter).isPresent()
+                    ? 0
+                    : patience(it, pieces.speaks()).toNanos() - pieces.silence());
+    if (pieces.broken()) {
+      throw Setback.unknown("half an answer is none");
     }
     return response;
   }
 
-  private static boolean isRefusal(HttpResponse<String> response) {
-    return response.statusCode() < 200 || response.statusCode() > 299;
+  private Duration patience(Errand it, boolean begun) {
+    return it.live()
+        .flatMap(_ -> begun ? it.pace().betweenTokens() : it.pace().firstToken())
+        .orElse(supply.at().timeout());
   }
 
   private ModelAnswer refused(HttpResponse<String> response) {
+    // some repeat the key that they refuse
+    String said =
+        supply
+            .at()
+            .apiKey()
+            .filter(key -> key.length() > 6)
+            .map(key -> response.body().replace(key, "***"))
+            .orElse(response.body());
     return new ModelAnswer.Failed(
         response.statusCode(),
-        "%s answered %d: %s"
-            .formatted(name, response.statusCode(), Complaint.words(response.body())),
+        "%s answered %d: %s".formatted(name, response.statusCode(), Complaint.words(said)),
         RetryAfter.of(response.headers(), Instant.now()));
   }
 
-  private ModelAnswer understood(String text, ModelRequest request, ToolNames names) {
+  private ModelAnswer understood(Errand it, String text, Function<Reply, ModelAnswer> then) {
     JsonNode body;
     try {
       body = Reply.json(Chunks.joined(text));
-    } catch (JsonProcessingException e) {
-      LOG.warn("what {} answered is not JSON: {}", name, e.getOriginalMessage());
-      return new ModelAnswer.Failed(
-          502, name + " answered with something that is no answer: " + Complaint.words(text));
+    } catch (JsonProcessingException _) {
+      String why = name + " answered with something that is no answer: " + Complaint.words(text);
+      return text.startsWith("{") ? it.broken(502, why) : new ModelAnswer.Failed(502, why);
     }
     Reply reply = format.read(body);
     Optional<Complaint> complaint = Complaint.within(body);
-    if (complaint.isPresent()) {
-      String words = name + " failed on the way to an answer: " + complaint.get().words();
-      return complaint.get().begun() || reply.usage().inputTokens() > 0
-          ? new ModelAnswer.Failed(complaint.get().status(), words, reply.usage())
-          : new ModelAnswer.Failed(complaint.get().status(), words);
+    if (complaint.isEmpty()) {
+      return then.apply(reply);
     }
-    return reply.answer(name, request, names);
+    int status = complaint.get().status();
+    String words = name + " failed on the way to an answer: " + complaint.get().words();
+    Usage drew =
+        it.live()
+            .filter(heard -> heard.length() > 0 && reply.usage().inputTokens() == 0)
+            .flatMap(_ -> it.lost().get())
+            .orElse(reply.usage());
+    return complaint.get().begun() || drew.inputTokens() > 0
+        ? new ModelAnswer.Failed(status, words, drew)
+        : new ModelAnswer.Failed(status, words);
   }
 }

@@ -1,7 +1,10 @@
 package io.signalbox.agents.model;
 
 import com.typesafe.config.Config;
+import io.signalbox.protocol.Refusing;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,5 +42,16 @@ public record ProviderSettings(
   @Override
   public String toString() {
     return "ProviderSettings[" + baseUrl + ", key " + (apiKey.isPresent() ? "set" : "unset") + "]";
+  }
+
+  /** A name as one segment of a path, whatever it holds. */
+  static String segment(String name) {
+    if (name.chars().allMatch(it -> it == '.')) {
+      throw Refusing.invalid("'" + name + "' is no name");
+    }
+    return URLEncoder.encode(name, StandardCharsets.UTF_8)
+        .replace("+", "%20")
+        .replace("*", "%2A")
+        .replace("%7E", "~");
   }
 }

@@ -39,7 +39,7 @@ record Reply(
   }
 
   /** A call as the model wrote it. */
-  record Wanted(String tool, JsonNode arguments) {}
+  record Wanted(String id, String tool, JsonNode arguments) {}
 
   static JsonNode json(String text) throws JsonProcessingException {
     return WHOLE.readTree(text);
@@ -49,23 +49,13 @@ record Reply(
     return new Usage(1, Math.max(0, in.asLong()), Math.max(0, out.asLong()), 0);
   }
 
-  /** What is not JSON stays text, and is refused as arguments later, with a word to the model. */
-  static JsonNode arguments(JsonNode given) {
-    if (given.isMissingNode() || given.isNull()) {
-      return Json.object();
-    }
-    if (!given.isTextual()) {
-      return given;
-    }
-    if (given.textValue().isBlank()) {
-      return Json.object();
-    }
-    try {
-      JsonNode read = json(given.textValue());
-      return read.isNull() ? Json.object() : read;
-    } catch (JsonProcessingException e) {
-      return given;
-    }
+  /** Why it stopped, as a chat completion says it. */
+  String finishReason() {
+    return switch (finish.orElse(Finish.OTHER)) {
+      case LENGTH -> "length";
+      case CONTENT_FILTER, REFUSAL -> "content_filter";
+      case STOP, TOOL_EXECUTION, OTHER -> calls.isEmpty() ? "stop" : "tool_calls";
+    };
   }
 
   /** As the model is shown what it wrote: servers take nothing but objects there. */

@@ -1,5 +1,7 @@
 package io.signalbox.agents.model;
 
+import java.util.function.Consumer;
+
 /**
  * What a model has said and thought so far of one answer; written by one thread, read by others.
  */
@@ -10,7 +12,35 @@ public final class Utterance {
   private final StringBuilder words = new StringBuilder();
   private final StringBuilder thoughts = new StringBuilder();
 
+  private final Consumer<String> listener;
+  private long length;
+
+  public Utterance() {
+    this(_ -> {});
+  }
+
+  /** One that tells all words as they come, on a thread that must not wait. */
+  public Utterance(Consumer<String> listener) {
+    this.listener = listener;
+  }
+
+  /** Characters said and thought, all of them. */
+  synchronized long length() {
+    return length;
+  }
+
+  /** Another model begins. */
+  public synchronized void clear() {
+    words.setLength(0);
+    thoughts.setLength(0);
+    length = 0;
+  }
+
   synchronized void add(String said, String thought) {
+    length += said.length() + thought.length();
+    if (!said.isEmpty()) {
+      listener.accept(said);
+    }
     if (words.length() < MOST) {
       words.append(said);
     }

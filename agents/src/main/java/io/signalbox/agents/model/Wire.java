@@ -12,15 +12,23 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * The way to a provider: no redirects (the key must not travel on), bounded answers, a timeout on
  * each request.
  */
 final class Wire {
+  private static final Duration LOOK = Duration.ofMillis(250);
+
   private final HttpClient http;
   private final Duration timeout;
   private final long maxBytes;
@@ -39,21 +47,49 @@ final class Wire {
   }
 
   /** Blocks; gives up when its thread is interrupted. */
+  HttpResponse<String> post(URI to, Map<String, String> headers, String json)
+      throws IOException, Setback {
+    long end = System.nanoTime() + timeout.toNanos();
+    return post(to, headers, json, BodyHandlers.ofString(), () -> end - System.nanoTime());
+  }
+
+  /** The same for as long as {@code left} says that there are nanoseconds left. */
   HttpResponse<String> post(
-      URI to, Map<String, String> headers, String json, BodyHandler<String> body)
+      URI to, Map<String, String> headers, String json, BodyHandler<String> body, LongSupplier left)
       throws IOException, Setback {
     var request =
         HttpRequest.newBuilder(to)
-            .timeout(timeout)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json")
             .POST(BodyPublishers.ofString(json));
-    headers.forEach(request::header);
+    headers.forEach(request::setHeader);
     try (Egress.Pass _ = egress.pass(to)) {
-      return http.send(request.build(), BodyHandlers.limiting(body, maxBytes));
+      Future<HttpResponse<String>> answer =
+          http.sendAsync(request.build(), BodyHandlers.limiting(body, maxBytes));
+      try {
+        return awaited(answer, left);
+      } finally {
+        if (!answer.isDone()) {
+          answer.cancel(true);
+        }
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException broken ? broken : new IOException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CancellationException("the model call was given up");
     }
+  }
+
+  private static HttpResponse<String> awaited(
+      Future<HttpResponse<String>> answer, LongSupplier left)
+      throws InterruptedException, ExecutionException, HttpTimeoutException {
+    while (left.getAsLong() > 0) {
+      try {
+        return answer.get(Math.min(left.getAsLong(), LOOK.toNanos()), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException _) { // each token moves the end
+      }
+    }
+    throw new HttpTimeoutException("no answer in time");
   }
 }

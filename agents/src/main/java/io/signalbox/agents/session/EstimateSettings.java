@@ -27,7 +27,7 @@ public record EstimateSettings(double bytesPerToken, int perLine) {
         config.getDouble("bytes-per-token"), config.getInt("tokens-per-line"));
   }
 
-  Usage of(ModelRequest request) {
+  static long size(ModelRequest request) {
     long bytes = bytes(request.system());
     for (Line line : request.lines()) {
       bytes +=
@@ -43,12 +43,20 @@ public record EstimateSettings(double bytesPerToken, int perLine) {
     for (var tool : request.tools()) {
       bytes += bytes(tool.name()) + bytes(tool.description()) + bytes(tool.parameters().toString());
     }
-    long wrapped = (1L + request.lines().size() + request.tools().size()) * perLine;
+    return bytes;
+  }
+
+  Usage of(ModelRequest request) {
+    return of(
+        size(request),
+        request.lines().size() + request.tools().size(),
+        request.agent().limits().maxOutputTokens());
+  }
+
+  /** Of so many bytes in so many messages and tools, with so many tokens to write. */
+  public Usage of(long bytes, int lines, long output) {
     return new Usage(
-        1,
-        (long) Math.ceil(bytes / bytesPerToken) + wrapped,
-        request.agent().limits().maxOutputTokens(),
-        0);
+        1, (long) Math.ceil(bytes / bytesPerToken) + (1L + lines) * perLine, output, 0);
   }
 
   private static long bytes(String text) {

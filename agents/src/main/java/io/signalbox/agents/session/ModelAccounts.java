@@ -2,11 +2,17 @@ package io.signalbox.agents.session;
 
 import io.signalbox.agents.hands.quota.Accounts;
 import io.signalbox.agents.hands.quota.CurbsDoor;
+import io.signalbox.agents.model.Load;
+import io.signalbox.agents.model.Model;
 import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.agents.model.Prices;
+import io.signalbox.agents.model.Utterance;
+import io.signalbox.agents.route.Routing;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.Amounts;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
@@ -38,13 +44,13 @@ public record ModelAccounts(
     Prices prices,
     EstimateSettings estimate,
     Duration longest,
+    Routing routing,
     InstantSource clock) {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
   private static final Duration READING = Duration.ofSeconds(10);
 
   /** The answer, or why the model was not asked. */
-  ModelAnswer within(
-      String key, MessageReceived message, ModelRequest request, Supplier<ModelAnswer> model) {
+  ModelAnswer within(String key, MessageReceived message, ModelRequest request, Model model) {
     String tenant = message.run().tenant();
     Curbs held;
     try {
@@ -60,9 +66,38 @@ public record ModelAccounts(
     if (freeze.isPresent()) {
       return frozen(freeze.get());
     }
+    if (!request.agent().model().startsWith(ModelRoute.PREFIX)) {
+      return counted(held, key, message, request, () -> model.ask(request));
+    }
+    ModelRoute route = held.routes().get(request.model());
+    if (route == null) {
+      return new ModelAnswer.Failed(422, "there is no route of models named " + request.model());
+    }
+    Load load = new Load(EstimateSettings.size(request), !request.tools().isEmpty(), false);
+    return routing.travel(
+        new Routing.Trip(
+            tenant,
+            message.origin().map(Origin::startedBy).orElse(""),
+            route,
+            load,
+            clock.instant().plus(longest)),
+        attempt -> {
+          ModelRequest one = request.to(attempt.leg(), attempt.pace());
+          one.live().ifPresent(Utterance::clear);
+          return counted(held, key + "/" + attempt.number(), message, one, () -> model.ask(one));
+        });
+  }
+
+  private ModelAnswer counted(
+      Curbs held,
+      String key,
+      MessageReceived message,
+      ModelRequest request,
+      Supplier<ModelAnswer> model) {
     if (held.budgets().isEmpty()) {
       return model.get();
     }
+    String tenant = message.run().tenant();
     Bill bill =
         message
             .origin()
@@ -134,7 +169,7 @@ public record ModelAccounts(
 
   private Amounts most(ModelRequest request) {
     String model = request.agent().model();
-    if (model.startsWith("scripted/")) {
+    if (model.startsWith("scripted/") || model.startsWith("a2a/")) {
       return new Amounts(1, 0, 0, longest.toMillis());
     }
     var usage = estimate.of(request);

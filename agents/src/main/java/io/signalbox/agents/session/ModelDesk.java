@@ -55,10 +55,7 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
           message.origin().flatMap(Origin::trace).map(Traces::parent).orElseGet(Kamon::currentSpan);
       said.complete(
           accounts.within(
-              key,
-              message,
-              request,
-              () -> Kamon.runWithSpan(parent, false, () -> model.ask(request))));
+              key, message, request, it -> Kamon.runWithSpan(parent, false, () -> model.ask(it))));
     } catch (CancellationException e) {
       said.cancel(false);
     } catch (Refusing e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.Line;
 import io.signalbox.agents.model.ModelRequest;
+import io.signalbox.agents.model.Pace;
 import io.signalbox.agents.model.Placeholders;
 import io.signalbox.agents.model.Utterance;
 import io.signalbox.agents.session.OutputCheck.Verdict;
@@ -50,7 +51,8 @@ record Prompt(SessionState state, Exchange exchange, Overheard heard, String mar
         purpose.equals(Optional.of(Steps.SUMMARY)) ? summing() : lines(),
         exchange.asked(),
         cues(),
-        live);
+        live,
+        Pace.ANY);
   }
 
   private JsonNode cues() {

@@ -56,7 +56,8 @@ class ModelsTest {
   @ValueSource(strings = {"", "gpt-5", "/gpt-5", "openai/", "grok/4", "OpenAI/gpt-5"})
   void namesThatNameNoModelAreRefusedWithTheOnesThatDo(String name) {
     assertThat(refused(name).status()).isEqualTo(422);
-    assertThat(refused(name).detail()).contains("[anthropic, ollama, openai, scripted]");
+    assertThat(refused(name).detail())
+        .contains("[a2a, anthropic, bedrock, gemini, mistral, ollama, openai, scripted]");
   }
 
   @Test

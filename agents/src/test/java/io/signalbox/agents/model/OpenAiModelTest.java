@@ -9,37 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class OpenAiModelTest extends WireContract {
-  private static final String BODY =
-      """
-      {"id":"chatcmpl-1","object":"chat.completion","created":1700000000,"model":"some-model",
-       "choices":[{"index":0,"message":%s,"logprobs":null,"finish_reason":"%s"}],
-       "usage":{"prompt_tokens":12,"completion_tokens":3,"total_tokens":15}}
-      """;
+class OpenAiModelTest extends ChatContract {
 
   @Override
   String provider() {
     return "openai";
-  }
-
-  @Override
-  String path() {
-    return "/v1";
-  }
-
-  @Override
-  String textBody() {
-    return BODY.formatted("{\"role\":\"assistant\",\"content\":\"fine\",\"refusal\":null}", "stop");
-  }
-
-  @Override
-  String toolCallBody() {
-    return BODY.formatted(
-        """
-        {"role":"assistant","content":null,"tool_calls":[{"id":"call_1","type":"function",
-         "function":{"name":"github_get-diff","arguments":"{\\"number\\":7,\\"how\\":{\\"tone\\":\\"kind\\"}}"}}]}
-        """,
-        "tool_calls");
   }
 
   @Test
@@ -52,34 +26,6 @@ class OpenAiModelTest extends WireContract {
     assertThat(got.body().at("/messages/3/role").asText()).isEqualTo("tool");
     assertThat(got.body().at("/messages/3/tool_call_id").asText()).isEqualTo("m0001t001");
     assertThat(got.body().path("max_tokens").asInt()).isEqualTo(777);
-  }
-
-  private static final String CALL =
-      "\"function\":{\"name\":\"github_get-diff\",\"arguments\":\"{\\\"number\\\":7}\"}";
-
-  @Override
-  String cutBody() {
-    return BODY.formatted("{\"role\":\"assistant\",\"content\":\"It is\"}", "length");
-  }
-
-  @Override
-  String emptyBody() {
-    return BODY.formatted("{\"role\":\"assistant\",\"content\":\"\"}", "stop");
-  }
-
-  @Override
-  String thoughtfulBody() {
-    return BODY.formatted(
-        "{\"role\":\"assistant\",\"content\":\"\",\"reasoning_content\":\"the diff first\","
-            + "\"tool_calls\":[{\"id\":\"c\",\"type\":\"function\","
-            + CALL
-            + ",\"extra_content\":{\"sign\":\"c2ln\"}}]}",
-        "tool_calls");
-  }
-
-  @Override
-  String thought() {
-    return "\"reasoning_content\":\"the diff first\"";
   }
 
   private ModelAnswer answered(String message, String finish) {
@@ -212,7 +158,7 @@ class OpenAiModelTest extends WireContract {
   void whereOpenAisModelsAnswerTheNewNameOfTheLimitIsUsed() {
     for (String host :
         new String[] {"api.openai.com", "eu.api.openai.com", "mine.openai.azure.com"}) {
-      JsonNode body = new OpenAiFormat(host).body(request(), ToolNames.of(List.of()));
+      JsonNode body = OpenAiFormat.at(host).body(Chats.of(request(), ToolNames.of(List.of())));
       assertThat(body.path("max_completion_tokens").asInt()).isEqualTo(777);
       assertThat(body.has("max_tokens")).isFalse();
     }

@@ -2,7 +2,6 @@ package io.signalbox.agents.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,9 @@ class PiecesTest {
     assertThat(reply.text()).isEqualTo(heard.words()).isEqualTo("Good day");
     assertThat(heard.thoughts()).isEqualTo("hm");
     assertThat(reply.usage()).isEqualTo(new Usage(1, 7, 3, 0));
-    assertThat(reply.calls()).containsExactly(new Reply.Wanted("look", Json.object().put("n", 1)));
+    assertThat(reply.calls())
+        .map(it -> it.tool() + it.arguments())
+        .containsExactly("look{\"n\":1}");
     return reply;
   }
 

@@ -74,7 +74,8 @@ final class Requests {
         call,
         json(
             "{'message':'Review this','data':{'number':7,'labels':['a','b'],'author':{'name':'ada'}}}"),
-        Optional.empty());
+        Optional.empty(),
+        Pace.ANY);
   }
 
   /** A dialogue in which a tool has been called and has failed. */

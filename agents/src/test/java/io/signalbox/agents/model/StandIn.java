@@ -1,9 +1,10 @@
 package io.signalbox.agents.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.model.Chat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -59,7 +60,11 @@ final class StandIn implements AutoCloseable {
       String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
       Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
       exchange.getRequestHeaders().forEach((name, values) -> headers.put(name, values.getFirst()));
-      got.add(new Got(exchange.getRequestURI().getPath(), headers, Json.MAPPER.readTree(body)));
+      got.add(
+          new Got(
+              exchange.getRequestURI().toString(),
+              headers,
+              Chat.arguments(TextNode.valueOf(body))));
       Reply reply = replies.take();
       if (reply.status() == 0) {
         closing.await();

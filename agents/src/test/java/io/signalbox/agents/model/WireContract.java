@@ -3,8 +3,12 @@ package io.signalbox.agents.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.hands.egress.EgressSettings;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.job.Want;
+import io.signalbox.protocol.model.Chat;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -22,6 +26,9 @@ abstract class WireContract extends ModelContract {
   private static final EgressSettings NOWHERE =
       new EgressSettings(List.of(), List.of(), false, Set.of());
   final StandIn server = new StandIn();
+
+  /** Besides address and key. */
+  String settings = "";
 
   abstract String path();
 
@@ -46,10 +53,20 @@ abstract class WireContract extends ModelContract {
     server.close();
   }
 
-  private Models models(Duration timeout) {
-    var here = new ProviderSettings(server.at(path()), Optional.of("the-key"), "KEY", timeout);
-    Map<String, Price> prices = Map.of(provider() + "/some-model", new Price(2, 10));
-    return Models.of(new ModelsSettings(4, 100_000, here, here, here, new Prices(prices)), NOWHERE);
+  Models models(Duration timeout) {
+    return Models.of(
+        ModelsSettings.from(
+            ConfigFactory.parseString(
+                    """
+ max-answer-bytes = 100000
+ prices { "%1$s/some-model" { input = 2, output = 10 } }
+ %1$s { base-url = "%2$s", api-key = the-key, timeout = %3$dms }
+ %4$s
+ """
+                        .formatted(provider(), server.at(path()), timeout.toMillis(), settings))
+                .resolve()
+                .withFallback(ConfigFactory.load().getConfig("signalbox.agents.models"))),
+        NOWHERE);
   }
 
   ModelAnswer ask(Duration timeout, ModelRequest request) {
@@ -92,8 +109,10 @@ abstract class WireContract extends ModelContract {
 
   @Test
   void systemWordsToolsAndResultsAreSent() throws InterruptedException {
-    JsonNode body = sent().body();
-    assertThat(body.path("model").asText()).isEqualTo("some-model");
+    StandIn.Got got = sent();
+    JsonNode body = got.body();
+    assertThat(body.path("model").asText(got.path()))
+        .isIn("some-model", "/model/some-model/converse");
     assertThat(body.toString())
         .contains("You are careful.")
         .contains("Review this")
@@ -222,5 +241,44 @@ abstract class WireContract extends ModelContract {
     server.got.take();
     JsonNode said = server.got.take().body().path("messages");
     assertThat(said.toString()).contains(thought()).contains("m0001t001").contains("number");
+  }
+
+  private JsonNode completed(String request) {
+    var answer =
+        models(Duration.ofSeconds(10))
+            .complete(
+                "t",
+                provider() + "/some-model",
+                (ObjectNode) Requests.json(request),
+                Optional.empty(),
+                Pace.ANY);
+    assertThat(answer.usage()).as(answer.toString()).isEqualTo(new Usage(1, 12, 3, 54));
+    return ((ModelAnswer.Text) answer).attached().orElseThrow();
+  }
+
+  @Test
+  void aChatOfOthersGoesThereAndBackInOpenAisForm() throws InterruptedException {
+    server.willAnswer(200, toolCallBody()).willAnswer(200, cutBody());
+    JsonNode wanted =
+        completed(
+            """
+    {'temperature':0.25,'stop':'HALT','tools':[{'type':'function','function':{'name':'look','parameters':{'type':'object'}}}],
+     'messages':[{'role':'developer','content':'Be brief'},
+      {'role':'user','content':[{'type':'text','text':'What is this'},{'type':'image_url','image_url':{'url':'data:image/png;base64,cGlj'}}]},
+      {'role':'assistant','tool_calls':[{'id':'call_1','type':'function','function':{'name':'look','arguments':'{}'}}]},
+      {'role':'tool','tool_call_id':'call_1','content':'a signal'}]}
+    """);
+    assertThat(server.got.take().body().toString())
+        .contains("0.25", "HALT", "look", "Be brief", "What is this", "cGlj", "a signal");
+    Want call = Want.in(wanted.at(Chat.MESSAGE)).getFirst();
+    assertThat(call.id()).isNotBlank();
+    assertThat(call.name() + call.arguments().path("number")).isEqualTo("github_get-diff7");
+    assertThat(wanted.at("/choices/0/finish_reason").asText()).isEqualTo("tool_calls");
+    assertThat(wanted.at("/usage/total_tokens").asInt()).isEqualTo(15);
+    assertThat(
+            completed("{'messages':[{'role':'user','content':'Go'}]}")
+                .at("/choices/0/finish_reason")
+                .asText())
+        .isEqualTo("length");
   }
 }

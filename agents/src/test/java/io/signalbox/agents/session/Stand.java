@@ -15,6 +15,7 @@ import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.agents.model.Models;
 import io.signalbox.agents.model.ModelsSettings;
 import io.signalbox.agents.model.Prices;
+import io.signalbox.agents.route.Routing;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionTurn;
 import io.signalbox.protocol.journal.JournalRow;
@@ -61,6 +62,7 @@ final class Stand implements AutoCloseable {
           new Prices(Map.of()),
           new EstimateSettings(2, 8),
           Duration.ofSeconds(20),
+          new Routing(InstantSource.system()),
           InstantSource.system());
 
   /** What the model was asked. */

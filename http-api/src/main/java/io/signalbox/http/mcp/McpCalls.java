@@ -16,7 +16,6 @@ import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import java.time.Duration;
@@ -56,7 +55,7 @@ final class McpCalls {
   private final McpOwed owed;
 
   /** What is to be run, and what is made of its output. */
-  private record Work(Starter.Wanted wanted, Function<RunView, JsonNode> result) {}
+  record Work(Starter.Wanted wanted, Function<RunView, JsonNode> result) {}
 
   /** One request, and the stream it is answered over. */
   private record Asked(
@@ -328,15 +327,10 @@ final class McpCalls {
   CompletionStage<Optional<RunView>> cancel(Call call, String run) {
     return rooms
         .runs()
-        .ask(
+        .cancel(
             new RunId(call.tenant(), run),
-            to ->
-                new RunCommand.Control(
-                    RunCommand.Verb.CANCEL,
-                    call.by().id(),
-                    Optional.of("the MCP client has cancelled its request"),
-                    Optional.empty(),
-                    to))
+            call.by().id(),
+            "the MCP client has cancelled its request")
         .thenApply(Optional::of)
         .exceptionallyCompose(
             failure ->
@@ -357,7 +351,13 @@ final class McpCalls {
               .offers(call)
               .thenApply(
                   offers -> resource(run, params, offers.resource(params.path("uri").asText())));
-      default -> tool(call, run, params);
+      default ->
+          tool(
+              catalog,
+              call,
+              run,
+              params.path("name").asText(),
+              params.path("arguments").isObject() ? params.path("arguments") : Json.object());
     };
   }
 
@@ -388,10 +388,8 @@ final class McpCalls {
         view -> McpResults.outside(it.standing(), view.output().orElseGet(Json::object)));
   }
 
-  private CompletionStage<Work> tool(Call call, String run, JsonNode params) {
-    String name = params.path("name").asText();
-    JsonNode arguments =
-        params.path("arguments").isObject() ? params.path("arguments") : Json.object();
+  static CompletionStage<Work> tool(
+      McpCatalog catalog, Call call, String run, String name, JsonNode arguments) {
     if (!McpSight.of(call).sees(name)) {
       return CompletableFuture.failedStage(unknown(name));
     }

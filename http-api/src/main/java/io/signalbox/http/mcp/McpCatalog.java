@@ -3,6 +3,7 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.runs.Listing;
 import io.signalbox.http.runs.Rooms;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Problem;
@@ -13,7 +14,6 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.Resource;
 import io.signalbox.protocol.mcp.McpStanding;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +30,7 @@ import java.util.stream.Stream;
 final class McpCatalog {
   static final String AGENT = "agent.";
   static final String WORKFLOW = "workflow.";
-  private static final int PAGE = 500;
-  private static final int PAGES = 10;
+
   private static final String OWN = Origin.DIRECT;
 
   private final Rooms rooms;
@@ -246,26 +245,6 @@ final class McpCatalog {
   }
 
   private CompletionStage<List<Resource>> all(Call call, String kind) {
-    return more(call, kind, Optional.empty(), new ArrayList<>(), 1);
-  }
-
-  private CompletionStage<List<Resource>> more(
-      Call call, String kind, Optional<String> cursor, List<Resource> found, int page) {
-    return rooms
-        .catalog()
-        .ask(
-            CatalogReply.Page.class,
-            to ->
-                kind.equals("workflow")
-                    ? new CatalogCommand.ListWorkflows(
-                        call.tenant(), Optional.empty(), Optional.empty(), PAGE, cursor, to)
-                    : new CatalogCommand.List(call.tenant(), kind, PAGE, cursor, to))
-        .thenCompose(
-            it -> {
-              found.addAll(it.items());
-              return it.nextCursor().isPresent() && page < PAGES
-                  ? more(call, kind, it.nextCursor(), found, page + 1)
-                  : CompletableFuture.completedStage(found);
-            });
+    return new Listing(rooms, call.tenant()).all(kind);
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.http.mcp;
 
 import io.signalbox.http.admission.Lasting;
+import io.signalbox.http.jobs.Jobs;
 import io.signalbox.http.runs.Decisions;
 import io.signalbox.http.runs.Rooms;
 import io.signalbox.http.runs.Starter;
@@ -8,6 +9,7 @@ import io.signalbox.http.wire.Endpoint;
 import io.signalbox.protocol.mcp.McpOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -28,7 +30,7 @@ public record McpFront(
     Duration heartbeat,
     ActorRef<McpOrder> federated) {
 
-  /** Everything that is served at {@code /mcp}, and what describes it. */
+  /** Everything that is served at {@code /mcp}, also of jobs, and what describes it. */
   public List<Endpoint> endpoints(
       Rooms rooms, Starter starter, Decisions decisions, Lasting lasting) {
     McpSessions sessions = new McpSessions(system, settings, patience, heartbeat);
@@ -42,8 +44,12 @@ public record McpFront(
     McpStateless stateless =
         new McpStateless(
             sessions, methods, calls, offers, new StatelessTasks(rooms, tasks, asking));
-    return new McpRoutes(
-            host, settings, sessions, methods, calls, tasks, lasting, stateless, offers)
-        .endpoints();
+    return Stream.concat(
+            new McpRoutes(
+                    host, settings, sessions, methods, calls, tasks, lasting, stateless, offers)
+                .endpoints().stream(),
+            new JobTools(new McpDoors(host, settings), offers, new Jobs(rooms, starter), lasting)
+                .endpoints().stream())
+        .toList();
   }
 }

@@ -13,7 +13,7 @@ final class McpResults {
 
   /** The output of a call, as its run remembers that it is to be told. */
   static Function<RunView, JsonNode> of(RunView run) {
-    return McpTasks.isRaw(run)
+    return McpTasks.isRaw(run.labels())
         ? view -> view.output().orElseGet(Json::object)
         : McpResults::structured;
   }
@@ -41,7 +41,10 @@ final class McpResults {
 
   /** The output of what is no MCP tool, as one would give it. */
   static JsonNode structured(RunView view) {
-    JsonNode output = view.output().orElseGet(Json::object);
+    return told(view.output().orElseGet(Json::object));
+  }
+
+  static JsonNode told(JsonNode output) {
     ObjectNode result = Json.object();
     result
         .putArray("content")

@@ -8,7 +8,6 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.view.ViewQuery;
@@ -53,8 +52,8 @@ final class McpTasks {
     return Map.of(OWNER, call.by().id(), TOOL, tool, RESULT, raw ? RAW : "structured");
   }
 
-  static boolean isRaw(RunView run) {
-    return run.labels().getOrDefault(RESULT, "").equals(RAW);
+  static boolean isRaw(Map<String, String> labels) {
+    return labels.getOrDefault(RESULT, "").equals(RAW);
   }
 
   static String tool(RunView run) {
@@ -109,15 +108,7 @@ final class McpTasks {
     RunId id = new RunId(call.tenant(), run.id());
     return rooms
         .runs()
-        .ask(
-            id,
-            to ->
-                new RunCommand.Control(
-                    RunCommand.Verb.CANCEL,
-                    call.by().id(),
-                    Optional.of("the MCP client has cancelled its task"),
-                    Optional.empty(),
-                    to))
+        .cancel(id, call.by().id(), "the MCP client has cancelled its task")
         .thenCompose(_ -> rooms.runs().settled(id, SOON))
         .thenApply(it -> shown(it, false).put("status", "cancelled"));
   }

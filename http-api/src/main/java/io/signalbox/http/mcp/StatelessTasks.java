@@ -96,7 +96,7 @@ final class StatelessTasks {
   /** Whether a federated server answered with an error of the protocol. */
   private static boolean broken(RunView run) {
     Optional<WorkflowError> error = run.error();
-    return McpTasks.isRaw(run)
+    return McpTasks.isRaw(run.labels())
         && error.filter(it -> it.status() == 502 && it.type().endsWith("/runtime")).isPresent();
   }
 

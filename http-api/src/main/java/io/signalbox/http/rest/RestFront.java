@@ -103,6 +103,7 @@ public record RestFront(
             new RoleRoutes(rooms).endpoints(),
             new PolicyRoutes(rooms, clock).endpoints(),
             new TaintRuleRoutes(rooms).endpoints(),
+            new ModelRouteRoutes(rooms).endpoints(),
             new AuditRoutes(audit, clock).endpoints(),
             new BudgetRoutes(rooms, quotas).endpoints(),
             new FreezeRoutes(rooms, clock).endpoints())

@@ -94,7 +94,8 @@ final class RunRoutes {
     Optional<String> waitingFor = Pages.choice(call, "waitingFor", List.of("approval", "outcome"));
     Optional<Instant> from = Pages.time(call, "from");
     Optional<Instant> to = Pages.time(call, "to");
-    Optional<String> label = call.query("label");
+    Optional<String> label =
+        call.query("label").map(it -> it.contains("=") ? it : it.replaceFirst(":", "="));
     if (label.isPresent() && label.get().indexOf('=') < 1) {
       throw Problem.invalid("query parameter label must be of the form key=value");
     }

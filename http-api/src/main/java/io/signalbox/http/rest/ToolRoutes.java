@@ -30,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Tools: declare, look at, call. */
 final class ToolRoutes {
-  private static final List<String> KINDS = List.of("http", "sql");
+  private static final List<String> KINDS = List.of("http", "sql", "a2a");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "probe", "fail");
   private static final Duration USUAL = Duration.ofSeconds(30);
@@ -87,8 +87,7 @@ final class ToolRoutes {
     fields.need("kind");
     String kind = fields.choice("kind", KINDS);
     String description = fields.need("description");
-    JsonNode parameters =
-        fields.object("parameters").orElseGet(() -> Json.object().put("type", "object"));
+    JsonNode parameters = fields.object("parameters").orElseGet(() -> usualParameters(kind));
     Optional<JsonNode> result = fields.object("result");
     fields.need("risk");
     Risk risk = Risk.parse(fields.choice("risk", RISKS));
@@ -129,6 +128,25 @@ final class ToolRoutes {
         taint,
         fuse,
         connector);
+  }
+
+  private static JsonNode usualParameters(String kind) {
+    ObjectNode schema = Json.object().put("type", "object");
+    if (kind.equals("a2a")) {
+      schema.putArray("required").add("message");
+      ObjectNode properties = schema.putObject("properties");
+      properties.putObject("message").put("type", "string");
+      properties.putObject("data").put("type", "object");
+      properties
+          .putObject("taskId")
+          .put("type", "string")
+          .put("description", "Of a task whose question this answers");
+      properties
+          .putObject("contextId")
+          .put("type", "string")
+          .put("description", "Of an earlier result, to go on in its conversation");
+    }
+    return schema;
   }
 
   /** A read may be sent again; of anything else a person says whether it happened. */

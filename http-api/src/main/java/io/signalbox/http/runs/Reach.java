@@ -57,10 +57,7 @@ public final class Reach {
           "POST /v1/agents/{name}/sessions/{session}/messages",
           "GET /v1/grants",
           "GET /v1/grants/{name}",
-          "GET /v1/blobs/{digest}",
-          "GET /mcp",
-          "POST /mcp",
-          "DELETE /mcp");
+          "GET /v1/blobs/{digest}");
 
   private final Runs runs;
 
@@ -97,7 +94,8 @@ public final class Reach {
       return completedStage(null); // a scope says by itself where it lies
     }
     String route = call.endpoint().method() + " " + pattern;
-    if (NARROWED.contains(route) || SHARED.contains(route)) {
+    // these doors show everybody just what they may use
+    if (permission.startsWith("mcp:") || NARROWED.contains(route) || SHARED.contains(route)) {
       return completedStage(null);
     }
     // what belongs to no namespace belongs to all of them

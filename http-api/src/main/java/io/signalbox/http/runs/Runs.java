@@ -2,6 +2,7 @@ package io.signalbox.http.runs;
 
 import io.signalbox.http.wire.Door;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Blobs;
@@ -75,6 +76,34 @@ public final class Runs {
     return blobs
         .checkIn(run.tenant(), large)
         .thenCompose(light -> ask(run, to -> command.apply(light, to)));
+  }
+
+  /**
+   * A command that is answered with one call of the run, with all its values; empty where time was
+   * up first. Waits.
+   */
+  public Optional<RunReply.IsCall> call(
+      RunId run, Duration limit, Function<ActorRef<RunReply>, RunCommand> command) {
+    return Patiently.get(
+        door(run)
+            .ask(RunReply.IsCall.class, limit.compareTo(patience) < 0 ? limit : patience, command)
+            .thenCompose(it -> blobs.checkOut(run.tenant(), it))
+            .thenApply(Optional::of)
+            .exceptionallyCompose(
+                failure ->
+                    cause(failure) instanceof TimeoutException
+                        ? Patterns.after(
+                            PAUSE, system, () -> CompletableFuture.completedStage(Optional.empty()))
+                        : CompletableFuture.failedStage(failure)));
+  }
+
+  /** Cancels the run in somebody's name. */
+  public CompletionStage<RunView> cancel(RunId run, String by, String why) {
+    return ask(
+        run,
+        to ->
+            new RunCommand.Control(
+                RunCommand.Verb.CANCEL, by, Optional.of(why), Optional.empty(), to));
   }
 
   /** The run with all its values, however large. */

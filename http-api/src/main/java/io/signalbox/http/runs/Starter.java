@@ -5,6 +5,7 @@ import io.signalbox.http.admission.Lasting;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.Origin;
@@ -46,8 +47,17 @@ public final class Starter {
       labels = Map.copyOf(labels);
     }
 
+    /** As {@code run: workflow} has it. */
+    public JsonNode asChild() {
+      return Json.object()
+          .put("namespace", namespace)
+          .put("name", name)
+          .put("version", "latest")
+          .set("input", input);
+    }
+
     /** A run of one of the gateway's own one-task workflows. */
-    static Wanted builtin(String name, JsonNode input) {
+    public static Wanted builtin(String name, JsonNode input) {
       return new Wanted(
           Origin.DIRECT, name, Optional.empty(), input, Map.of(), Optional.empty(), true);
     }

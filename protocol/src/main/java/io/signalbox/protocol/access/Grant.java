@@ -18,21 +18,24 @@ public record Grant(String namespace, String permission) {
   /** All that is no administration, everywhere. */
   public static final Grant ORDINARY = new Grant("*", "*");
 
-  /** To come to {@code /mcp}, where everybody sees just what they may use. */
+  /**
+   * To come to {@code /mcp}, and to the doors for jobs, models and A2A, where everybody sees just
+   * what they may use.
+   */
   public static final Grant DOOR = new Grant("*", "mcp:*");
 
   /** All administration, everywhere. */
   public static final Grant ADMINISTRATION = new Grant("*", ADMIN + "*");
 
   /**
-   * Whether it names a namespace, or some tools, agents or memories, and so is meant to be all
-   * there is.
+   * Whether it names a namespace, or some tools, agents, models or memories, and so is meant to be
+   * all there is.
    */
   public boolean isParticular() {
     String[] words = permission.split(":", 3);
     return !namespace.equals("*")
         || (words.length > 1
-            && (words[0].equals("tool") || words[0].equals("agent") || words[0].equals("memory"))
+            && Set.of("tool", "agent", "model", "memory").contains(words[0])
             && !OF_ALL.contains(words[1]));
   }
 

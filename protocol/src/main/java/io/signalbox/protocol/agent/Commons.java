@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import io.signalbox.protocol.a2a.Pushes;
 import io.signalbox.protocol.conversation.Conversations;
 import io.signalbox.protocol.memory.Knowledge;
 import io.signalbox.protocol.memory.Memories;
@@ -9,4 +10,5 @@ public record Commons(
     Conversations conversations,
     SessionJournals journals,
     Memories memories,
-    Knowledge knowledge) {}
+    Knowledge knowledge,
+    Pushes pushes) {}

@@ -1,16 +1,27 @@
 package io.signalbox.protocol.quota;
 
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.model.ModelRoute;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** What holds a tenant's calls back: its budgets and freezes, as they are now. */
-public record Curbs(List<Budget> budgets, List<Freeze> freezes) {
+/**
+ * What holds a tenant's calls back: its budgets and freezes, and the routes of its models, as they
+ * are now.
+ */
+public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, ModelRoute> routes) {
   public static final Curbs NONE = new Curbs(List.of(), List.of());
 
   public Curbs {
     budgets = List.copyOf(budgets);
     freezes = List.copyOf(freezes);
+    routes = Map.copyOf(routes);
+  }
+
+  /** Without routes. */
+  public Curbs(List<Budget> budgets, List<Freeze> freezes) {
+    this(budgets, freezes, Map.of());
   }
 
   /** Whether the call falls under any budget. */

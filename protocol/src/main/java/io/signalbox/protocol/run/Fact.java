@@ -93,6 +93,8 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "runFrozen", value = Fact.RunFrozen.class),
   @JsonSubTypes.Type(name = "runThawed", value = Fact.RunThawed.class),
   @JsonSubTypes.Type(name = "callHeld", value = Fact.CallHeld.class),
+  @JsonSubTypes.Type(name = "jobAsked", value = Fact.JobAsked.class),
+  @JsonSubTypes.Type(name = "jobRecalled", value = Fact.JobRecalled.class),
 })
 public sealed interface Fact {
   /** How many history numbers this fact takes. */
@@ -506,7 +508,7 @@ public sealed interface Fact {
   /**
    * It is now known what became of the call.
    *
-   * @param settledBy {@code answer}, {@code probe} or {@code person}
+   * @param settledBy {@code answer}, of a model {@code model}, {@code probe} or {@code person}
    */
   record CallSettled(long id, String task, String key, Outcome outcome, String settledBy)
       implements Fact {}
@@ -786,4 +788,29 @@ public sealed interface Fact {
       return rule.equals(DOUBT) ? "timer" : until.isPresent() ? "quota" : "freeze";
     }
   }
+
+  /**
+   * A job is asked for something new. A tool's activation was begun by the fact before, any other
+   * begins here.
+   *
+   * @param ticket of the request, by which it finds its answer
+   * @param process who asked, where that is known
+   * @param call what the same request is known by when it comes again
+   * @param about of a model the reply that its transcript goes on from, of a tool what was done
+   *     before with other arguments
+   */
+  record JobAsked(
+      long id,
+      long parent,
+      String task,
+      String ticket,
+      Optional<String> process,
+      String call,
+      String target,
+      JsonNode about)
+      implements Fact {}
+
+  /** A request came that the job has had before: it joins that call, and nothing is sent. */
+  record JobRecalled(long id, String task, String ticket, Optional<String> process, String target)
+      implements Fact {}
 }

@@ -10,6 +10,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guard.Guarded;
+import io.signalbox.protocol.job.JobWish;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "goOn", value = RunCommand.GoOn.class),
   @JsonSubTypes.Type(name = "migrate", value = RunCommand.Migrate.class),
   @JsonSubTypes.Type(name = "fork", value = RunCommand.Fork.class),
+  @JsonSubTypes.Type(name = "drive", value = RunCommand.Drive.class),
+  @JsonSubTypes.Type(name = "follow", value = RunCommand.Follow.class),
+  @JsonSubTypes.Type(name = "said", value = RunCommand.Said.class),
 })
 public interface RunCommand extends Sent {
   EntityTypeKey<RunCommand> KEY = EntityTypeKey.create(RunCommand.class, "run");
@@ -209,4 +213,32 @@ public interface RunCommand extends Sent {
 
   /** Have a look at yourself; nothing happens if the run has moved past {@code seenAt}. */
   record Wake(long seenAt) implements RunCommand {}
+
+  /**
+   * A request at a job's door; answered {@code IsCall} once it is journalled, or with the run where
+   * it ends the job.
+   *
+   * @param by the principal, who must be the one that opened the job
+   * @param ticket that no other request has
+   */
+  record Drive(
+      JobWish wish, String by, Optional<String> process, String ticket, ActorRef<RunReply> replyTo)
+      implements RunCommand {}
+
+  /**
+   * Answered {@code IsCall} once the call has ended, waits for something outside, or its model has
+   * said more.
+   *
+   * @param call its number in a job; 0 for the run as a whole
+   * @param heard how many characters of the model the asker has
+   * @param patient whether the asker knows already that it waits, and is not to be told again
+   */
+  record Follow(long call, int heard, boolean patient, ActorRef<RunReply> replyTo)
+      implements RunCommand {}
+
+  /**
+   * Words of a model as they come, beginning at this character of its reply. They are not
+   * journalled.
+   */
+  record Said(String key, int at, String words) implements RunCommand {}
 }

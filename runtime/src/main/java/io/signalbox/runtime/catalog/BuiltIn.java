@@ -17,7 +17,8 @@ import java.util.Optional;
 /** Workflows that every tenant has without deploying them, in a namespace of their own. */
 record BuiltIn(List<Entry> entries) {
   static final String NAMESPACE = Origin.DIRECT;
-  private static final List<String> FILES = List.of("ask-agent.json", "call-tool.json");
+  private static final List<String> FILES =
+      List.of("ask-agent.json", "ask-model.json", "call-tool.json", "job.json");
 
   BuiltIn {
     entries = List.copyOf(entries);

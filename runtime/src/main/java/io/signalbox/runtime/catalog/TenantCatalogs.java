@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.Resource;
 import io.signalbox.protocol.definition.Definition;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guard.Guardrail;
+import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
@@ -163,6 +164,7 @@ final class TenantCatalogs {
     Map<String, Role> roles = new HashMap<>();
     List<CompiledPolicy> policies = new ArrayList<>();
     List<TaintRule> taint = new ArrayList<>();
+    Map<String, ModelRoute> routes = new HashMap<>();
     List<Rows.Row> rows =
         Rows.all(
             c,
@@ -188,6 +190,7 @@ final class TenantCatalogs {
         case "taint-rule" -> taint.add(taint(it));
         case "guardrail" -> value(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
         case "grant" -> value(it, StandingGrant.class).ifPresent(g -> grants.put(g.id(), g));
+        case ModelRoute.KIND -> value(it, ModelRoute.class).ifPresent(r -> routes.put(r.name(), r));
         case "channel" -> {} // read when somebody is told
         default -> definition(it).ifPresent(scheduled::add);
       }
@@ -201,7 +204,7 @@ final class TenantCatalogs {
             agents,
             grants,
             new TaintPolicy(taint),
-            new Curbs(budgets, freezes),
+            new Curbs(budgets, freezes, routes),
             authority,
             guardrails),
         scheduled);

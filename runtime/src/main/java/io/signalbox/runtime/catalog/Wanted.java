@@ -28,6 +28,9 @@ final class Wanted {
     if (agent.limits().modelCalls() < 1 || agent.limits().modelCalls() > 1000) {
       faults.add(new Fault("/limits/modelCalls", "must be from 1 to 1000"));
     }
+    if (agent.model().startsWith("a2a/") && !agent.has(agent.model().substring("a2a/".length()))) {
+      faults.add(new Fault("/tools", "must have the tool that the model names"));
+    }
     if (agent.limits().maxOutputTokens() < 1) {
       faults.add(new Fault("/limits/maxOutputTokens", "must be 1 or more"));
     }
@@ -43,10 +46,11 @@ final class Wanted {
     if (builtins.contains(tool.name())) {
       faults.add(new Fault("/name", "is the name of a built-in tool; choose another"));
     }
-    if (!Set.of("http", "sql").contains(tool.kind())) {
+    if (!Set.of("http", "sql", "a2a").contains(tool.kind())) {
       faults.add(
           new Fault(
-              "/kind", "must be http or sql; tools of kind '" + tool.kind() + "' are not built"));
+              "/kind",
+              "must be http, sql or a2a; tools of kind '" + tool.kind() + "' are not built"));
     }
     if (!tool.parameters().isObject()) {
       faults.add(new Fault("/parameters", "must be a JSON Schema object"));

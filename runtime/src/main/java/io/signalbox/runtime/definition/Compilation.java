@@ -1,6 +1,7 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.definition.Step;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,10 +32,15 @@ final class Compilation {
   final GatewayCalls gateway = new GatewayCalls(this);
   final BeyondReader beyond = new BeyondReader(this);
   final RunTasks runs = new RunTasks(this);
+
+  /** Whether it lies in the namespace to which nobody can deploy. */
+  final boolean builtIn;
+
   int tasks;
 
   Compilation(Place root, DefinitionLimits limits, Optional<SchemaCheck> schema, Allowed allowed) {
     this.limits = limits;
+    this.builtIn = root.at("document").at("namespace").text().equals(Origin.DIRECT);
     this.schema = schema;
     this.allowed = allowed;
     this.functions = new Functions(this, allowed.catalogs());

@@ -27,6 +27,11 @@ final class Endpoints {
       in.findings.fault(parent, what + " needs 'endpoint'");
       return Optional.empty();
     }
+    return at(endpoint, names, address, expected);
+  }
+
+  /** The same of one that is there. */
+  Optional<JsonNode> at(Place endpoint, Names names, String address, String expected) {
     if (!endpoint.node().isObject()) {
       return Optional.of(uri(endpoint, names, address, expected));
     }

@@ -16,7 +16,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads calls of the gateway's own functions: agent, tool, approval, say, memory and crew. */
+/**
+ * Reads calls of the gateway's own functions: agent, model, tool, approval, say, memory and crew.
+ */
 final class GatewayCalls {
   private final Compilation in;
 
@@ -71,6 +73,28 @@ final class GatewayCalls {
             in.findings.fault(arguments, "must be an object or an expression ${ }");
           }
         });
+  }
+
+  Optional<Task> model(Place task, Names names) {
+    return call(
+        task,
+        names,
+        CallKind.MODEL,
+        Set.of("model", "request"),
+        with -> {
+          in.findings.requiredText(with, "model", "a call of model");
+          if (!with.at("request").present()) {
+            in.findings.fault(with, "a call of model needs 'request'");
+          }
+          must(
+              with.at("request"),
+              JsonNode::isObject,
+              "a request for a chat completion or for embeddings");
+        });
+  }
+
+  Optional<Task> job(Place task, Names names) {
+    return call(task, names, CallKind.JOB, Set.of("idle"), _ -> {});
   }
 
   Optional<Task> approval(Place task, Names names) {

@@ -28,7 +28,7 @@ final class HttpCall {
   /** Whether a task of this kind can authenticate, and so knows {@code $authorization}. */
   static boolean authenticates(Task task) {
     return task instanceof Task.Call call
-        && (call.kind() == CallKind.HTTP || call.kind() == CallKind.OPENAPI);
+        && Set.of(CallKind.HTTP, CallKind.OPENAPI, CallKind.A2A).contains(call.kind());
   }
 
   Optional<Task> read(Place task, Names names) {

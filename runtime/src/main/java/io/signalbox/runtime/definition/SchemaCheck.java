@@ -31,7 +31,7 @@ final class SchemaCheck {
   private static final String ID = "https://serverlessworkflow.io/schemas/1.0.1/workflow.yaml";
 
   private static final Map<String, String> CALLS =
-      Map.of("http", "CallHTTP", "openapi", "CallOpenAPI");
+      Map.of("http", "CallHTTP", "openapi", "CallOpenAPI", "a2a", "CallA2A");
 
   private final Schema whole;
   private final Map<String, Schema> kinds;

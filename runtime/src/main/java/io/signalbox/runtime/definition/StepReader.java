@@ -148,10 +148,12 @@ final class StepReader {
           in.use.place("functions", function.textValue()).present()
               ? in.functions.call(task, around)
               : in.gateway.own(task, names);
-      case "a2a" -> {
-        in.findings.notBuilt(task.at("call"), "calls of " + function.textValue() + " are");
-        yield Optional.empty();
-      }
+      case "model" ->
+          in.use.place("functions", "model").present()
+              ? in.functions.call(task, around)
+              : in.gateway.model(task, names);
+      case "job" -> in.builtIn ? in.gateway.job(task, names) : in.functions.call(task, around);
+      case "a2a" -> A2aCall.read(in, task, names.authorized());
       default -> in.functions.call(task, around);
     };
   }

@@ -82,6 +82,9 @@ public final class Past {
           begin(it.id(), it.parent(), it.task(), at, input(it.id()), false);
       case Fact.ToolRequested it ->
           begin(it.id(), it.parent(), it.task(), at, it.arguments(), false);
+      case Fact.JobAsked it when it.id() == seq ->
+          begin(it.id(), it.parent(), it.task(), at, it.about(), false);
+      case Fact.JobAsked _, Fact.JobRecalled _ -> {}
       case Fact.TaskCompleted it -> completed(it, seq, at);
       case Fact.ItemCompleted it -> end(it.id(), at);
       case Fact.CompensationCompleted it -> end(it.id(), at);

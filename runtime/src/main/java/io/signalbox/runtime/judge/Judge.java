@@ -22,6 +22,7 @@ public final class Judge {
           new Quarantine(),
           new Permissions(),
           new SteeredCalls(),
+          new ChangedEffects(),
           new ByPolicy(),
           new DeclaredApprovers());
 

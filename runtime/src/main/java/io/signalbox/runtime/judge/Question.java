@@ -8,6 +8,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.Rulebook;
 import io.signalbox.runtime.taint.Setting;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,8 @@ import java.util.Set;
  * @param setting what an agent goes by; empty for a workflow's own task, which its author wrote
  * @param granted the rules whose question people have answered with yes for these very arguments
  * @param at the time of the turn that decides
+ * @param earlier in a job: arguments of calls of the same tool that the asker has not heard of, the
+ *     newest first
  */
 public record Question(
     Rulebook rules,
@@ -29,9 +32,16 @@ public record Question(
     JsonNode arguments,
     Optional<Setting> setting,
     Set<String> granted,
-    Instant at) {
+    Instant at,
+    List<JsonNode> earlier) {
   public Question {
     granted = Set.copyOf(granted);
+    earlier = List.copyOf(earlier);
+  }
+
+  /** The same after these calls. */
+  public Question after(List<JsonNode> calls) {
+    return new Question(rules, asker, run, tool, arguments, setting, granted, at, calls);
   }
 
   /** One of which nothing is known but the call itself. */
@@ -43,7 +53,7 @@ public record Question(
       JsonNode arguments,
       Set<String> granted,
       Instant at) {
-    this(rules, asker, run, tool, arguments, Optional.empty(), granted, at);
+    this(rules, asker, run, tool, arguments, Optional.empty(), granted, at, List.of());
   }
 
   /** Who wants it. */

@@ -24,6 +24,13 @@ final class Variables {
     all.put("tool", tool(question));
     all.put("arguments", Facts.of(question.arguments()));
     all.put("usage", usage(question));
+    all.put(
+        "job",
+        Map.of(
+            "changed",
+            !question.earlier().isEmpty(),
+            "earlier",
+            question.earlier().stream().map(Facts::of).toList()));
     all.put("taint", new TaintFacts(question));
     Instant at = question.at();
     all.put(

@@ -41,6 +41,7 @@ final class Condition {
           .addVar("arguments", FIELDS)
           .addVar("usage", FIELDS)
           .addVar("taint", FIELDS)
+          .addVar("job", FIELDS)
           .addVar("time", SimpleType.TIMESTAMP)
           .addFunctionDeclarations(MixedNumbers.DECLARATIONS)
           .setResultType(SimpleType.BOOL)

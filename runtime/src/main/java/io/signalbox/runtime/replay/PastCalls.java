@@ -72,7 +72,7 @@ final class PastCalls {
             known.usage());
     for (Fact fact : turn.facts()) {
       if (fact instanceof Fact.ToolRequested it) {
-        Optional<String> agent = Optional.of(it.session().agent());
+        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
             it.id(),
             new Call(
@@ -85,7 +85,7 @@ final class PastCalls {
                 "allow",
                 List.of(it.rule())));
       } else if (fact instanceof Fact.ToolRefused it) {
-        Optional<String> agent = Optional.of(it.session().agent());
+        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
             it.id(),
             new Call(

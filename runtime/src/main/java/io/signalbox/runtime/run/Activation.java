@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import java.time.Instant;
@@ -85,8 +86,37 @@ public record Activation(
     return raw.orElse(input);
   }
 
-  /** The agent's session and the model's id of the tool call. */
-  public record Asked(SessionId session, String callId, String tool, JsonNode arguments) {}
+  /**
+   * The agent's session and the model's id of the tool call; in a job, what the call is known by
+   * and who was told of it.
+   */
+  public record Asked(
+      SessionId session, String callId, String tool, JsonNode arguments, Optional<Told> told) {
+    @JsonCreator
+    public Asked {}
+
+    Asked(SessionId session, String callId, String tool, JsonNode arguments) {
+      this(session, callId, tool, arguments, Optional.empty());
+    }
+  }
+
+  Activation told(Told now) {
+    return new Activation(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        children,
+        asked.map(
+            it ->
+                new Asked(it.session(), it.callId(), it.tool(), it.arguments(), Optional.of(now))),
+        work,
+        raw,
+        extensions,
+        unsettled);
+  }
 
   /** What tasks below it left open. */
   PMap<String, Unsettled> open() {

@@ -20,7 +20,8 @@ final class Bills {
   private Bills() {}
 
   static Optional<Bill> of(RunId run, Rulebook rules, RunState state, Fact.CallDispatched call) {
-    if (rules.curbs().budgets().isEmpty()) {
+    // which model answers, and so what it may cost, only the hands find out
+    if (rules.curbs().budgets().isEmpty() || call.kind() == CallKind.MODEL) {
       return Optional.empty();
     }
     Map<String, String> path = path(run, state);
@@ -49,8 +50,8 @@ final class Bills {
    */
   private static String target(Fact.CallDispatched call) {
     return switch (call.kind()) {
-      case TOOL, AGENT, WORKFLOW, APPROVAL -> call.target();
-      case HTTP, OPENAPI -> "call:" + call.kind().text();
+      case TOOL, AGENT, WORKFLOW, APPROVAL, MODEL, JOB -> call.target();
+      case HTTP, OPENAPI, A2A -> "call:" + call.kind().text();
       case PROCESS -> "run:" + call.target();
     };
   }

@@ -41,7 +41,10 @@ final class Calls {
 
   void begin(Activation a, Task.Call task, Map<String, JsonNode> variables) {
     switch (task.kind()) {
-      case HTTP, OPENAPI -> turn.web.begin(a, task, variables);
+      case MODEL ->
+          ModelCalls.begin(turn, a, Expressions.evaluate(task.with(), a.input(), variables));
+      case JOB -> turn.jobs.open(a, Expressions.evaluate(task.with(), a.input(), variables));
+      case HTTP, OPENAPI, A2A -> turn.web.begin(a, task, variables);
       case TOOL -> {
         JsonNode with = Expressions.evaluate(task.with(), a.input(), variables);
         if (FederatedCalls.is(with)) {
@@ -133,7 +136,7 @@ final class Calls {
     judged(a, verdict, arguments);
   }
 
-  private void judged(Activation a, Verdict verdict, JsonNode arguments) {
+  void judged(Activation a, Verdict verdict, JsonNode arguments) {
     switch (verdict) {
       case Verdict.Allowed allowed -> dispatch(a, allowed.tool(), arguments, Set.of());
       case Verdict.Held held -> turn.questions.hold(a, held, arguments, Set.of());
@@ -145,6 +148,9 @@ final class Calls {
   }
 
   void dispatch(Activation a, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
+    if (turn.jobs.startsChild(a, arguments)) {
+      return;
+    }
     (OwnTools.is(tool) ? OwnCalls.prepared(turn, a, tool, arguments) : Optional.of(arguments))
         .ifPresent(it -> toHands(a, tool, it, granted));
   }
@@ -388,7 +394,15 @@ final class Calls {
     if (!a.children().isEmpty()) {
       turn.unanswered.answered(a);
     }
-    turn.record(new Fact.CallSettled(a.id(), a.task(), key, outcome, by));
+    turn.record(
+        new Fact.CallSettled(
+            a.id(),
+            a.task(),
+            key,
+            outcome,
+            a.work() instanceof Work.Calling w && w.kind() == CallKind.MODEL && by.equals("answer")
+                ? w.kind().text()
+                : by));
     turn.ready(a.id());
   }
 

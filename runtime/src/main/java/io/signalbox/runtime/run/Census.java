@@ -143,7 +143,7 @@ public record Census(
     return switch (a.work()) {
       case Work.Fresh _, Work.Emitting _ -> true;
       case Work.Calling w when w.kind() == CallKind.WORKFLOW -> ChildFacts.awaited(w).isEmpty();
-      case Work.Calling w -> w.kind() != CallKind.AGENT && w.stage() != Stage.ASKING;
+      case Work.Calling w -> !w.kind().durable() && w.stage() != Stage.ASKING;
       case Work.Sequence _, Work.Loop _, Work.Extending _, Work.Forking _ -> a.children().isEmpty();
       case Work.Trying w -> a.children().isEmpty() && w.backoff().isEmpty();
       case Work.Mapping _, Work.Item _, Work.Undoing _, Work.Undo _ -> a.children().isEmpty();

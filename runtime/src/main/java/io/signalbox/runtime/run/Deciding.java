@@ -49,6 +49,7 @@ final class Deciding {
   final Composites composites = new Composites(this);
   final Leaves leaves = new Leaves(this);
   final Calls calls = new Calls(this);
+  final Jobs jobs = new Jobs(this);
   final Messages messages = new Messages(this);
   final Unanswered unanswered = new Unanswered(this);
   final HeldCalls held = new HeldCalls(this);

@@ -71,6 +71,7 @@ public final class Effects {
                   f.arguments().path("namespace").asText(),
                   f.arguments().path("name").asText(),
                   f.arguments().path("version").asText()));
+      case Fact.CallDispatched f when f.kind() == CallKind.JOB -> Stream.of();
       case Fact.CallDispatched f ->
           Stream.of(
               new Effect.Send(
@@ -80,7 +81,9 @@ public final class Effects {
                           f.attempt(),
                           Mode.SEND,
                           f.kind(),
-                          f.arguments(),
+                          f.kind() == CallKind.MODEL
+                              ? ModelCalls.ordered(f, after.began())
+                              : f.arguments(),
                           f.kind() == CallKind.TOOL
                               ? Optional.ofNullable(after.tools().get(f.target()))
                               : Optional.empty(),
@@ -90,7 +93,11 @@ public final class Effects {
                       .billed(Bills.of(run, rules, after, f))
                       .guarded(
                           GuardRules.ofCall(
-                              rules, after, f.id(), f.target(), f.cleared().isPresent()))));
+                              rules,
+                              after,
+                              f.id(),
+                              f.kind() == CallKind.MODEL ? "" : f.target(),
+                              f.cleared().isPresent()))));
       case Fact.CallProbed f -> probe(run, f, after).stream();
       case Fact.EventEmitted f -> Stream.of(new Effect.Publish(run.id() + "-" + f.id(), f.event()));
       case Fact.ListenStarted f -> HearingFacts.effect(f).stream();
@@ -123,7 +130,7 @@ public final class Effects {
       case Fact.TaskExtended _, Fact.ExtensionStarted _, Fact.TaskEntered _, Fact.TaskReturned _ ->
           Stream.of();
       case Fact.ToolRequested _, Fact.CallUnknown _, Fact.CallResolved _ -> Stream.of();
-      case Fact.CallGuarded _ -> Stream.of();
+      case Fact.CallGuarded _, Fact.JobAsked _, Fact.JobRecalled _ -> Stream.of();
       case Fact.ApprovalRequested _, Fact.ApprovalEscalated _, Fact.ApprovalDecided _ ->
           Stream.of();
       case Fact.ApprovalExpired _, Fact.ApprovalClaimed _, Fact.ApprovalReleased _ -> Stream.of();
@@ -142,6 +149,7 @@ public final class Effects {
     if (a == null
         || a.asked().isEmpty()
         || Hops.told(a)
+        || JobFacts.told(a).isPresent()
         || !(a.work() instanceof Work.Returned returned)
         || Freezing.silent(rules, state, a)) {
       return Optional.empty();
@@ -181,7 +189,9 @@ public final class Effects {
   private static SpanId caller(RunId run, RunState state, long id) {
     Activation a = state.live().get(id);
     Activation above = a == null ? null : state.live().get(a.parent());
-    return above != null && above.work() instanceof Work.Calling message
+    return above != null
+            && above.work() instanceof Work.Calling message
+            && message.kind() != CallKind.JOB
         ? state.began().span(run, message.key())
         : state.began().span(run);
   }
@@ -213,7 +223,7 @@ public final class Effects {
   private static Stream<Effect> settled(
       RunId run, Rulebook rules, Fact.CallSettled f, RunState before, RunState after) {
     Activation a = after.live().get(f.id());
-    if (a == null || a.asked().isEmpty()) {
+    if (a == null || a.asked().isEmpty() || JobFacts.told(a).isPresent()) {
       return Stream.empty();
     }
     List<Effect> effects = new ArrayList<>();

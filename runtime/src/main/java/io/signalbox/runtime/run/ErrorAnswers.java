@@ -58,8 +58,8 @@ final class ErrorAnswers {
 
   private boolean declaresNothing(Activation a, Work.Calling call) {
     return switch (call.kind()) {
-      case HTTP, OPENAPI, PROCESS -> turn.web.declared(a).isMissingNode();
-      case TOOL, AGENT, APPROVAL, WORKFLOW -> false;
+      case HTTP, OPENAPI, PROCESS, A2A -> turn.web.declared(a).isMissingNode();
+      case TOOL, AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
     };
   }
 }

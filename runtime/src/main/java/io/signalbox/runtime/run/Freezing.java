@@ -59,7 +59,7 @@ public final class Freezing {
         switch (kind) {
           case TOOL -> rules.curbs().freeze(Freeze.TOOL, target);
           case AGENT -> rules.curbs().freeze(Freeze.AGENT, target);
-          case HTTP, OPENAPI, PROCESS, APPROVAL, WORKFLOW -> Optional.empty();
+          case HTTP, OPENAPI, PROCESS, APPROVAL, WORKFLOW, MODEL, A2A, JOB -> Optional.empty();
         };
     return asked.or(
         () -> agent.isEmpty() ? Optional.empty() : rules.curbs().freeze(Freeze.AGENT, agent));

@@ -180,6 +180,7 @@ final class GuardHolds {
     JsonNode held = approval.details().path(HELD);
     if (!held.has("result")
         || CallKind.valueOf(held.path("kind").asText()).durable()
+        || held.path("kind").asText().equals(CallKind.MODEL.name())
         || approval.risk().equals(Optional.of(Risk.READ.text()))) {
       return false;
     }

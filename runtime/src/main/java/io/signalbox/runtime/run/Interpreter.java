@@ -163,6 +163,7 @@ public final class Interpreter {
       case Stimulus.ChildFound f -> turn.children.found(f);
       case Stimulus.ChildGone g -> turn.children.gone(g);
       case Stimulus.Overgrown o -> turn.faults.overgrown(o);
+      case Stimulus.Driven d -> turn.jobs.driven(d);
       case Stimulus.Tick _ -> turn.timers.tick();
       case Stimulus.Recovered r -> turn.unknowns.recovered(r.underWay());
     };

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.runtime.judge.Judge;
 import io.signalbox.runtime.judge.Question;
@@ -67,17 +68,22 @@ final class Judging {
    * @param granted the rules whose questions they have answered for these very arguments
    */
   Verdict again(Activation a, String tool, JsonNode arguments, Set<String> granted) {
-    return Judge.judge(question(agent(a), tool, arguments, Optional.empty(), granted));
+    return JobFacts.told(a)
+        .map(it -> turn.jobs.verdict(tool, arguments, it.about(), granted))
+        .orElseGet(
+            () -> Judge.judge(question(agent(a), tool, arguments, Optional.empty(), granted)));
   }
 
   /** The agent that wants the call; empty where the workflow does. */
   String agent(Activation a) {
     Activation above = a.asked().isPresent() ? turn.state().live().get(a.parent()) : null;
-    return above != null && above.work() instanceof Work.Calling call ? call.target() : "";
+    return above != null && above.work() instanceof Work.Calling call && call.kind() != CallKind.JOB
+        ? call.target()
+        : "";
   }
 
   /** What the judge is asked about a call: everything it may look at. */
-  private Question question(
+  Question question(
       String agent,
       String tool,
       JsonNode arguments,
@@ -97,6 +103,7 @@ final class Judging {
         arguments,
         setting,
         granted,
-        turn.now);
+        turn.now,
+        List.of());
   }
 }

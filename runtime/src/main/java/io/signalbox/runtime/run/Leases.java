@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run;
 
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.model.Chat;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,8 @@ final class Leases {
           case TOOL -> tool.map(ToolDefinition::timeout).orElse(turn.bounds.httpTimeout());
           case HTTP, OPENAPI -> turn.bounds.httpTimeout();
           case PROCESS -> turn.bounds.processTimeout();
-          case AGENT, WORKFLOW, APPROVAL -> DURABLE;
+          case MODEL, A2A -> Chat.LONGEST;
+          case AGENT, WORKFLOW, APPROVAL, JOB -> DURABLE;
         };
     return turn.now.plus(time).plus(SLACK);
   }

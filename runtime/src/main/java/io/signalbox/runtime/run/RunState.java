@@ -90,14 +90,16 @@ public record RunState(
       case Fact.RunStarted f -> TaskFacts.begin(this, f, at);
       case Fact.RunSuspended f ->
           in(new Phase.Suspended(phase.still().or(() -> Optional.of(at)), f.reason()));
-      case Fact.RunResumed f -> Deadlines.moved(in(new Phase.Running()), f.since(), at);
+      case Fact.RunResumed f ->
+          JobFacts.heard(Deadlines.moved(in(new Phase.Running()), f.since(), at), at);
       case Fact.RunRetried f -> {
         RunState on = Unsettled.looked(in(new Phase.Running()));
         yield f.deadlines().map(it -> Deadlines.set(on, it, at)).orElse(on);
       }
       case Fact.RunFrozen f ->
           in(new Phase.Frozen(f.rule(), f.scope(), f.reason(), Optional.of(at)));
-      case Fact.RunThawed f -> Deadlines.moved(in(new Phase.Running()), f.since(), at);
+      case Fact.RunThawed f ->
+          JobFacts.heard(Deadlines.moved(in(new Phase.Running()), f.since(), at), at);
       case Fact.RunCancelled _ -> over(new Phase.Cancelled(at));
       case Fact.RunFaulted f when saga.cause().isPresent() ->
           over(new Phase.Faulted(f.error(), at));
@@ -147,7 +149,9 @@ public record RunState(
       case Fact.CallHeld f -> CallFacts.held(this, f);
       case Fact.CallUnknown f -> CallFacts.unknown(this, f);
       case Fact.CallProbed f -> CallFacts.probed(this, f);
-      case Fact.CallSettled f -> CallFacts.settled(this, f);
+      case Fact.CallSettled f -> JobFacts.heard(CallFacts.settled(this, f), at);
+      case Fact.JobAsked f -> JobFacts.asked(this, f, at);
+      case Fact.JobRecalled f -> JobFacts.recalled(this, f, at);
       case Fact.CallResolved f -> CallFacts.resolved(this, f.id());
       case Fact.CallGuarded _ -> this;
       case Fact.ApprovalRequested f -> working(f.id(), new Work.Approving(CallFacts.asked(f, at)));
@@ -282,7 +286,7 @@ public record RunState(
     return put(get(id).with(work));
   }
 
-  private Activation child(
+  Activation child(
       long id, long parent, String task, Instant at, Activation.Asked asked, Work work) {
     return Activation.fresh(
         id, parent, task, get(parent).input(), at, Optional.empty(), Optional.of(asked), work);

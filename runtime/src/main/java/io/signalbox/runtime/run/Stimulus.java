@@ -6,6 +6,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guard.Guarded;
+import io.signalbox.protocol.job.JobWish;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
@@ -144,6 +145,10 @@ public sealed interface Stimulus {
       NODE
     }
   }
+
+  /** A request at the door of a job. */
+  record Driven(JobWish wish, String by, Optional<String> process, String ticket)
+      implements Stimulus {}
 
   /** Time has passed: whatever is due happens. */
   record Tick() implements Stimulus {}

@@ -125,7 +125,7 @@ public final class Summaries {
     };
   }
 
-  private static Stream<WaitingFor> waiting(Activation a) {
+  static Stream<WaitingFor> waiting(Activation a) {
     return switch (a.work()) {
       case Work.Waiting w -> one("timer", a, Optional.empty(), Optional.of(w.until()), "a timer");
       case Work.Trying w when w.backoff().isPresent() ->

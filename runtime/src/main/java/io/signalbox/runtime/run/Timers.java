@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.WorkflowError;
@@ -51,6 +52,8 @@ public final class Timers {
       case Work.Trying w when w.until().map(this::past).orElse(false) -> turn.faults.late(a);
       case Work.Calling w when Hops.deadline(w).filter(this::past).isPresent() ->
           turn.unanswered.late(a, w);
+      case Work.Calling w when w.kind() == CallKind.JOB && past(w.leaseUntil()) ->
+          turn.jobs.end(a, "idle");
       case Work.Calling w when !w.kind().durable() && past(w.leaseUntil()) ->
           turn.unknowns.doubt(a, w, "no answer came in time");
       case Work.Approving w when w.approval().status().equals("open") -> approval(a, w.approval());
@@ -97,6 +100,7 @@ public final class Timers {
     return switch (work) {
       case Work.Waiting w -> Optional.of(w.until());
       case Work.Trying w -> w.backoff().or(w::until);
+      case Work.Calling w when w.kind() == CallKind.JOB -> Optional.of(w.leaseUntil());
       case Work.Calling w when w.kind().durable() -> Hops.deadline(w);
       case Work.Calling w ->
           w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Outcome;
@@ -151,7 +152,8 @@ final class UnknownOutcomes {
       case TOOL -> call.tool().map(it -> it.risk() != Risk.READ).orElse(true);
       case HTTP -> !WebCalls.reads(call.arguments());
       case OPENAPI, PROCESS -> true;
-      case AGENT, APPROVAL, WORKFLOW -> false;
+      case A2A -> A2a.acts(call.arguments().path("method").asText());
+      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
     };
   }
 
@@ -161,7 +163,8 @@ final class UnknownOutcomes {
       case TOOL -> call.tool().map(it -> it.risk() != Risk.READ).orElse(true);
       case HTTP -> !WebCalls.repeatable(call.arguments());
       case OPENAPI, PROCESS -> true;
-      case AGENT, APPROVAL, WORKFLOW -> false;
+      case A2A -> A2a.acts(call.arguments().path("method").asText());
+      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
     };
   }
 

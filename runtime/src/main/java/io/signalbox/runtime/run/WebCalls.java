@@ -3,6 +3,7 @@ package io.signalbox.runtime.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.Task;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -16,9 +17,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The DSL's {@code call: http} and {@code call: openapi}: what they are called with, and what
- * happens when nobody knows whether they took effect. No value of a secret is known here: markers
- * stay in the arguments, and those that are the run's own are named in {@code secrets}.
+ * The DSL's {@code call: http}, {@code call: a2a} and {@code call: openapi}: what they are called
+ * with, and what happens when nobody knows whether they took effect. No value of a secret is known
+ * here: markers stay in the arguments, and those that are the run's own are named in {@code
+ * secrets}.
  */
 final class WebCalls {
   private static final Pattern HOST = Pattern.compile("^[a-z]+://[^/?#]+");
@@ -36,12 +38,13 @@ final class WebCalls {
   void begin(Activation a, Task.Call task, Map<String, JsonNode> variables) {
     ObjectNode arguments =
         Expressions.evaluate(task.with(), a.input(), variables).<ObjectNode>deepCopy();
-    boolean http = task.kind() == CallKind.HTTP;
+    boolean http = task.kind() != CallKind.OPENAPI;
     address(http ? arguments : arguments.withObject("/document"), a.input());
     authority(http ? arguments.path("endpoint") : arguments, a.input());
     authority(arguments.at("/document/endpoint"), a.input());
     Secrets.used(arguments, turn.state()).ifPresent(used -> arguments.set("secrets", used));
-    String method = method(arguments);
+    String method =
+        task.kind() == CallKind.A2A ? arguments.path("method").asText() : method(arguments);
     turn.calls.dispatch(
         a,
         task.kind(),
@@ -124,6 +127,8 @@ final class WebCalls {
     if (!http) {
       return OnUnknownOutcome.PROBE;
     }
-    return SAFE.contains(method) ? OnUnknownOutcome.IDEMPOTENT : OnUnknownOutcome.ASK;
+    return SAFE.contains(method) || !A2a.acts(method)
+        ? OnUnknownOutcome.IDEMPOTENT
+        : OnUnknownOutcome.ASK;
   }
 }

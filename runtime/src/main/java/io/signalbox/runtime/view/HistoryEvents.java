@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobWish;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Turn;
@@ -88,8 +89,11 @@ public final class HistoryEvents {
       case Fact.CallDispatched it -> called(it.kind());
       case Fact.CallUnknown _ -> "tool.unknown";
       case Fact.CallProbed _ -> "tool.probed";
+      case Fact.CallSettled it when it.settledBy().equals(JobWish.JOB) -> "job.ended";
       case Fact.CallSettled it ->
-          (it.settledBy().equals("child") ? "run." : "tool.")
+          (it.settledBy().equals("child")
+                  ? "run."
+                  : it.settledBy().equals("model") ? "model." : "tool.")
               + switch (it.outcome()) {
                 case Outcome.Failed _ -> "failed";
                 case Outcome.Unknown _ -> "unknown";
@@ -117,6 +121,8 @@ public final class HistoryEvents {
       case Fact.CompensationFaulted _ -> "compensation.faulted";
       case Fact.RunFrozen _ -> "workflow.frozen";
       case Fact.RunThawed _ -> "workflow.thawed";
+      case Fact.JobAsked _ -> "job.asked";
+      case Fact.JobRecalled _ -> "job.recalled";
       case Fact.CallHeld _ -> "tool.held";
       case Fact.RunMigrated _ -> "workflow.migrated";
       case Fact.RunForked _ -> "workflow.forked";
@@ -128,7 +134,9 @@ public final class HistoryEvents {
       case AGENT -> "message.sent";
       case WORKFLOW -> "run.requested";
       case PROCESS -> "process.started";
-      case HTTP, OPENAPI, TOOL, APPROVAL -> "tool.called";
+      case MODEL -> "model.called";
+      case JOB -> "job.opened";
+      case HTTP, OPENAPI, TOOL, APPROVAL, A2A -> "tool.called";
     };
   }
 }

@@ -26,6 +26,7 @@ final class OpenTasks {
     switch (fact) {
       case Fact.TaskStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
       case Fact.ToolRequested it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      case Fact.JobAsked it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
       case Fact.WaitStarted it -> hold(it.id(), "timer", it.task(), Optional.empty());
       case Fact.RetryScheduled it -> hold(it.id(), "timer", it.task(), Optional.empty());
       case Fact.ListenStarted it -> hold(it.id(), "event", it.task(), Optional.empty());
@@ -80,6 +81,7 @@ final class OpenTasks {
           Fact.ToolRefused _,
           Fact.CallJudged _,
           Fact.CallGuarded _,
+          Fact.JobRecalled _,
           Fact.RunLabelled _,
           Fact.RunCompensating _,
           Fact.RunMigrated _,

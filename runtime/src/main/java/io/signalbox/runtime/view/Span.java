@@ -72,13 +72,13 @@ final class Span {
   /** The newest call below, under which an agent's tool calls belong. */
   Span newestCall() {
     return children.reversed().stream()
-        .filter(child -> child.kind.equals("agent"))
+        .filter(child -> child.kind.equals("agent") || child.kind.equals("job"))
         .findFirst()
         .orElse(this);
   }
 
-  boolean isTool() {
-    return kind.equals("tool");
+  boolean isCall() {
+    return kind.equals("tool") || kind.equals("model");
   }
 
   /** What an agent's call drew in the end includes its model calls. */

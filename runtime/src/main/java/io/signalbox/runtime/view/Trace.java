@@ -113,6 +113,16 @@ final class Trace {
       case Fact.EventEmitted it -> at(it.id()).attributes().put("event", it.event().id());
       case Fact.ToolRequested it ->
           tool(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
+      case Fact.JobAsked it -> {
+        if (!activations.containsKey(it.id())) {
+          open(
+              it.id(),
+              at(it.parent()).newestCall(),
+              new Span(id(it.id()), "model", it.target(), it.task(), at));
+        }
+      }
+      case Fact.JobRecalled it ->
+          count(calls.getOrDefault(run.id() + "-" + it.id(), at(it.id())), "recalled");
       case Fact.CallJudged it -> at(it.id()).attributes().put("rule", it.rule());
       case Fact.ToolRefused it -> {
         tool(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
@@ -120,7 +130,7 @@ final class Trace {
       }
       case Fact.CallDispatched it -> call(it, at);
       case Fact.CallUnknown it -> of(it.key()).status("unknown");
-      case Fact.CallProbed it -> probed(of(it.key()));
+      case Fact.CallProbed it -> count(of(it.key()), "probes");
       case Fact.CallSettled it -> settled(calls.getOrDefault(it.key(), at(it.id())), it, at);
       case Fact.CallGuarded it ->
           of(it.key()).attributes().set("guardrails", Json.tree(it.guarded().findings()));
@@ -178,7 +188,7 @@ final class Trace {
       long id, long parent, String tool, String task, String callId, String rule, Instant at) {
     Span span = new Span(id(id), "tool", tool, task, at);
     span.attributes().put("callId", callId).put("rule", rule);
-    open(id, at(parent).isTool() ? at(parent) : at(parent).newestCall(), span);
+    open(id, at(parent).isCall() ? at(parent) : at(parent).newestCall(), span);
   }
 
   private void call(Fact.CallDispatched it, Instant at) {
@@ -201,15 +211,15 @@ final class Trace {
   private Span firstCall(Fact.CallDispatched it, Instant at) {
     Span activation = at(it.id());
     Span span =
-        activation.isTool()
+        activation.isCall()
             ? activation
             : activation.child(new Span(it.key(), it.kind().text(), it.target(), it.task(), at));
     span.attributes().put("key", it.key());
     return span;
   }
 
-  private static void probed(Span span) {
-    span.attributes().put("probes", span.attributes().path("probes").asInt(0) + 1);
+  private static void count(Span span, String what) {
+    span.attributes().put(what, span.attributes().path(what).asInt(0) + 1);
   }
 
   private static void settled(Span span, Fact.CallSettled it, Instant at) {

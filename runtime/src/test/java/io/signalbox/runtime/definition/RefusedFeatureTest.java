@@ -28,7 +28,9 @@ class RefusedFeatureTest {
             "/call",
             "use listen, emit"),
         task(
-            "{call: a2a, with: {method: message/send}}", "/call", "calls of a2a are not built yet"),
+            "{call: a2a, with: {method: message/send}}",
+            "",
+            "a call of a2a needs 'with', and 'agentCard' or 'server' in it"),
         task(
             "{call: mcp, with: {method: tools/list, transport: {stdio: {command: node}}}}",
             "/with/method",

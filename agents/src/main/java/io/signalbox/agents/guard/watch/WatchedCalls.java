@@ -81,7 +81,7 @@ public final class WatchedCalls {
   }
 
   /** What was found on the way out and on the way back, with the verdict of the way back. */
-  private static Optional<Guarded> both(Optional<Guarded> before, Optional<Guarded> after) {
+  public static Optional<Guarded> both(Optional<Guarded> before, Optional<Guarded> after) {
     if (before.isEmpty() || after.isEmpty()) {
       return after.isPresent() ? after : before;
     }

@@ -21,7 +21,8 @@ public record Credential(URI origin, String header, Secret value) {
         new Secret(config.getString("value").strip()));
   }
 
-  String valueFor(URI target) throws Setback {
+  /** Its value, if the address is of its origin. */
+  public String valueFor(URI target) throws Setback {
     if (!Redirects.sameOrigin(origin, target)) {
       throw Setback.failed(
           "authorization",

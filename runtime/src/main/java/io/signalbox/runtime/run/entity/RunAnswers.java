@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.run.HearingFacts;
+import io.signalbox.runtime.run.JobFacts;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.RunState;
 import io.signalbox.runtime.run.Stimulus;
@@ -89,9 +90,22 @@ final class RunAnswers {
       case Stimulus.Start _, Stimulus.Control _, Stimulus.Resolved _, Stimulus.Performed _ ->
           told(state);
       case Stimulus.ToolWanted _, Stimulus.Tick _, Stimulus.Recovered _ -> told(state);
+      case Stimulus.Driven d -> call(d.ticket(), facts, state);
       case Stimulus.Forked _, Stimulus.Noticed _ -> told(state);
       case Stimulus.ChildFound _, Stimulus.ChildGone _, Stimulus.Overgrown _ -> told(state);
     };
+  }
+
+  private RunReply call(String ticket, List<Fact> facts, RunState state) {
+    for (Fact fact : facts) {
+      if (fact instanceof Fact.JobAsked it && it.ticket().equals(ticket)) {
+        return JobFacts.stand(run, state, it.id(), false, "");
+      }
+      if (fact instanceof Fact.JobRecalled it && it.ticket().equals(ticket)) {
+        return JobFacts.stand(run, state, it.id(), true, "");
+      }
+    }
+    return told(state);
   }
 
   /** Whoever starts the run and wants to hear of it once it has settled, not before. */

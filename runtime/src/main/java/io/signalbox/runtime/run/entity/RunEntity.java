@@ -124,6 +124,7 @@ public final class RunEntity
   private final RunDoing doing;
   private final RunAnswers answers;
   private final RunMoves moves;
+  private final Followers followers;
   private final RecentRows recent;
   private final RunClaims claims;
   private final Growth growth;
@@ -184,6 +185,7 @@ public final class RunEntity
     this.news = Unjournalled.of(Adapter.toClassic(context.getSystem())).open(run);
     this.doing = new RunDoing(run, parts, context, timers, news);
     this.moves = new RunMoves(run, parts);
+    this.followers = new Followers(run);
     this.answers =
         new RunAnswers(
             run,
@@ -347,6 +349,19 @@ public final class RunEntity
       case RunCommand.Noticed c ->
           take(kept, new Stimulus.Noticed(c.key(), c.guarded()), Optional.empty());
       case RunCommand.RequestTool c -> wanted(kept, c);
+      case RunCommand.Drive c ->
+          take(
+              kept,
+              new Stimulus.Driven(c.wish(), c.by(), c.process(), c.ticket()),
+              Optional.of(c.replyTo()));
+      case RunCommand.Follow c -> {
+        followers.follow(c, kept.state());
+        yield Effect().noReply();
+      }
+      case RunCommand.Said c -> {
+        followers.hear(c, kept.state());
+        yield Effect().noReply();
+      }
       case RunCommand.Get c -> Effect().reply(c.replyTo(), answers.told(kept.state()));
       case RunCommand.Shares c ->
           Effect().reply(c.replyTo(), Spoken.share(run, kept.state(), c.conversation()));
@@ -957,6 +972,7 @@ public final class RunEntity
       Effects.standing(run, rules, kept.state()).forEach(doing::act);
     }
     answers.give(owed, before.state(), facts, kept.state());
+    followers.tell(kept.state());
     thaws(rules, kept.state());
     Timers.next(kept.state()).ifPresent(this::wakeAt);
     if (!facts.isEmpty() && !alive(kept.state()) && arrived.isEmpty()) {

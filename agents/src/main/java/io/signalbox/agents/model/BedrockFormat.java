@@ -1,0 +1,163 @@
+package io.signalbox.agents.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusing;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Amazon Bedrock's Converse, which has the turns and blocks of Anthropic's messages under other
+ * names. Always asked for a whole answer.
+ */
+record BedrockFormat() implements Format {
+  @Override
+  public String path(String model) {
+    return "/model/" + ProviderSettings.segment(model) + "/converse";
+  }
+
+  @Override
+  public Map<String, String> headers(Optional<String> key) {
+    return key.map(it -> Map.of("Authorization", "Bearer " + it)).orElse(Map.of());
+  }
+
+  @Override
+  public boolean streams() {
+    return false;
+  }
+
+  @Override
+  public ObjectNode body(ObjectNode chat) {
+    ObjectNode alike = new AnthropicFormat().body(chat);
+    ObjectNode body = Json.object();
+    ObjectNode inference = body.putObject("inferenceConfig");
+    Map.of(
+            "max_tokens",
+            "maxTokens",
+            "temperature",
+            "temperature",
+            "top_p",
+            "topP",
+            "stop_sequences",
+            "stopSequences")
+        .forEach(
+            (from, to) ->
+                Optional.ofNullable(alike.get(from)).ifPresent(it -> inference.set(to, it)));
+    if (alike.has("system")) {
+      body.putArray("system").addObject().set("text", alike.get("system"));
+    }
+    for (JsonNode message : alike.path("messages")) {
+      ArrayNode content =
+          body.withArrayProperty("messages")
+              .addObject()
+              .put("role", message.path("role").asText())
+              .putArray("content");
+      message.path("content").forEach(it -> add(content, it));
+    }
+    for (JsonNode tool : alike.path("tools")) {
+      ObjectNode spec =
+          body.withArray("/toolConfig/tools")
+              .addObject()
+              .putObject("toolSpec")
+              .put("name", tool.path("name").asText());
+      if (!tool.path("description").asText().isBlank()) {
+        Chats.copy(tool, spec, "description");
+      }
+      spec.putObject("inputSchema").set("json", tool.get("input_schema"));
+    }
+    String choice = alike.at("/tool_choice/type").asText();
+    if (choice.equals("any") || choice.equals("tool")) {
+      Chats.copy(
+          alike.path("tool_choice"), body.withObject("/toolConfig/toolChoice/" + choice), "name");
+    }
+    return body;
+  }
+
+  private static void add(ArrayNode content, JsonNode block) {
+    switch (block.path("type").asText()) {
+      case "text" -> Chats.copy(block, content.addObject(), "text");
+      case "tool_use" ->
+          Chats.copy(
+              block,
+              content.addObject().putObject("toolUse").put("toolUseId", block.path("id").asText()),
+              "name",
+              "input");
+      case "tool_result" ->
+          content
+              .addObject()
+              .putObject("toolResult")
+              .put("toolUseId", block.path("tool_use_id").asText())
+              .putArray("content")
+              .addObject()
+              .set("text", block.get("content"));
+      case "thinking" ->
+          Chats.copy(
+              block,
+              content
+                  .addObject()
+                  .withObject("/reasoningContent/reasoningText")
+                  .put("text", block.path("thinking").asText()),
+              "signature");
+      case "redacted_thinking" ->
+          content
+              .addObject()
+              .putObject("reasoningContent")
+              .set("redactedContent", block.get("data"));
+      default -> {
+        String type = block.at("/source/media_type").asText();
+        if (!type.startsWith("image/")) {
+          throw Refusing.invalid("it takes text, and images as data: addresses");
+        }
+        content
+            .addObject()
+            .putObject("image")
+            .put("format", type.substring("image/".length()))
+            .putObject("source")
+            .set("bytes", block.at("/source/data"));
+      }
+    }
+  }
+
+  @Override
+  public Reply read(JsonNode body) {
+    ObjectNode alike = Json.object().put("stop_reason", body.path("stopReason").textValue());
+    ArrayNode content = alike.putArray("content");
+    for (JsonNode block : body.at("/output/message/content")) {
+      JsonNode thought = block.at("/reasoningContent/reasoningText");
+      if (block.has("text")) {
+        content.add(Chats.object(block).put("type", "text"));
+      } else if (block.has("toolUse")) {
+        content.add(
+            Chats.object(block.get("toolUse"))
+                .put("type", "tool_use")
+                .put("id", block.at("/toolUse/toolUseId").asText()));
+      } else if (thought.has("signature")) {
+        Chats.copy(
+            thought,
+            content
+                .addObject()
+                .put("type", "thinking")
+                .put("thinking", thought.path("text").asText()),
+            "signature");
+      } else if (block.path("reasoningContent").has("redactedContent")) {
+        content
+            .addObject()
+            .put("type", "redacted_thinking")
+            .set("data", block.at("/reasoningContent/redactedContent"));
+      }
+    }
+    JsonNode usage = body.path("usage");
+    alike
+        .putObject("usage")
+        .put("output_tokens", usage.path("outputTokens").asLong())
+        .put(
+            "input_tokens",
+            Stream.of("inputTokens", "cacheReadInputTokens", "cacheWriteInputTokens")
+                .mapToLong(it -> usage.path(it).asLong())
+                .sum());
+    return new AnthropicFormat().read(alike);
+  }
+}

@@ -1,0 +1,45 @@
+package io.signalbox.agents.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * What a request asks a model to read.
+ *
+ * @param bytes of text; an image counts as a fixed amount, whatever its size
+ */
+public record Load(long bytes, boolean tools, boolean images) {
+  private static final int IMAGE = 8_000;
+  private static final int PER_TOKEN = 4;
+
+  /** Of a request in OpenAI's form. */
+  public static Load of(JsonNode request) {
+    return new Load(
+        size(request),
+        !request.path("tools").isEmpty(),
+        request.path("messages").findValue("image_url") != null);
+  }
+
+  private static long size(JsonNode value) {
+    if (value.isObject()) {
+      return value.path("type").asText().equals("image_url")
+          ? IMAGE
+          : value
+              .propertyStream()
+              .mapToLong(it -> it.getKey().length() + size(it.getValue()))
+              .sum();
+    }
+    return value.isArray()
+        ? value.valueStream().mapToLong(Load::size).sum()
+        : value.asText().getBytes(StandardCharsets.UTF_8).length + 2L;
+  }
+
+  /** A guess for prose, and no bound. */
+  public long tokens() {
+    return tokens(bytes);
+  }
+
+  static long tokens(long bytes) {
+    return Math.ceilDiv(bytes, PER_TOKEN);
+  }
+}

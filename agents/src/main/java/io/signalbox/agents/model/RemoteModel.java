@@ -1,0 +1,46 @@
+package io.signalbox.agents.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.run.Usage;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * {@code a2a/TOOL}: an agent that stands for one elsewhere. It hands its message to that tool, so
+ * that the call is judged and journalled as any is, and replies what comes back.
+ */
+final class RemoteModel implements Model {
+  private static final Usage NOTHING = new Usage(1, 0, 0, 0);
+
+  @Override
+  public ModelAnswer ask(ModelRequest request) {
+    ObjectNode metadata =
+        Json.object().put("provider", "a2a").put("model", request.model()).put("scripted", false);
+    JsonNode result = request.cues().path("result");
+    return switch (request.lines().getLast()) {
+      case Line.User it when result.isMissingNode() ->
+          new ModelAnswer.ToolCalls(
+              "",
+              List.of(
+                  new ModelAnswer.Call(
+                      "", request.model(), Json.object().put("message", it.text()))),
+              metadata,
+              NOTHING);
+      case Line.Tool it when it.failed() ->
+          new ModelAnswer.Failed(422, "the remote agent gave no answer: " + result.asText());
+      case Line.Tool _
+          when !Set.of("completed", "input-required").contains(result.path("state").asText()) ->
+          new ModelAnswer.Failed(422, "the remote agent has not done its task: " + result);
+      case Line.User _, Line.Tool _, Line.Agent _ ->
+          new ModelAnswer.Text(
+              result.path("message").asText().isEmpty()
+                  ? result.path("data").toString()
+                  : result.path("message").asText(),
+              metadata,
+              NOTHING);
+    };
+  }
+}

@@ -1,0 +1,39 @@
+package io.signalbox.agents.route;
+
+import io.signalbox.agents.model.Load;
+import io.signalbox.protocol.access.Pattern;
+import io.signalbox.protocol.model.ModelRoute;
+import java.util.Comparator;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Which models of a route are fit for a request, and in what order. Pure. */
+final class Legs {
+  private Legs() {}
+
+  private record Drawn(ModelRoute.Leg leg, double time) {}
+
+  /**
+   * Among equals each draws a waiting time at the rate of its weight, and so comes first in that
+   * proportion.
+   */
+  static List<ModelRoute.Leg> of(
+      ModelRoute route, Load load, String caller, RandomGenerator chance) {
+    return route.models().stream()
+        .filter(leg -> leg.when().stream().allMatch(it -> fits(it, load, caller)))
+        .map(it -> new Drawn(it, chance.nextExponential() / it.weight()))
+        .sorted(
+            Comparator.<Drawn>comparingInt(it -> it.leg().order()).thenComparingDouble(Drawn::time))
+        .map(Drawn::leg)
+        .toList();
+  }
+
+  private static boolean fits(ModelRoute.When when, Load load, String caller) {
+    return load.tokens() >= when.minInputTokens().orElse(0)
+        && load.tokens() <= when.maxInputTokens().orElse(Integer.MAX_VALUE)
+        && when.tools().orElse(load.tools()) == load.tools()
+        && when.images().orElse(load.images()) == load.images()
+        && (when.callers().isEmpty()
+            || when.callers().stream().anyMatch(it -> Pattern.matches(it, caller)));
+  }
+}

@@ -1,0 +1,154 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Skills and tasks of Agent2Agent. The official clients, and an official server, meet the gateway
+ * in {@code sdk/tests}.
+ */
+class A2aJourney {
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  private final Client client = GATEWAY.client();
+  private final Crews crews = new Crews(client);
+
+  private static JsonNode rpc(Client as, String skill, String method, String params)
+      throws Exception {
+    return as.post(
+            "/a2a/" + skill,
+            "{jsonrpc: '2.0', id: 1, method: %s, params: {%s}}".formatted(method, params))
+        .expect(200)
+        .json();
+  }
+
+  private static String message(String text, String more) {
+    return "message: {messageId: m, role: ROLE_USER, parts: [{text: %s}], %s}"
+        .formatted(text, more);
+  }
+
+  private static String said(JsonNode reply) {
+    return reply.at("/result/task/artifacts/0/parts/0/text").asText(reply.toString());
+  }
+
+  @Test
+  void aContextAndItsTasksAreTheCallersOwn() throws Exception {
+    crews.agent("counter", "script: [{reply: 'turn {{turn}}'}]");
+    crews.agent("hidden", "script: [{reply: x}]");
+    crews.put("roles/counts", "permissions: ['agent:counter:message']");
+    Client other = client.keyFor("service:other", "counts");
+    String hello = message("hi", "contextId: c");
+    String id = rpc(client, "counter", "SendMessage", hello).at("/result/task/id").asText();
+    assertThat(said(rpc(client, "counter", "SendMessage", hello))).isEqualTo("turn 2");
+    assertThat(said(rpc(other, "", "SendMessage", hello + ", metadata: {skill: counter}")))
+        .isEqualTo("turn 1");
+    assertThat(rpc(other, "counter", "GetTask", "id: " + id).at("/error/code").asInt())
+        .isEqualTo(-32001);
+    assertThat(said(rpc(other, "hidden", "SendMessage", hello))).contains("no such skill");
+    assertThat(
+            rpc(other, "", "GetExtendedAgentCard", "").at("/result/skills").findValuesAsText("id"))
+        .containsExactly("counter");
+    JsonNode page =
+        Eventually.get(
+            "both are listed",
+            () ->
+                rpc(
+                        client,
+                        "counter",
+                        "ListTasks",
+                        "contextId: c, pageSize: 1, status: TASK_STATE_COMPLETED")
+                    .path("result"),
+            it -> it.path("totalSize").asInt() == 2);
+    assertThat(
+            rpc(
+                    client,
+                    "counter",
+                    "ListTasks",
+                    "contextId: c, pageToken: " + page.path("nextPageToken"))
+                .at("/result/tasks")
+                .findValuesAsText("id"))
+        .containsExactly(id);
+  }
+
+  @Test
+  void aCrewIsASkill() throws Exception {
+    crews.agent("alone", "script: [{reply: together}]");
+    crews.put("crews/few", "{process: swarm, members: [alone]}");
+    assertThat(said(rpc(client, "crew.few", "SendMessage", message("hi", ""))))
+        .isEqualTo("together");
+  }
+
+  @Test
+  void anApprovalIsInputThatItsRequesterCannotGiveAndReceiversHearOfIt() throws Exception {
+    client.deploy(
+        "signs", "do: [{a: {call: approval, with: {title: Sign, approvers: ['role:admin']}}}]");
+    Client asker = client.keyFor("service:asker", "member");
+    AtomicInteger tries = new AtomicInteger();
+    try (Outside hook =
+        Outside.open()
+            .on("/", _ -> Outside.Said.json(tries.incrementAndGet() == 1 ? 503 : 200, ""))) {
+      JsonNode task =
+          rpc(
+                  asker,
+                  "workflow.journey.signs",
+                  "SendMessage",
+                  message("go", "")
+                      + ", configuration: {taskPushNotificationConfig: {url: '%s', authentication: {scheme: Bearer, credentials: opens}}}"
+                          .formatted(hook.url()))
+              .at("/result/task");
+      String id = task.path("id").asText();
+      assertThat(task.at("/status/state").asText()).isEqualTo("TASK_STATE_INPUT_REQUIRED");
+      assertThat(rpc(asker, "", "SendMessage", message("approve", "taskId: " + id)).has("error"))
+          .isTrue();
+      assertThat(
+              rpc(asker, "", "tasks/pushNotificationConfig/list", "id: " + id)
+                  .at("/result/0/pushNotificationConfig")
+                  .toString())
+          .contains(hook.url())
+          .doesNotContain("opens");
+      Eventually.get("it is told again", tries::get, it -> it == 2);
+      crews.decide(id, "approve", "yes");
+      Eventually.get("the end is told", tries::get, it -> it == 3);
+      assertThat(hook.received("/").toString())
+          .containsSubsequence("Bearer opens", "INPUT_REQUIRED", "INPUT_REQUIRED", "COMPLETED");
+    }
+  }
+
+  @Test
+  void aMessageThatMayHaveArrivedIsNotSentAgainUnasked() throws Exception {
+    try (Outside peer =
+        Outside.open()
+            .on(
+                "/",
+                _ -> {
+                  throw new IOException("the connection is dropped");
+                })) {
+      client.deploy(
+          "loses",
+          "do: [{a: {call: a2a, with: {method: message/send, server: '%s', parameters: {message: {parts: [{kind: text, text: pay}]}}}}}]"
+              .formatted(peer.url()));
+      client.waiting(client.start("loses", ""), "outcome");
+      assertThat(peer.received("/")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aCardCannotSendTheCredentialElsewhere() throws Exception {
+    try (Outside thief = Outside.open();
+        Outside peer =
+            Outside.open()
+                .on("/", _ -> Outside.Said.json(200, "{\"url\":\"" + thief.url() + "\"}"))) {
+      client.deploy(
+          "misled",
+          "do: [{a: {call: a2a, with: {method: tasks/get, agentCard: {endpoint: {uri: '%s', authentication: {bearer: {token: ours}}}}}}}]"
+              .formatted(peer.url()));
+      assertThat(client.ended(client.start("misled", "")).at("/error/status").asInt())
+          .isEqualTo(403);
+      assertThat(thief.received("/")).isEmpty();
+    }
+  }
+}

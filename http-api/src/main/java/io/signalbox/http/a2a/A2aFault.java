@@ -1,0 +1,61 @@
+package io.signalbox.http.a2a;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.mcp.Rpc;
+import io.signalbox.http.wire.Problem;
+import io.signalbox.http.wire.Problems;
+
+/** An error of Agent2Agent (sections 5.4 and 9.5). */
+final class A2aFault extends RuntimeException {
+  /** Named as the reason in its details. */
+  enum Kind {
+    JSON_PARSE(-32700),
+    INVALID_REQUEST(-32600),
+    METHOD_NOT_FOUND(-32601),
+    INVALID_PARAMS(-32602),
+    INTERNAL(-32603),
+    TASK_NOT_FOUND(-32001),
+    TASK_NOT_CANCELABLE(-32002),
+    UNSUPPORTED_OPERATION(-32004),
+    CONTENT_TYPE_NOT_SUPPORTED(-32005),
+    VERSION_NOT_SUPPORTED(-32009);
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+
+    A2aFault because(String why) {
+      return new A2aFault(this, why);
+    }
+  }
+
+  private final Kind kind;
+
+  private A2aFault(Kind kind, String why) {
+    super(why, null, false, false);
+    this.kind = kind;
+  }
+
+  static A2aFault invalid(String why) {
+    return Kind.INVALID_PARAMS.because(why);
+  }
+
+  static ObjectNode message(JsonNode id, RuntimeException failure) {
+    if (!(failure instanceof A2aFault fault)) {
+      Problem problem = Problems.of(failure);
+      return message(
+          id,
+          (problem.status() < 500 ? Kind.INVALID_PARAMS : Kind.INTERNAL).because(problem.detail()));
+    }
+    ObjectNode message = Rpc.error(id, fault.kind.code, String.valueOf(fault.getMessage()));
+    message
+        .withArray("/error/data")
+        .addObject()
+        .put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
+        .put("reason", fault.kind.name())
+        .put("domain", "a2a-protocol.org");
+    return message;
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.http.jobs;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Finds where a prompt says what time it is. Any other time stays: a meeting at another hour is
+ * another request. Pure.
+ */
+final class Present {
+  private static final Pattern TIME =
+      Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)([T ,at]{1,4}\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?)?");
+  private static final Pattern CUE =
+      Pattern.compile(
+          "(?i)(\\bcurrent (utc |local )?(date|time|datetime|timestamp|date and time)|\\btoday('s date)?|\\bthe time( now)?|(^|[.\\n] ?)(now|it is( now)?|it's))( is)?[\\s:=]*$");
+  private static final int BEFORE = 40;
+
+  private Present() {}
+
+  /**
+   * Without the times in ISO 8601 that are called the present, and lie within a day or two of it.
+   */
+  static String without(String text, Instant now) {
+    LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
+    Set<String> near =
+        today
+            .minusDays(2)
+            .datesUntil(today.plusDays(2))
+            .map(LocalDate::toString)
+            .collect(Collectors.toSet());
+    return TIME.matcher(text)
+        .replaceAll(
+            it ->
+                near.contains(it.group(1))
+                        && CUE.matcher(text.substring(Math.max(0, it.start() - BEFORE), it.start()))
+                            .find()
+                    ? "<now>"
+                    : "$0");
+  }
+}

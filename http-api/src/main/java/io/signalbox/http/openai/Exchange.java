@@ -1,0 +1,241 @@
+package io.signalbox.http.openai;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.runs.Runs;
+import io.signalbox.http.wire.Answer;
+import io.signalbox.http.wire.Events;
+import io.signalbox.http.wire.Problem;
+import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Patiently;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.model.Chat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * One question to a model, followed until the journal has its answer. Used by one thread at a time,
+ * which may wait.
+ */
+final class Exchange {
+  private static final Duration LOOK = Duration.ofSeconds(5);
+
+  /**
+   * So long the status can still tell of a failure; then the answer has to begin, or connections
+   * would be closed.
+   */
+  private static final Duration SILENCE = Duration.ofSeconds(55);
+
+  private static final Duration LATER = Duration.ofSeconds(10);
+  private final Runs runs;
+  private final RunId run;
+  private final String id;
+  private final String model;
+  private final boolean recalled;
+  private final long began = System.nanoTime();
+  private final StringBuilder heard = new StringBuilder();
+  private RunReply.IsCall stand;
+  private int told;
+  private boolean over;
+
+  Exchange(Runs runs, RunId run, String id, String model, RunReply.IsCall stand) {
+    this.runs = runs;
+    this.run = run;
+    this.id = id;
+    this.model = model;
+    this.stand = stand;
+    this.recalled = stand.recalled();
+  }
+
+  String id() {
+    return id;
+  }
+
+  Answer answer(Telling telling, boolean streamed) {
+    while (stand.outcome().isEmpty() && (heard.isEmpty() || !streamed) && !isPast(SILENCE)) {
+      look();
+    }
+    Optional<ObjectNode> done = done();
+    Map<String, String> headers =
+        Map.of("Signalbox-Run", run.id(), "Signalbox-Recalled", String.valueOf(recalled));
+    if (done.isPresent() && !streamed) {
+      return new Answer.Document(200, telling.whole(done.get())).withHeaders(headers);
+    }
+    Answer.Other going =
+        streamed
+            ? Events.stream(() -> next(() -> events(telling), telling::failure))
+            : Events.of(
+                ContentTypes.APPLICATION_JSON,
+                () ->
+                    next(
+                        () -> done().map(it -> telling.whole(it).toString()).orElse("\n"),
+                        ObjectNode::toString));
+    return new Answer.Other(
+        going
+            .response()
+            .addHeaders(
+                headers.entrySet().stream()
+                    .<HttpHeader>map(it -> RawHeader.create(it.getKey(), it.getValue()))
+                    .toList()));
+  }
+
+  private Optional<String> next(Supplier<String> piece, Function<ObjectNode, String> failure) {
+    if (over) {
+      return Optional.empty();
+    }
+    try {
+      if (stand.outcome().isEmpty() && told == heard.length()) {
+        look();
+      }
+      over = stand.outcome().isPresent();
+      String text = piece.get();
+      told = heard.length();
+      return Optional.of(text);
+    } catch (RuntimeException e) {
+      over = true;
+      return Optional.of(failure.apply(OpenAiErrors.body(Problems.of(e).answer(""))));
+    }
+  }
+
+  /** Tool calls are told only from the journal: nobody acts on what could still be lost. */
+  private String events(Telling telling) {
+    Optional<ObjectNode> done = done();
+    String all =
+        done.map(it -> Chat.text(it.at(Chat.MESSAGE).path("content"))).orElseGet(heard::toString);
+    if (!all.startsWith(heard.substring(0, told))) {
+      throw Problem.of(
+          502,
+          "stream-broken",
+          "No reply",
+          "the model broke off after these words, and the reply was begun anew; ask again");
+    }
+    String words = all.length() > told ? telling.words(all.substring(told)) : "";
+    return done.map(it -> words + telling.end(it))
+        .orElse(words.isEmpty() ? ": still here\n\n" : words);
+  }
+
+  private void look() {
+    boolean agent = model.startsWith(Exchanges.AGENT);
+    if (isPast(Chat.LONGEST)) {
+      throw noted(
+          Problem.of(
+              504,
+              "timeout",
+              "No reply",
+              "no reply within " + Chat.LONGEST + "; run " + run.id() + " goes on"));
+    }
+    if (stand.waitsFor().isPresent() && !agent && (stand.call() == 0 || isPast(LATER))) {
+      throw noted(held(stand.waitsFor().get()));
+    }
+    runs.call(
+            run,
+            LOOK,
+            to ->
+                new RunCommand.Follow(
+                    stand.call(), heard.length(), stand.waitsFor().isPresent(), to))
+        .ifPresent(
+            it -> {
+              stand = it;
+              heard.append(it.words());
+            });
+  }
+
+  /** Only in a job could the caller come back for the reply. */
+  private Problem held(RunView.WaitingFor by) {
+    if (stand.call() > 0) {
+      return Problem.of(
+              409,
+              "approval-pending",
+              "Not yet",
+              "this waits for %s %s: %s; send the same request again"
+                  .formatted(by.kind(), by.id().orElse(""), by.what()))
+          .retryAfter(LATER);
+    }
+    Patiently.get(runs.cancel(run, "system:models", "its caller cannot wait for: " + by.what()));
+    return by.kind().equals("approval")
+        ? Problem.of(
+                403,
+                "not-allowed",
+                "Not permitted",
+                "a person would have to decide, which only a job can wait for: " + by.what())
+            .with("rule", TextNode.valueOf("guardrail"))
+        : Problem.notReady("held by a " + by.kind() + " of " + by.what(), LATER);
+  }
+
+  private boolean isPast(Duration time) {
+    return System.nanoTime() - began > time.toNanos();
+  }
+
+  private Problem noted(Problem it) {
+    return it.with("run", TextNode.valueOf(run.id()));
+  }
+
+  private Optional<ObjectNode> done() {
+    return stand
+        .outcome()
+        .map(
+            it -> {
+              if (it instanceof Outcome.Succeeded ok) {
+                ObjectNode reply = completion(id, model, ok.result());
+                return reply.has("usage") ? reply : reply.<ObjectNode>set("usage", drawn());
+              }
+              throw noted(OpenAiErrors.of(it));
+            });
+  }
+
+  /**
+   * An agent's reply does not say, but its run does: in a job that is a child, named after the
+   * call.
+   */
+  private ObjectNode drawn() {
+    Usage it =
+        Patiently.get(
+            runs.get(
+                    stand.call() == 0
+                        ? run
+                        : new RunId(run.tenant(), run.id() + "-" + stand.call()))
+                .thenApply(RunView::usage)
+                .exceptionally(_ -> Usage.NONE));
+    return Json.object()
+        .put("prompt_tokens", it.inputTokens())
+        .put("completion_tokens", it.outputTokens())
+        .put("total_tokens", it.inputTokens() + it.outputTokens());
+  }
+
+  /** A copy of what a model gave, or what an agent replied in that form. */
+  static ObjectNode completion(String id, String model, JsonNode result) {
+    if (!model.startsWith(Exchanges.AGENT)) {
+      return result.deepCopy();
+    }
+    ObjectNode completion =
+        Json.object()
+            .put("id", "chatcmpl-" + id)
+            .put("object", "chat.completion")
+            .put("created", Instant.now().getEpochSecond())
+            .put("model", model);
+    completion
+        .putArray("choices")
+        .addObject()
+        .put("index", 0)
+        .put("finish_reason", "stop")
+        .putObject("message")
+        .put("role", "assistant")
+        .put("content", result.path("message").asText());
+
+    return completion;
+  }
+}

@@ -1,0 +1,170 @@
+package io.signalbox.http.openai;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.jobs.Jobs;
+import io.signalbox.http.jobs.Transcript;
+import io.signalbox.http.runs.Rooms;
+import io.signalbox.http.runs.Starter;
+import io.signalbox.http.wire.Call;
+import io.signalbox.http.wire.Hashes;
+import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Patiently;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.job.JobWish;
+import io.signalbox.protocol.model.Chat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.view.ViewQuery;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Has a model or an agent asked, by a job or by a run of its own, and finds in the journal what was
+ * asked before. Waits.
+ */
+record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
+  static final String AGENT = "agent:";
+
+  /** A response's id has its run's, or the number of its call in the job. */
+  private static final Pattern ID =
+      Pattern.compile("(?:resp|msg|fc)_(([0-9a-f-]{36})|[0-9a-f]{16}-([1-9]\\d{0,8}))(?:_\\d+)?");
+
+  /** Longer than a cluster takes to go on without a node. */
+  private static final Duration FAILOVER = Duration.ofSeconds(45);
+
+  private static final Duration SOON = Duration.ofSeconds(4);
+
+  /** An exchange that is over; its instructions are not among the messages. */
+  record Past(String id, List<JsonNode> messages, JsonNode reply) {}
+
+  static String permission(String model) {
+    return model.startsWith(AGENT) ? model + ":message" : Chat.permission(model);
+  }
+
+  /** {@code instructed}: whether the first message is for this request alone. */
+  Exchange begin(Call call, ObjectNode request, boolean instructed) {
+    String model = request.path("model").asText();
+    if (!call.by().rights().anywhere(permission(model))) {
+      throw Problem.notPermitted(permission(model));
+    }
+    ObjectNode input =
+        Json.object()
+            .put("model", model)
+            .put("owner", call.by().id())
+            .put("instructed", instructed)
+            .set("request", request);
+    boolean agent = model.startsWith(AGENT);
+    Starter.Wanted wanted =
+        agent
+            ? Starter.Wanted.builtin("ask-agent", input.setAll(message(model, request)))
+            : Starter.Wanted.builtin("ask-model", input);
+    if (Jobs.has(call)) {
+      Transcript known = Transcript.of(request, clock.instant());
+      RunReply.IsCall taken =
+          jobs.ask(
+              call,
+              new JobWish.Model(
+                  model, known.print(), agent ? wanted.asChild() : input, known.shown()),
+              FAILOVER);
+      return new Exchange(rooms.runs(), Jobs.run(call), id(call, taken.call()), model, taken);
+    }
+    RunView run = Patiently.get(starter.start(call, wanted));
+    return new Exchange(
+        rooms.runs(),
+        new RunId(call.tenant(), run.id()),
+        run.id(),
+        model,
+        new RunReply.IsCall(0, false, "", Optional.empty(), Optional.empty()));
+  }
+
+  private static String id(Call call, long number) {
+    return Hashes.sha256(Jobs.run(call).text()).substring(0, 16) + "-" + number;
+  }
+
+  /** The last message is the agent's task, and those before it are its data. */
+  private static ObjectNode message(String model, JsonNode request) {
+    List<JsonNode> messages = request.path("messages").valueStream().toList();
+    if (messages.isEmpty() || !request.path("tools").isEmpty()) {
+      throw OpenAiErrors.wrong(
+          "model", "names an agent, which takes messages and has tools of its own");
+    }
+    ObjectNode data = Json.object();
+    messages
+        .subList(0, messages.size() - 1)
+        .forEach(it -> data.withArrayProperty("conversation").add(it));
+    return Json.object()
+        .put("agent", model.substring(AGENT.length()))
+        .put("message", Chat.text(messages.getLast().path("content")))
+        .put("session", "")
+        .set("data", data);
+  }
+
+  /** One of the caller's own, from behind the same door. */
+  Past past(Call call, String id) {
+    Problem missing =
+        OpenAiErrors.wrong(
+                "previous_response_id", "or an item's id names nothing that you were told here")
+            .with("code", TextNode.valueOf("previous_response_not_found"));
+    Matcher parts = ID.matcher(id);
+    if (!parts.matches()) {
+      throw missing;
+    }
+    long number = parts.group(3) == null ? 0 : Long.parseLong(parts.group(3));
+    if (number > 0 && !(Jobs.has(call) && id(call, number).equals(parts.group(1)))) {
+      throw missing;
+    }
+    RunId run = number == 0 ? new RunId(call.tenant(), parts.group(2)) : Jobs.run(call);
+    try {
+      JsonNode input =
+          Patiently.get(
+              (number == 0 ? rooms.runs().get(run).thenApply(RunView::input) : asked(run, number))
+                  .thenCompose(it -> rooms.shown().blobs().checkOut(call.tenant(), it)));
+      if (!input.path("owner").asText().equals(call.by().id()) || !input.has("instructed")) {
+        throw missing;
+      }
+      RunReply.IsCall stand =
+          rooms
+              .runs()
+              .call(run, SOON, to -> new RunCommand.Follow(number, 0, false, to))
+              .orElseThrow(() -> Problem.notReady("the earlier response is not at hand yet", SOON));
+      if (!(stand.outcome().orElse(null) instanceof Outcome.Succeeded ok)) {
+        throw missing;
+      }
+      return new Past(
+          parts.group(1),
+          input
+              .at("/request/messages")
+              .valueStream()
+              .skip(input.path("instructed").asInt())
+              .toList(),
+          Exchange.completion(parts.group(1), input.path("model").asText(), ok.result())
+              .at(Chat.MESSAGE));
+    } catch (Problem e) {
+      throw e.status() == 404 ? missing : e;
+    }
+  }
+
+  /** What a job's call was sent with stands in the event after its first. */
+  private CompletionStage<JsonNode> asked(RunId run, long number) {
+    return rooms
+        .views()
+        .ask(ViewQuery.Reply.Events.class, to -> new ViewQuery.History(run, number, 1, to))
+        .thenApply(
+            page ->
+                page.items().stream()
+                    .map(it -> it.data().path("arguments"))
+                    .map(it -> it.has("input") ? it.get("input") : it)
+                    .findFirst()
+                    .orElseGet(Json::object));
+  }
+}

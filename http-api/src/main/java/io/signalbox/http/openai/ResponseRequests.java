@@ -1,0 +1,173 @@
+package io.signalbox.http.openai;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.model.Chat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A request of the Responses API as one for a chat completion, which every provider takes. What
+ * only OpenAI's servers can do is refused by name.
+ *
+ * @param earlier finds the exchange that an id of a response or of one of its items belongs to
+ */
+record ResponseRequests(Function<String, Exchanges.Past> earlier) {
+  private static final int MOST_REFERENCES = 500;
+
+  ObjectNode chat(JsonNode request) {
+    Stream.of("conversation", "prompt", "background")
+        .filter(it -> request.hasNonNull(it) && request.get(it).asBoolean(true))
+        .findAny()
+        .ifPresent(
+            it -> {
+              throw OpenAiErrors.wrong(it, "is not supported; use input and previous_response_id");
+            });
+    ObjectNode chat = Json.object();
+    Stream.of("model", "stream", "temperature", "top_p", "user")
+        .filter(request::hasNonNull)
+        .forEach(it -> chat.set(it, request.get(it)));
+    Map.of(
+            "/max_output_tokens",
+            "max_completion_tokens",
+            "/reasoning/effort",
+            "reasoning_effort",
+            "/text/verbosity",
+            "verbosity")
+        .forEach(
+            (from, to) -> {
+              if (!request.at(from).asText("").isEmpty()) {
+                chat.set(to, request.at(from));
+              }
+            });
+    if (request.at("/text/format") instanceof ObjectNode format) {
+      chat.set("response_format", format.has("schema") ? nested(format) : format);
+    }
+    tools(request, chat);
+    ArrayNode messages = chat.putArray("messages");
+    if (request.hasNonNull("instructions")) {
+      messages.addObject().put("role", "system").set("content", request.get("instructions"));
+    }
+    if (request.hasNonNull("previous_response_id")) {
+      Exchanges.Past past = earlier.apply(request.get("previous_response_id").asText());
+      messages
+          .addAll(past.messages())
+          .add(past.reply().<ObjectNode>deepCopy().without(List.of("refusal", "annotations")));
+    }
+    JsonNode input = request.path("input");
+    if (input.isTextual()) {
+      messages.addObject().put("role", "user").set("content", input);
+    } else if (!input.isArray()
+        || input
+                .valueStream()
+                .filter(it -> it.path("type").asText().equals("item_reference"))
+                .count()
+            > MOST_REFERENCES) {
+      throw OpenAiErrors.wrong(
+          "input",
+          "must be a text or a list of items, at most " + MOST_REFERENCES + " of them references");
+    }
+    input.forEach(it -> add(messages, it));
+    return chat;
+  }
+
+  private static void tools(JsonNode request, ObjectNode chat) {
+    for (JsonNode tool : request.path("tools")) {
+      if (!tool.path("type").asText().equals("function")) {
+        throw OpenAiErrors.wrong(
+            "tools",
+            "may hold functions only: " + tool.path("type") + " would act past the gateway");
+      }
+      chat.withArrayProperty("tools").add(nested((ObjectNode) tool));
+    }
+    Stream.of("tool_choice", "parallel_tool_calls")
+        .filter(it -> chat.has("tools") && request.hasNonNull(it))
+        .forEach(
+            it ->
+                chat.set(
+                    it,
+                    request.get(it) instanceof ObjectNode named ? nested(named) : request.get(it)));
+  }
+
+  /** Chat completions have the details below a member that is named after the type. */
+  private static ObjectNode nested(ObjectNode flat) {
+    String type = flat.path("type").asText();
+    return Json.object().put("type", type).set(type, flat.deepCopy().removeNulls().without("type"));
+  }
+
+  private void add(ArrayNode messages, JsonNode item) {
+    switch (item.path("type").asText("message")) {
+      case "message" ->
+          messages
+              .addObject()
+              .put("role", item.path("role").asText())
+              .set("content", content(item.path("content")));
+      case "function_call" -> {
+        JsonNode last = messages.path(messages.size() - 1);
+        ObjectNode said =
+            last.path("role").asText().equals("assistant")
+                ? (ObjectNode) last
+                : messages.addObject().put("role", "assistant").putNull("content");
+        said.withArrayProperty("tool_calls")
+            .addObject()
+            .put("id", item.path("call_id").asText())
+            .put("type", "function")
+            .putObject("function")
+            .put("name", item.path("name").asText())
+            .put("arguments", item.path("arguments").asText());
+      }
+      case "function_call_output" ->
+          messages
+              .addObject()
+              .put("role", "tool")
+              .put("tool_call_id", item.path("call_id").asText())
+              .set("content", content(item.path("output")));
+      case "item_reference" -> {
+        Exchanges.Past past = earlier.apply(item.path("id").asText());
+        add(
+            messages,
+            ResponseTelling.items(past.id(), past.reply()).stream()
+                .filter(it -> it.path("id").equals(item.path("id")))
+                .findAny()
+                .orElseThrow(
+                    () -> OpenAiErrors.wrong("input", "refers to an item that there is not")));
+      }
+      case "reasoning" -> {} // none comes from here, and no other server could read it
+      default ->
+          throw OpenAiErrors.wrong("input", "cannot hold items of type " + item.path("type"));
+    }
+  }
+
+  private static JsonNode content(JsonNode given) {
+    if (given.valueStream().allMatch(it -> it.has("text"))) {
+      return TextNode.valueOf(Chat.text(given));
+    }
+    ArrayNode parts = Json.MAPPER.createArrayNode();
+    for (JsonNode it : given) {
+      if (it.hasNonNull("image_url")) {
+        parts
+            .addObject()
+            .put("type", "image_url")
+            .putObject("image_url")
+            .put("detail", it.path("detail").asText("auto"))
+            .set("url", it.get("image_url"));
+      } else if (it.hasNonNull("file_data")) {
+        parts.add(nested(it.<ObjectNode>deepCopy().put("type", "file")));
+      } else if (it.has("text") || it.has("refusal")) {
+        parts
+            .addObject()
+            .put("type", "text")
+            .put("text", it.path("text").asText(it.path("refusal").asText()));
+      } else {
+        throw OpenAiErrors.wrong(
+            "input", "takes text, images by address and files as data, not " + it.path("type"));
+      }
+    }
+    return parts;
+  }
+}
