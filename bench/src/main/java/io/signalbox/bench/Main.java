@@ -11,6 +11,7 @@ import io.signalbox.bench.kit.Options;
 import io.signalbox.bench.kit.WrongUsage;
 import io.signalbox.bench.listen.ListenBench;
 import io.signalbox.bench.memory.MemoryBench;
+import io.signalbox.bench.model.ModelBench;
 import io.signalbox.bench.partitions.PartitionsBench;
 import io.signalbox.bench.quota.QuotaBench;
 import io.signalbox.bench.rolling.RollingBench;
@@ -33,6 +34,7 @@ public final class Main {
               Map.entry("agents", new AgentsBench()),
               Map.entry("crews", new CrewsBench()),
               Map.entry("memory", new MemoryBench()),
+              Map.entry("model", new ModelBench()),
               Map.entry("crash", new CrashBench()),
               Map.entry("failover", new FailoverBench()),
               Map.entry("fairness", new FairnessBench()),

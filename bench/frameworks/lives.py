@@ -1,0 +1,78 @@
+"""Lives of an example agent, each a process of its own.
+
+Each is forked from one that has imported the framework and done nothing else, so that no kill is spent on the imports.
+"""
+
+import asyncio
+import importlib
+import json
+import os
+import runpy
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import traceback
+from collections.abc import Callable
+from pathlib import Path
+
+from packages import EXAMPLES, QUIET, python
+
+OVER = "\n-- over --\n"
+LONGEST = 120
+
+
+class Lives:
+    def __init__(self, framework: str) -> None:
+        command = [python(EXAMPLES / framework), Path(__file__), EXAMPLES / framework / "agent.py"]
+        self.parent = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env={**os.environ, **QUIET})
+        self.asking = threading.Lock()
+
+    def live(self, environment: dict[str, str], dies: Callable[[], bool]) -> str | None:
+        """What the agent printed, or None where it got SIGKILL because `dies` said so."""
+        assert self.parent.stdin and self.parent.stdout
+        with tempfile.NamedTemporaryFile() as output:
+            with self.asking:
+                print(json.dumps([output.name, environment]), file=self.parent.stdin, flush=True)
+                process = int(self.parent.stdout.readline())
+            end = time.monotonic() + LONGEST
+            try:
+                while OVER not in (said := Path(output.name).read_text(errors="replace")) and time.monotonic() < end:
+                    if dies():
+                        return None
+                    time.sleep(0.02)
+                return said
+            finally:
+                os.kill(process, signal.SIGKILL)
+
+    def close(self) -> None:
+        self.parent.communicate(timeout=60)
+
+
+def serve(example: str) -> None:
+    main = runpy.run_path(example)["main"]
+    for late in ("openai.resources", "mcp"):
+        importlib.import_module(late)
+    # no child is waited for, so its number stays its own until it is killed
+    for line in sys.stdin:
+        output, environment = json.loads(line)
+        if child := os.fork():
+            print(child, flush=True)
+            continue
+        signal.alarm(2 * LONGEST)
+        os.environ.update(environment)
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+        os.dup2(os.open(output, os.O_WRONLY), 1)
+        os.dup2(1, 2)
+        try:
+            asyncio.run(main())
+        except BaseException:
+            traceback.print_exc()
+        print(OVER, flush=True)
+        os._exit(0)
+
+
+if __name__ == "__main__":
+    serve(sys.argv[1])

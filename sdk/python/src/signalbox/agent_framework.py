@@ -1,0 +1,25 @@
+"""A job's tools for Microsoft Agent Framework."""
+
+import asyncio
+from typing import Any
+
+from agent_framework import Content, FunctionTool
+from agent_framework.exceptions import UserInputRequiredException
+
+from .jobs import Job, Tool
+
+
+def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
+    """With `interrupt` an approval is one of the response's `user_input_requests`. Run the agent again once it is decided in Signalbox."""
+
+    def wrapped(tool: Tool) -> FunctionTool:
+        async def call(**arguments: Any) -> str:
+            result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=interrupt)
+            if result.approval:
+                wanted = Content.from_function_call(result.approval, tool.name, arguments=arguments)
+                raise UserInputRequiredException([Content.from_function_approval_request(result.approval, wanted)])
+            return result.text
+
+        return FunctionTool(name=tool.name, description=tool.description, input_model=tool.parameters, func=call)
+
+    return [wrapped(it) for it in job.tools()]

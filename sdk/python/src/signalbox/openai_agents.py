@@ -1,0 +1,36 @@
+"""A job's tools for the OpenAI Agents SDK."""
+
+import asyncio
+import json
+from typing import Any
+
+from agents.tool_context import ToolContext
+
+from agents import FunctionTool
+
+from .jobs import Job, Tool
+
+
+def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
+    """With `interrupt` an approval is one of the run's `interruptions`. Approving that only goes on: Signalbox has the decision."""
+
+    def wrapped(tool: Tool) -> FunctionTool:
+        done: dict[str, str] = {}
+
+        async def waits(_: object, arguments: dict[str, Any], call_id: str) -> bool:
+            # only the call itself shows whether policies want a person
+            result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=True)
+            if not result.approval:
+                done[call_id] = result.text
+            return bool(result.approval)
+
+        async def call(context: ToolContext[Any], arguments: str) -> str:
+            if context.tool_call_id in done:
+                return done.pop(context.tool_call_id)
+            return (await asyncio.to_thread(job.call, tool.name, json.loads(arguments or "{}"))).text
+
+        return FunctionTool(
+            tool.name, tool.description, tool.parameters, call, strict_json_schema=False, needs_approval=waits if interrupt else False
+        )
+
+    return [wrapped(it) for it in job.tools()]

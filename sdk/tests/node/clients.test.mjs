@@ -1,0 +1,66 @@
+// The official clients for Node, and the SDK. Started by test_sdks.py, which has the gateway and the scripted model.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Message, TaskState } from '@a2a-js/sdk'
+import { ClientFactory, DefaultAgentCardResolver, JsonRpcTransportFactory } from '@a2a-js/sdk/client'
+import { createOpenAI } from '@ai-sdk/openai'
+import { embed, generateText, stepCountIs, streamText } from 'ai'
+import OpenAI from 'openai'
+import { Client, data, job } from 'signalbox'
+import { tools } from 'signalbox/ai'
+
+const { SIGNALBOX_URL: url, SIGNALBOX_KEY: apiKey, ADMIN_KEY: key } = process.env
+const CLEAR = 'Line is clear.'
+const all = async (stream) => { const got = []; for await (const it of stream) got.push(it); return got }
+
+for (const baseURL of [`${url}/v1`, `${url}/jobs/node/v1`]) {
+  test(`openai at ${baseURL}`, async () => {
+    const client = new OpenAI({ baseURL, apiKey, maxRetries: 0 })
+    const chat = { model: 'm', messages: [{ role: 'user', content: 'Hello' }] }
+    assert.equal(await client.chat.completions.stream(chat).finalContent(), CLEAR)
+    assert.equal((await client.chat.completions.create(chat)).usage.total_tokens, 100)
+    const first = await client.responses.stream({ model: 'm', input: 'Good day' }).finalResponse()
+    assert.equal((await client.responses.create({ model: 'm', input: 'Sure?', previous_response_id: first.id })).output_text, CLEAR)
+    assert.deepEqual((await client.embeddings.create({ model: 'e', input: 'abc' })).data[0].embedding, [0.5, 3])
+    await assert.rejects(client.chat.completions.create({ ...chat, model: 'nobody/m' }), { status: 404, code: 'model_not_found' })
+  })
+
+  test(`ai at ${baseURL}`, async () => {
+    const provider = createOpenAI({ baseURL, apiKey })
+    for (const model of [provider('gpt-4o'), provider.chat('gpt-4o')]) {
+      const messages = [{ role: 'user', content: 'Hello' }]
+      const first = streamText({ model, messages, onError: ({ error }) => assert.fail(error) })
+      assert.equal((await all(first.textStream)).join(''), CLEAR)
+      const second = await generateText({ model, messages: [...messages, ...(await first.response).messages, ...messages] })
+      assert.deepEqual([second.text, second.usage.totalTokens], [CLEAR, 100])
+    }
+    assert.deepEqual((await embed({ model: provider.embedding('e'), value: 'ab' })).embedding, [0.5, 2])
+  })
+}
+
+test('an approval is a request of the AI SDK, and the job waits for it', async () => {
+  const admin = new Client({ key })
+  const messages = [{ role: 'user', content: 'Settle the return of order vercel.' }]
+  const work = async (it) => streamText({ model: createOpenAI(it.model)('gpt-4o'), tools: await tools(it, { interrupt: true }), messages, stopWhen: stepCountIs(9) })
+  await job('vercel', async (it) => {
+    const paused = await work(it)
+    const { approvalId } = (await paused.content).find(({ type }) => type === 'tool-approval-request')
+    data(await admin.api.POST('/v1/approvals/{id}/decisions', { params: { path: { id: [...it.interrupted.values()][0] } }, body: { decision: 'approve' } }))
+    messages.push(...(await paused.response).messages, { role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] })
+  })
+  assert.match(await job('vercel', async (it) => (await work(it)).text), /settled/)
+  assert.equal((await all(admin.events('vercel.job'))).at(-1).type, 'workflow.completed')
+  await assert.rejects(job('vercel', work), { status: 409 })
+})
+
+test('@a2a-js/sdk asks, answers, streams and cancels', async () => {
+  const fetchImpl = (to, init) => fetch(to, { ...init, headers: { ...init?.headers, Authorization: `Bearer ${key}` } })
+  const clients = new ClientFactory({ transports: [new JsonRpcTransportFactory({ fetchImpl })], cardResolver: new DefaultAgentCardResolver({ fetchImpl }) })
+  const client = await clients.createFromUrl(`${url}/a2a/workflow.desk.asks/`)
+  const said = (text, taskId) => ({ message: Message.fromJSON({ messageId: crypto.randomUUID(), role: 'ROLE_USER', taskId, parts: [{ text }] }) })
+  const task = await client.sendMessage(said('Go'))
+  assert.equal(task.status.state, TaskState.TASK_STATE_INPUT_REQUIRED)
+  assert.deepEqual((await all(client.sendMessageStream(said('4', task.id)))).map((it) => it.payload.$case), ['task', 'artifactUpdate', 'statusUpdate'])
+  assert.equal((await client.getTask({ id: task.id })).artifacts[0].parts[0].content.value, 'Track 4')
+  assert.equal((await client.cancelTask({ id: (await client.sendMessage(said('Go'))).id })).status.state, TaskState.TASK_STATE_CANCELED)
+})

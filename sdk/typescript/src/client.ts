@@ -1,0 +1,83 @@
+import { EventSourceParserStream } from 'eventsource-parser/stream'
+import createClient, { type Client as Api } from 'openapi-fetch'
+import type { components, paths } from './schema.js'
+
+export type HistoryEvent = components['schemas']['HistoryEvent']
+
+export interface Options {
+  /** SIGNALBOX_URL unless given. */
+  url?: string
+  /** SIGNALBOX_KEY unless given. */
+  key?: string
+  /** Milliseconds for which the gateway may be away; a minute unless given. */
+  patience?: number
+}
+
+/** The gateway said no. `problem` is its document (RFC 9457), or an error of JSON-RPC. */
+export class SignalboxError extends Error {
+  constructor(readonly status: number, readonly problem: { detail?: string; message?: string }) {
+    super(problem.detail ?? problem.message ?? `the gateway answered ${status}`)
+  }
+}
+
+/** What a request of `Client.api` gave; throws a SignalboxError for a status other than 2xx. */
+export function data<T>(reply: { data?: T; error?: unknown; response: Response }): T {
+  if (!reply.response.ok) throw new SignalboxError(reply.response.status, reply.error ?? {})
+  return reply.data as T
+}
+
+const LONGEST = 120_000
+const pause = (): Promise<void> => new Promise((go) => setTimeout(go, 1000))
+
+/** Requests are sent again while the gateway is away. A POST acts once however often it is sent. */
+export class Client {
+  readonly url: string
+  readonly key: string
+  /** The whole HTTP API, typed by its OpenAPI document. */
+  readonly api: Api<paths>
+  readonly #patience: number
+
+  constructor({ url = process.env.SIGNALBOX_URL ?? 'http://127.0.0.1:7420', key = process.env.SIGNALBOX_KEY, patience = 60_000 }: Options = {}) {
+    if (!key) throw new Error('give a key, or set SIGNALBOX_KEY')
+    this.url = url.replace(/\/$/, '')
+    this.key = key
+    this.#patience = patience
+    this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#send(request) })
+  }
+
+  /** Each event of the run's history once, live until the run ends, across restarts of the gateway. */
+  async *events(id: string, after = 0): AsyncGenerator<HistoryEvent> {
+    for (;;) {
+      const headers = { Accept: 'text/event-stream', 'Last-Event-ID': String(after) }
+      const stream = data(await this.api.GET('/v1/runs/{id}/history', { params: { path: { id } }, headers, parseAs: 'stream' }))
+      try {
+        for await (const message of stream?.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream()) ?? []) {
+          const event = JSON.parse(message.data) as HistoryEvent
+          after = event.seq
+          yield event
+        }
+      } catch (broken) {
+        if (broken instanceof SyntaxError) throw broken
+      }
+      const { endedAt } = data(await this.api.GET('/v1/runs/{id}', { params: { path: { id } } }))
+      const rest = data(await this.api.GET('/v1/runs/{id}/history', { params: { path: { id }, query: { after, limit: 1 } } }))
+      if (endedAt && typeof rest === 'object' && rest.items.length === 0) return
+      await pause()
+    }
+  }
+
+  async #send(request: Request): Promise<Response> {
+    if (request.method === 'POST' && !request.url.startsWith(`${this.url}/jobs/`) && !request.headers.has('Idempotency-Key')) {
+      request.headers.set('Idempotency-Key', crypto.randomUUID())
+    }
+    for (const end = Date.now() + this.#patience; ; await pause()) {
+      try {
+        const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, AbortSignal.timeout(LONGEST)]) })
+        if (response.status !== 503 || Date.now() > end) return response
+        await response.body?.cancel()
+      } catch (away) {
+        if (request.signal.aborted || Date.now() > end) throw away
+      }
+    }
+  }
+}
