@@ -10,6 +10,7 @@ import io.signalbox.agents.session.SessionSettings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +37,10 @@ class AgentsSettingsTest {
     ModelsSettings models = settings.models();
     assertThat(models.maxInFlight()).isEqualTo(64);
     assertThat(models.maxAnswerBytes()).isEqualTo(8L * 1024 * 1024);
-    assertThat(models.anthropic().keyVariable()).isEqualTo("ANTHROPIC_API_KEY");
-    assertThat(models.ollama().timeout()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(Objects.requireNonNull(models.providers().get("anthropic")).at().keyVariable())
+        .isEqualTo("ANTHROPIC_API_KEY");
+    assertThat(Objects.requireNonNull(models.providers().get("ollama")).at().timeout())
+        .isEqualTo(Duration.ofMinutes(5));
   }
 
   @Test
@@ -69,11 +72,16 @@ class AgentsSettingsTest {
     ModelsSettings models = settings.models();
     assertThat(models.maxInFlight()).isEqualTo(6);
     assertThat(models.maxAnswerBytes()).isEqualTo(2048);
-    assertThat(models.openai().baseUrl()).isEqualTo(URI.create("http://127.0.0.1:1/v1"));
-    assertThat(models.openai().apiKey()).contains("hush-hush");
-    assertThat(models.openai().timeout()).isEqualTo(Duration.ofSeconds(7));
-    assertThat(models.anthropic().baseUrl().getPort()).isEqualTo(2);
-    assertThat(models.ollama().baseUrl().getPort()).isEqualTo(3);
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().baseUrl())
+        .isEqualTo(URI.create("http://127.0.0.1:1/v1"));
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().apiKey())
+        .contains("hush-hush");
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().timeout())
+        .isEqualTo(Duration.ofSeconds(7));
+    assertThat(Objects.requireNonNull(models.providers().get("anthropic")).at().baseUrl().getPort())
+        .isEqualTo(2);
+    assertThat(Objects.requireNonNull(models.providers().get("ollama")).at().baseUrl().getPort())
+        .isEqualTo(3);
     assertThat(models.prices().byModel())
         .containsExactly(Map.entry("openai/gpt-5.1-mini", new Price(0.25, 2)));
     assertThat(settings.toString()).doesNotContain("hush-hush");

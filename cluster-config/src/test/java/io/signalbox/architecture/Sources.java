@@ -14,8 +14,8 @@ import java.util.Set;
 final class Sources {
   private static final Set<String> LEFT_OUT = Set.of("target", "node_modules", "dist", "data");
 
-  /** What the console's build writes among its sources. */
-  private static final String MADE = "schema.d.ts";
+  /** What the builds of console and SDK write among their sources. */
+  private static final Set<String> MADE = Set.of("schema.d.ts", "schema.ts");
 
   private Sources() {}
 
@@ -36,7 +36,8 @@ final class Sources {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             for (String ending : endings) {
-              if (file.toString().endsWith("." + ending) && !file.endsWith(MADE)) {
+              if (file.toString().endsWith("." + ending)
+                  && MADE.stream().noneMatch(file::endsWith)) {
                 found.add(file);
               }
             }

@@ -3,8 +3,13 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobWish;
 import io.signalbox.protocol.job.Want;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -31,13 +36,25 @@ class JobsJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          MODEL.settings() + "\nsignalbox.runtime.runs { snapshot-every = 3, idle = 1s }");
+          MODEL.settings()
+              + "\nsignalbox.runtime.runs { snapshot-every = 3, idle = 1s }\n"
+              + contentKey());
 
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
   private final String name = "t" + UUID.randomUUID().toString().substring(0, 8);
   private final AtomicInteger paid = new AtomicInteger();
   private final AtomicInteger asked = new AtomicInteger();
+
+  private static String contentKey() {
+    try {
+      Path key = Files.writeString(Files.createTempFile("content", ".key"), "ab".repeat(32));
+      key.toFile().deleteOnExit();
+      return "signalbox.runtime.erasure.key-file = \"" + key + "\"";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   @AfterAll
   static void close() {
@@ -338,5 +355,67 @@ class JobsJourney {
                 .response()
                 .body())
         .containsSubsequence("notifications/progress", "\"isError\":false", JobWish.NOT_YET);
+  }
+
+  @Test
+  void aCallWithoutAModelHearsThatItWasRejected() throws Exception {
+    tool("approvers: ['role:admin'],");
+    Visiting code = life("");
+    Want want = new Want("", name, Json.object());
+    waits(List.of(code.call(want, 1)));
+    crews.decide(code.run(), "reject", "never");
+    assertThat(code.call(want, 1)).contains("never");
+  }
+
+  @Test
+  void aRequestThatAGuardrailHoldsIsAnsweredOnceAPersonLetsItPass() throws Exception {
+    crews.put(
+        "guardrails/" + name,
+        "{approvers: ['role:admin'], checks: [{detector: words, any: [delicate], 'on': [input], action: ask}]}");
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      client
+          .post("/v1/chat/completions", "{model: m, messages: [{role: user, content: delicate}]}")
+          .expect(403);
+      client.send("PUT", "/jobs/" + name, "").expect(200);
+      var first = threads.submit(() -> life("delicate").ask());
+      client.waiting(name + ".job", "approval");
+      assertThat(asked).hasValue(0);
+      crews.decide(name + ".job", "approve", "fine");
+      first.get();
+      assertThat(life("delicate").think()).hasSize(1);
+      assertThat(asked).hasValue(1);
+    } finally {
+      client.send("DELETE", "/v1/guardrails/" + name, "").expect(204);
+    }
+  }
+
+  @Test
+  void theAuditLogNamesWhoeverCalledAToolInAJob() throws Exception {
+    life("pay").step();
+    JsonNode entries =
+        Eventually.get(
+            "the call is in the log",
+            () -> client.get("/v1/audit?run=" + name + ".job").expect(200).json(),
+            it -> it.findValuesAsText("action").contains("tool.allow"));
+    assertThat(entries.findValuesAsText("actor").stream().distinct())
+        .singleElement()
+        .asString()
+        .doesNotStartWith("agent:");
+  }
+
+  @Test
+  void whatWasSaidInAJobCanBeErased() throws Exception {
+    life("Confidential").step();
+    life("Confidential").step();
+    client.post("/v1/runs/" + name + ".job/cancel", "{}").expect(202);
+    assertThat(client.history(name + ".job").toString()).contains("Confidential");
+    Eventually.get(
+        "it is erased",
+        () -> {
+          client.post("/v1/audit/erasures", "{runs: [%s.job], reason: asked}".formatted(name));
+          return client.history(name + ".job").toString();
+        },
+        it -> !it.contains("Confidential") && !it.contains("payment 1"));
+    life("Confidential").ask().expect(409);
   }
 }

@@ -41,6 +41,9 @@ final class Wire {
     this.http =
         HttpClient.newBuilder()
             .version(Version.HTTP_1_1)
+            .executor(
+                Runnable
+                    ::run) // nothing that reads an answer waits, and each hop between threads costs
             .followRedirects(Redirect.NEVER)
             .connectTimeout(timeout)
             .build();

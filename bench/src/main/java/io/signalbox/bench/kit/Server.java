@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A gateway as a process of its own, with the launcher's Java flags and start-up cache, and room
@@ -71,6 +72,9 @@ public final class Server implements AutoCloseable {
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Dfile.encoding=UTF-8"));
+    Stream.of(System.getProperty("signalbox.flags", "").split(" "))
+        .filter(it -> !it.isEmpty())
+        .forEach(command::add);
     if (!CACHE.isEmpty()) {
       command.add("-XX:AOTCache=" + CACHE);
     }

@@ -33,7 +33,7 @@ public final class ModelBench implements Bench {
  "usage":{"prompt_tokens":130,"completion_tokens":4,"total_tokens":134}}"""
           .getBytes(StandardCharsets.UTF_8);
 
-  /** Calls a second that every peer keeps up with. */
+  /** Calls a second at which the machine is mostly idle. */
   private static final int GENTLE = 50;
 
   private record Row(String through, int offered, int answered, double p50Ms, double p99Ms) {}

@@ -9,9 +9,15 @@ import io.signalbox.bench.kit.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The gateway: each step a granted, journalled call of the built-in tool {@code echo}. */
 final class Ours {
@@ -27,6 +33,11 @@ final class Ours {
   private final Map<Integer, ObjectNode> levels = new LinkedHashMap<>();
 
   private final Postgres postgres;
+  private final List<Stretch> stretches = new ArrayList<>();
+
+  /** The time of one level, its runs, and what the database counted meanwhile. */
+  private record Stretch(
+      int callers, Instant from, Instant to, double runs, Map<String, Long> database) {}
 
   private Ours(Postgres postgres) {
     this.postgres = postgres;
@@ -47,12 +58,27 @@ final class Ours {
         ours.level(server, base, callers, plan);
       }
     }
+    if (record.isPresent()) {
+      ours.count(record.get());
+    }
     return ours.levels;
+  }
+
+  private void count(Path recording) throws IOException {
+    for (Stretch it : stretches) {
+      ObjectNode each = Objects.requireNonNull(levels.get(it.callers())).putObject("perRun");
+      Stream.of(Counts.ofServer(recording, it.from(), it.to()), it.database())
+          .flatMap(all -> new TreeMap<>(all).entrySet().stream())
+          .filter(count -> count.getValue() / it.runs() >= 0.05)
+          .forEach(count -> each.put(count.getKey(), Level.tenth(count.getValue() / it.runs())));
+    }
   }
 
   private void level(Server server, Postgres.Base base, int callers, RunsBench.Plan plan)
       throws IOException, InterruptedException {
     long[] before = journal(base);
+    Map<String, Long> counted = Counts.ofDatabase(base);
+    Instant from = Instant.now();
     Duration serverBefore = server.processorTime();
     Duration databaseBefore = postgres.processorTime();
     long checkpoint = base.numbers("select coalesce(max(number), 0) from audit_checkpoint")[0];
@@ -63,6 +89,9 @@ final class Ours {
     long[] after = journal(base);
     long gap = base.numbers(GAP + checkpoint + ") made")[0];
     double runs = Math.max(1, after[2] - before[2]);
+    Map<String, Long> more = Counts.ofDatabase(base);
+    more.replaceAll((name, now) -> now - counted.getOrDefault(name, 0L));
+    stretches.add(new Stretch(callers, from, Instant.now(), runs, more));
     Level level = Level.of(figures);
     Progress.say(
         String.format(

@@ -38,6 +38,21 @@ final class Table {
                 text.append(
                     String.format(
                         Locale.ROOT, "%-22s %.2f%n", ratio.getKey(), ratio.getValue().asDouble())));
+    result
+        .path("ours")
+        .forEachEntry(
+            (callers, level) ->
+                level
+                    .path("perRun")
+                    .forEachEntry(
+                        (what, count) ->
+                            text.append(
+                                String.format(
+                                    Locale.ROOT,
+                                    "a run, %s at once: %10.1f %s%n",
+                                    callers,
+                                    count.asDouble(),
+                                    what))));
     return text.toString();
   }
 

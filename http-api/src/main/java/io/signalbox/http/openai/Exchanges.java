@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -78,13 +79,26 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
               FAILOVER);
       return new Exchange(rooms.runs(), Jobs.run(call), id(call, taken.call()), model, taken);
     }
-    RunView run = Patiently.get(starter.start(call, wanted));
+    // who wants no words on the way is spared a question to the run, where the model is quick
+    RunView begun =
+        Patiently.get(
+            starter.found(
+                call, wanted, Optional.of(SOON).filter(_ -> !request.path("stream").asBoolean())));
+    RunId run = new RunId(call.tenant(), begun.id());
+    Optional<Outcome> done =
+        begun
+            .output()
+            .map(
+                it ->
+                    new Outcome.Succeeded(
+                        Patiently.get(rooms.shown().blobs().checkOut(call.tenant(), it)),
+                        Usage.NONE));
     return new Exchange(
         rooms.runs(),
-        new RunId(call.tenant(), run.id()),
+        run,
         run.id(),
         model,
-        new RunReply.IsCall(0, false, "", Optional.empty(), Optional.empty()));
+        new RunReply.IsCall(0, false, "", done, Optional.empty()));
   }
 
   private static String id(Call call, long number) {

@@ -74,7 +74,8 @@ public final class Starter {
         : found(call, wanted, limit);
   }
 
-  private CompletionStage<RunView> found(Call call, Wanted wanted, Optional<Duration> limit) {
+  /** The same for a caller that counts its connection as lasting by itself. */
+  public CompletionStage<RunView> found(Call call, Wanted wanted, Optional<Duration> limit) {
     return rooms
         .catalog()
         .ask(

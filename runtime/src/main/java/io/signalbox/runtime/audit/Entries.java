@@ -134,7 +134,8 @@ final class Entries {
   private static Optional<Entry> told(Place at, String run, JsonNode fact, String startedBy) {
     String name = fact.path("fact").asText();
     String session = fact.path("session").asText();
-    String actor = session.isEmpty() ? startedBy : agent(session);
+    // the calls of a job have a session without an agent
+    String actor = session.replace("|", "").isEmpty() ? startedBy : agent(session);
     String rule = fact.path("rule").asText();
     String tool = fact.path("tool").asText();
     return switch (name) {

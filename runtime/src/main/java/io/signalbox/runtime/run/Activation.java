@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import java.time.Instant;
@@ -92,8 +91,6 @@ public record Activation(
    */
   public record Asked(
       SessionId session, String callId, String tool, JsonNode arguments, Optional<Told> told) {
-    @JsonCreator
-    public Asked {}
 
     Asked(SessionId session, String callId, String tool, JsonNode arguments) {
       this(session, callId, tool, arguments, Optional.empty());

@@ -130,16 +130,19 @@ record JobCalls(RunState state, List<Activation> all) {
     }
     return wanting(it -> it.fits(wish.called(), wish.arguments()))
         .map(reply -> wanted(stem, reply, wish, reads))
+        .or(() -> open(stem).findFirst())
         // a model that asks in plain words: reading anew after each reply does no harm
         .orElseGet(
             () ->
-                reads
-                    ? unspent(
-                        stem + "r" + replies().findFirst().map(Activation::id).orElse(0L),
-                        Integer.MAX_VALUE,
-                        false)
-                    : unspent(
-                        stem + 0, replies().findAny().isPresent() ? 0 : Integer.MAX_VALUE, false));
+                stem
+                    + (reads ? "r" + replies().findFirst().map(Activation::id).orElse(0L) : "0.0"));
+  }
+
+  private Stream<String> open(String stem) {
+    return all.stream()
+        .filter(Hops::open)
+        .map(it -> it.asked().orElseThrow().callId())
+        .filter(it -> it.startsWith(stem));
   }
 
   private static Want closest(Activation reply, JobWish.Tool wish) {
@@ -181,18 +184,10 @@ record JobCalls(RunState state, List<Activation> all) {
             .filter(it -> named(it).filter(call -> told(call).last() > since).isEmpty())
             .findFirst();
     // whatever a transcript says, nobody can have seen the result of a call that is still open
-    Stream<Activation> open =
-        all.stream()
-            .filter(it -> Hops.open(it) && it.asked().orElseThrow().callId().startsWith(stem));
+
     return unasked
         .filter(it -> named(it).isPresent())
-        .or(
-            () ->
-                open.filter(
-                        it ->
-                            unasked.isEmpty() || !names.contains(it.asked().orElseThrow().callId()))
-                    .findFirst()
-                    .map(it -> it.asked().orElseThrow().callId()))
+        .or(() -> open(stem).filter(it -> unasked.isEmpty() || !names.contains(it)).findFirst())
         .or(() -> unasked)
         .orElseGet(names::getLast);
   }

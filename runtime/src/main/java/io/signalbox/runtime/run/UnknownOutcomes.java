@@ -148,13 +148,7 @@ final class UnknownOutcomes {
   }
 
   private static boolean writes(Work.Calling call) {
-    return switch (call.kind()) {
-      case TOOL -> call.tool().map(it -> it.risk() != Risk.READ).orElse(true);
-      case HTTP -> !WebCalls.reads(call.arguments());
-      case OPENAPI, PROCESS -> true;
-      case A2A -> A2a.acts(call.arguments().path("method").asText());
-      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
-    };
+    return call.kind() == CallKind.HTTP ? !WebCalls.reads(call.arguments()) : matters(call);
   }
 
   /** Whether doing it twice is more than doing it once. */

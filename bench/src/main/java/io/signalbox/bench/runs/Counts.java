@@ -1,0 +1,105 @@
+package io.signalbox.bench.runs;
+
+import io.signalbox.bench.kit.Postgres;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+
+/**
+ * What one run takes: from a flight recording by room and by kind of work, and from the database's
+ * own statistics by table.
+ */
+final class Counts {
+  private static final Pattern ROOM =
+      Pattern.compile(
+          "io\\.signalbox\\.(runtime\\.run\\.entity|runtime\\.\\w+|boot\\.database|agents|http)\\..*");
+  private static final String TABLES =
+      """
+  select 'rows written to ' || relname, n_tup_ins + n_tup_upd + n_tup_del from pg_stat_user_tables
+  union all select 'commits', xact_commit from pg_stat_database where datname = current_database()
+  union all select 'bytes of write-ahead log', wal_bytes from pg_stat_wal
+  """;
+
+  private Counts() {}
+
+  /** So far; the database tells them up to a second late. */
+  static Map<String, Long> ofDatabase(Postgres.Base base) throws IOException {
+    try (Connection c = base.connect()) {
+      return Sql.all(c, TABLES, row -> Map.entry(row.getString(1), row.getLong(2))).stream()
+          .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    } catch (SQLException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /** Samples between two times; each belongs to the innermost room on its stack. */
+  static Map<String, Long> ofServer(Path recording, Instant from, Instant to) throws IOException {
+    Map<String, Long> counts = new TreeMap<>();
+    try (RecordingFile file = new RecordingFile(recording)) {
+      while (file.hasMoreEvents()) {
+        RecordedEvent it = file.readEvent();
+        if (it.getStartTime().isAfter(from) && it.getStartTime().isBefore(to)) {
+          switch (it.getEventType().getName()) {
+            case "jdk.CPUTimeSample" ->
+                counts.merge(
+                    "µs in " + room(it),
+                    it.getDuration("samplingPeriod").toNanos() / 1000,
+                    Long::sum);
+            case "jdk.ObjectAllocationSample" ->
+                counts.merge("bytes allocated in " + room(it), it.getLong("weight"), Long::sum);
+            case "jdk.GCPhasePause" ->
+                counts.merge("µs in the collector", it.getDuration().toNanos() / 1000, Long::sum);
+            default -> {}
+          }
+        }
+      }
+    }
+    return counts;
+  }
+
+  private static String room(RecordedEvent sample) {
+    return Stream.ofNullable(sample.getStackTrace())
+        .flatMap(it -> it.getFrames().stream())
+        .flatMap(it -> room(it.getMethod().getType().getName()).stream())
+        .findFirst()
+        .orElse("actors and threads");
+  }
+
+  private static Optional<String> room(String type) {
+    return Optional.of(ROOM.matcher(type))
+        .filter(Matcher::matches)
+        .map(it -> it.group(1))
+        .or(
+            () ->
+                Map.of(
+                        "io.signalbox.protocol.journal.",
+                        "serialization",
+                        "io.signalbox.protocol.blob.",
+                        "weighing values",
+                        "kamon.",
+                        "metrics",
+                        "org.apache.pekko.persistence.",
+                        "Pekko Persistence",
+                        "org.apache.pekko.stream.",
+                        "Pekko HTTP",
+                        "org.apache.pekko.cluster.",
+                        "Pekko Sharding")
+                    .entrySet()
+                    .stream()
+                    .filter(it -> type.startsWith(it.getKey()))
+                    .map(Map.Entry::getValue)
+                    .findAny());
+  }
+}
