@@ -1707,8 +1707,9 @@ paths:
         "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/chat/completions:
-    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    parameters: [{$ref: "#/components/parameters/Job"}]
     post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobChatCompletion
       summary: A chat completion, from the journal where the job has had this request
       tags: [jobs]
@@ -1717,8 +1718,9 @@ paths:
         "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/responses:
-    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    parameters: [{$ref: "#/components/parameters/Job"}]
     post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobResponse
       summary: A response, from the journal where the job has had this request
       tags: [jobs]
@@ -1727,8 +1729,9 @@ paths:
         "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/embeddings:
-    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+    parameters: [{$ref: "#/components/parameters/Job"}]
     post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobEmbeddings
       summary: Embeddings, from the journal where the job has had this request
       tags: [jobs]
