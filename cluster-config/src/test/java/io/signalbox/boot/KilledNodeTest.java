@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
+import io.signalbox.journey.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +63,7 @@ class KilledNodeTest {
 
   @Test
   void theRunsOfAKilledNodeGoOnElsewhere() throws Exception {
-    String port = Integer.toString(freePorts());
+    String port = Integer.toString(Ports.forThreeNodes());
     try (NodeProcess one = node(port, 1);
         NodeProcess two = node(port, 2);
         NodeProcess three = node(port, 3)) {
@@ -104,31 +103,5 @@ class KilledNodeTest {
 
   private static boolean completed(JsonNode run) {
     return run.path("status").asText().equals("completed");
-  }
-
-  /** A port such that it and the next two are free just now. */
-  private static int freePorts() throws IOException {
-    for (int tries = 0; tries < 50; tries++) {
-      try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-          ServerSocket second = next(first, 1);
-          ServerSocket third = next(first, 2)) {
-        if (second.isBound() && third.isBound() && first.getLocalPort() < 60_000) {
-          return first.getLocalPort();
-        }
-      }
-    }
-    throw new IOException("no three free ports in a row");
-  }
-
-  private static ServerSocket next(ServerSocket first, int step) throws IOException {
-    ServerSocket socket = new ServerSocket();
-    try {
-      socket.bind(
-          new java.net.InetSocketAddress(
-              InetAddress.getLoopbackAddress(), first.getLocalPort() + step));
-    } catch (java.net.BindException e) {
-      System.getLogger("ports").log(System.Logger.Level.DEBUG, "taken", e);
-    }
-    return socket;
   }
 }

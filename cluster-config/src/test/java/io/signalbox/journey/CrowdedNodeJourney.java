@@ -3,7 +3,9 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -44,11 +46,24 @@ class CrowdedNodeJourney {
         "sleeper",
         """
         do:
-          - fill: {set: {items: '${ [range(8000) | {}] }'}}
+          - fill: {set: {items: '${ [range(.n) | {}] }'}}
           - rest: {wait: {seconds: 3}}
           - count: {set: {n: '${ .items | length }'}}
         """);
-    assertThat(counts("sleeper")).containsOnly(8000);
+    // each is smaller than those that wait already: the largest would fault if it were still at
+    // work
+    Map<String, Integer> sizes = new HashMap<>();
+    for (int n = 8700; n >= 8000; n -= 100) {
+      String run = client.start("sleeper", "input: {n: " + n + "}");
+      Eventually.get(
+          "it has filled its list",
+          () -> client.get("/v1/runs/" + run).json().path("status").asText(),
+          it -> !it.equals("running"));
+      sizes.put(run, n);
+    }
+    for (var run : sizes.entrySet()) {
+      assertThat(client.completed(run.getKey()).at("/output/n").asInt()).isEqualTo(run.getValue());
+    }
   }
 
   @Test

@@ -116,7 +116,7 @@ class DatabaseFaultJourney {
     client
         .put(
             "/v1/tools/" + tool,
-            "{kind: http, description: Acts, risk: write, config: {method: post, url: '%s/%s'}}"
+            "{kind: http, description: Acts, risk: write, timeout: PT5M, config: {method: post, url: '%s/%s'}}"
                 .formatted(outside.url(), tool))
         .expect(201);
   }

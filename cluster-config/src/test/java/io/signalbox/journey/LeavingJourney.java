@@ -5,14 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.Outside.Said;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,7 +23,7 @@ class LeavingJourney {
   @Test
   void whatANodeHadBegunIsSettledWhenItLeavesAndInDoubtWhenItStandsStill() throws Exception {
     Path data = Folder.make("leaving");
-    int port = freePort();
+    int port = Ports.forThreeNodes();
     try (Outside outside = Outside.open();
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2);
@@ -150,30 +145,5 @@ class LeavingJourney {
         Integer.toString(index),
         "--db-url",
         LiveGateway.address(DATABASE));
-  }
-
-  /** A port such that it, the next two, and those for between the nodes are free just now. */
-  private static int freePort() throws IOException {
-    Random random = new Random();
-    for (int tries = 0; tries < 100; tries++) {
-      int port = 20_000 + random.nextInt(12_000);
-      boolean free = true;
-      for (int i = 0; i < 3; i++) {
-        free &= free(port + i) && free(port + 10_000 + i);
-      }
-      if (free) {
-        return port;
-      }
-    }
-    throw new IOException("no free ports in a row");
-  }
-
-  private static boolean free(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
   }
 }

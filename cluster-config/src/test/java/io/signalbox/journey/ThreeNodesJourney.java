@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.Outside.Said;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,7 +36,7 @@ class ThreeNodesJourney {
   @Test
   void theRunsAndSessionsOfAKilledNodeGoOnElsewhere() throws Exception {
     Path data = Folder.make("three");
-    int port = freePorts();
+    int port = Ports.forThreeNodes();
     CountDownLatch gate = new CountDownLatch(1);
     try (Outside outside = Outside.open().on("/slow", _ -> slowly(gate));
         ServerProcess one = node(data, port, 1);
@@ -117,29 +112,5 @@ class ThreeNodesJourney {
               call: agent
               with: {agent: talker, message: Look, session: '${ "s-\\(.n)" }'}
         """);
-  }
-
-  /** A port such that it, the next two, and those for between the nodes are free just now. */
-  private static int freePorts() throws IOException {
-    long seed = System.nanoTime();
-    Random random = new Random(seed);
-    for (int tries = 0; tries < 100; tries++) {
-      int port = 20_000 + random.nextInt(12_000);
-      if (free(port, port + 1, port + 2, port + 10_000, port + 10_001, port + 10_002)) {
-        return port;
-      }
-    }
-    throw new IOException("no free ports, seed " + seed);
-  }
-
-  private static boolean free(int... ports) {
-    for (int port : ports) {
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      } catch (IOException taken) {
-        return false;
-      }
-    }
-    return true;
   }
 }

@@ -110,7 +110,8 @@ public final class Nodes implements AutoCloseable {
 
   private static int freePort(int size) throws IOException {
     for (int tries = 0; tries < 100; tries++) {
-      int port = 20_000 + ThreadLocalRandom.current().nextInt(12_000);
+      // with BETWEEN still below 32 768, from where outgoing connections take theirs
+      int port = 20_000 + ThreadLocalRandom.current().nextInt(2_700);
       boolean free = true;
       for (int i = 0; i < size; i++) {
         free &= free(port + i) && free(port + BETWEEN + i);
