@@ -138,7 +138,7 @@ public final class Gateway implements AutoCloseable {
               system,
               store.database(),
               Assembly.Settings.from(config, key, Optional.of(store.gateway())),
-              Metrics.start(whole));
+              Metrics.start(whole, system.getWhenTerminated()));
       Vitals.watch(system);
       URI address = rooms.serve();
       CompletableFuture<Done> drained = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package io.signalbox.boot.telemetry;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.module.MetricReporter;
@@ -14,9 +15,9 @@ public final class Metrics {
 
   /**
    * Begins to collect, and to send if a collector is named; the supplier gives the metrics as
-   * Prometheus text.
+   * Prometheus text, until {@code end}.
    */
-  public static Supplier<String> start(Config config) {
+  public static Supplier<String> start(Config config, CompletionStage<?> end) {
     PrometheusReporter reporter = new PrometheusReporter("kamon.prometheus", config);
     var collector = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     Kamon.initWithoutAttaching(
@@ -29,7 +30,8 @@ public final class Metrics {
       var _ = Kamon.addReporter("otlp-" + UUID.randomUUID(), otlp);
     }
     // a name that is taken is not fed: in tests a process has more than one gateway
-    var _ = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);
+    var registration = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);
+    var _ = end.thenRun(registration::cancel);
     return reporter::scrapeData;
   }
 }

@@ -5,7 +5,9 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import kamon.Kamon;
@@ -33,17 +35,25 @@ public final class Vitals {
               "Runs that wait for a person to settle an unknown outcome")
           .withoutTags();
 
+  /**
+   * Kamon keeps every update for good, so a process registers them once, for its newest gateway.
+   */
+  private static final AtomicReference<Optional<Cluster>> WATCHED =
+      new AtomicReference<>(Optional.empty());
+
   private Vitals() {}
 
   /** Begins to watch; each value is read anew whenever metrics are collected. */
   public static void watch(ActorSystem<?> system) {
-    Cluster cluster = Cluster.get(system);
+    if (WATCHED.getAndSet(Optional.of(Cluster.get(system))).isPresent()) {
+      return;
+    }
     watch(
         Kamon.gauge("signalbox.cluster.members", "Members that are up, as this node sees it"),
-        () -> up(cluster.state()));
+        () -> up(WATCHED.get().orElseThrow().state()));
     watch(
         Kamon.gauge("signalbox.cluster.unreachable", "Members that this node cannot reach"),
-        () -> cluster.state().getUnreachable().size());
+        () -> WATCHED.get().orElseThrow().state().getUnreachable().size());
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
     watch(
         Kamon.gauge(
