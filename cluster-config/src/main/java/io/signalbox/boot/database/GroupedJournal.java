@@ -103,7 +103,12 @@ public final class GroupedJournal extends DefaultJournalDao {
                 .equals("never"));
     Gather.Connections connections = () -> database.source().createConnection();
     Gather.Bounds bounds = new Gather.Bounds(LANES, BATCH, settings.daoConfig().bufferSize());
-    this.writes = new Gather<>(connections, Gather.threads("journal", LANES), bounds, this::write);
+    this.writes =
+        new Gather<>(
+            connections,
+            Gather.behind(serialization.system().dispatcher(), Gather.threads("journal", LANES)),
+            bounds,
+            this::write);
     this.highest =
         new Gather<>(
             connections,

@@ -66,7 +66,8 @@ public final class GroupedSnapshots extends DefaultSnapshotDao {
     this.states =
         new Gather<>(
             () -> database.source().createConnection(),
-            Gather.threads("awake", BOUNDS.lanes()),
+            Gather.behind(
+                serialization.system().dispatcher(), Gather.threads("awake", BOUNDS.lanes())),
             BOUNDS,
             this::states);
   }

@@ -3,18 +3,17 @@ package io.signalbox.runtime.storage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Answers many questions with one statement: what arrives while a statement is under way makes up
@@ -31,9 +30,11 @@ public final class Gather<Q, A> {
   private final Executor threads;
   private final Bounds bounds;
   private final Batch<Q, A> batch;
-  private final Queue<Asked<Q, A>> waiting = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger held = new AtomicInteger();
-  private final AtomicInteger lanes = new AtomicInteger();
+
+  // all below under the lock of waiting
+  private final Queue<Asked<Q, A>> waiting = new ArrayDeque<>();
+  private int lanes;
+  private boolean beginning;
 
   /** Where a connection comes from, in auto-commit mode; it is closed after each batch. */
   @FunctionalInterface
@@ -87,53 +88,59 @@ public final class Gather<Q, A> {
     return threads;
   }
 
+  /**
+   * The same threads, where many ask at once reached by way of the askers' own queue: what stands
+   * in it has asked too by then. So the busier a node is, the fewer and larger its statements are,
+   * and one that has time to spare waits for nothing.
+   */
+  public static Executor behind(Executor askers, Executor threads) {
+    return work -> askers.execute(() -> threads.execute(work));
+  }
+
   /** Fails with what the statement failed with. */
   public CompletionStage<A> ask(Q question) {
-    if (held.incrementAndGet() > bounds.held()) {
-      held.decrementAndGet();
-      return CompletableFuture.failedStage(
-          new RejectedExecutionException("more than " + bounds.held() + " wait for the database"));
-    }
     CompletableFuture<A> answer = new CompletableFuture<>();
-    waiting.add(new Asked<>(question, answer));
-    if (enter()) {
-      threads.execute(this::work);
+    synchronized (waiting) {
+      if (waiting.size() >= bounds.held()) {
+        return CompletableFuture.failedStage(
+            new RejectedExecutionException(
+                "more than " + bounds.held() + " wait for the database"));
+      }
+      waiting.add(new Asked<>(question, answer));
     }
+    begin();
     return answer;
   }
 
-  private boolean enter() {
-    int busy = lanes.get();
-    while (busy < bounds.lanes()) {
-      if (lanes.compareAndSet(busy, busy + 1)) {
-        return true;
+  /** One statement at a time is about to begin: it takes all that has come until it does. */
+  private void begin() {
+    synchronized (waiting) {
+      if (beginning || waiting.isEmpty() || lanes == bounds.lanes()) {
+        return;
       }
-      busy = lanes.get();
+      beginning = true;
+      lanes++;
     }
-    return false;
+    threads.execute(this::work);
   }
 
   private void work() {
-    do {
-      for (List<Asked<Q, A>> next = take(); !next.isEmpty(); next = take()) {
-        answer(next);
-      }
-      lanes.decrementAndGet();
-      // what came between the last look and the leaving must not be left lying
-    } while (!waiting.isEmpty() && enter());
-  }
-
-  private List<Asked<Q, A>> take() {
     List<Asked<Q, A>> taken = new ArrayList<>();
-    while (taken.size() < bounds.batch()) {
-      Asked<Q, A> asked = waiting.poll();
-      if (asked == null) {
-        break;
+    synchronized (waiting) {
+      while (taken.size() < bounds.batch() && !waiting.isEmpty()) {
+        taken.add(waiting.remove());
       }
-      taken.add(asked);
+      beginning = false;
     }
-    held.addAndGet(-taken.size());
-    return taken;
+    begin();
+    try {
+      answer(taken);
+    } finally {
+      synchronized (waiting) {
+        lanes--;
+      }
+      begin();
+    }
   }
 
   private void answer(List<Asked<Q, A>> asked) {

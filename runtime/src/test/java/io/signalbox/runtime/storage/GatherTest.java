@@ -70,13 +70,40 @@ class GatherTest {
 
   @Test
   void noMoreLanesAreOpenedThanAllowed() {
-    Gather<String, Integer> lengths = gather(2, 1, 10);
-    for (String word : List.of("a", "b", "c")) {
-      var _ = lengths.ask(word);
-    }
-    assertThat(started).hasSize(2);
+    List<Integer> offered = new ArrayList<>();
+    Gather<String, String> slow =
+        new Gather<>(
+            GatherTest::connection,
+            started::add,
+            new Gather.Bounds(2, 1, 10),
+            (_, words) -> {
+              offered.add(started.size());
+              runAll(); // while this statement is under way
+              return words;
+            });
+    var answers = List.of(slow.ask("a"), slow.ask("b"), slow.ask("c"));
     runAll();
-    assertThat(statements).hasSize(3);
+    assertThat(offered).as("lanes offered beside each statement").containsExactly(1, 0, 0);
+    assertThat(answers).allMatch(it -> it.toCompletableFuture().isDone());
+  }
+
+  @Test
+  void whatStandsInTheAskersQueueIsPartOfTheStatement() {
+    Deque<Runnable> askers = new ArrayDeque<>();
+    Gather<String, String> words =
+        new Gather<>(
+            GatherTest::connection,
+            Gather.behind(askers::add, Runnable::run),
+            new Gather.Bounds(2, 10, 10),
+            (_, all) -> {
+              statements.add(all);
+              return all;
+            });
+    List.of("a", "b", "c").forEach(word -> askers.add(() -> words.ask(word)));
+    while (!askers.isEmpty()) {
+      askers.poll().run();
+    }
+    assertThat(statements).containsExactly(List.of("a", "b", "c"));
   }
 
   @Test
