@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.wake.Ping;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -49,12 +51,25 @@ class LongJournalTest {
     "vacuum analyze event_journal, entity_head"
   };
 
+  private static final String MANY_RUNS =
+      """
+      insert into run_view select 't', 'old' || i, 'n', 'w', '1', 'd', 'completed', '{}', now(),
+        now(), '[]', false, '', '{}' from generate_series(1, %d) i
+      """
+          .formatted(PAST);
+
+  @BeforeEach
+  void empty() throws SQLException {
+    ask("truncate event_journal, entity_head, audit_entry, audit_node, run_view, wake cascade");
+    ask("update view_offset set xid = '0', ordering = 0, entities = 0");
+  }
+
   @Test
   void theReaderAndTheWakerDoNotReadTheWholeJournal() throws SQLException {
     for (String text : READ_LONG_AGO) {
       ask(text);
     }
-    long before = read();
+    long before = read("event_journal_live");
     try (HikariDataSource pool = pool();
         Views views = new Views(database(pool))) {
       TestProbe<Ping> pings = views.kit().createTestProbe();
@@ -67,17 +82,41 @@ class LongJournalTest {
       views.caughtUp();
     }
     // what a session did is counted at the latest when it ends
-    assertThat(read() - before).isLessThan(PAST);
+    assertThat(read("event_journal_live") - before).isLessThan(PAST);
+  }
+
+  @Test
+  void aReaderThatBeganWithFewRunsDoesNotReadAllOfThemOnceTheyAreMany() throws SQLException {
+    ask("alter table run_view set (autovacuum_enabled = off)");
+    long before = read("run_view");
+    try (HikariDataSource pool = pool();
+        Views views = new Views(database(pool))) {
+      pool.setMaximumPoolSize(1); // plans are kept by connection
+      var _ = views.reader();
+      for (int i = 0; i < 16; i++) {
+        if (i == 13) {
+          ask(MANY_RUNS);
+        }
+        write("run|t|grown" + i);
+        views.caughtUp();
+        write("run|t|grown" + i, 2, Journal.turn(2, RunStatus.COMPLETED, Journal.completed()));
+        views.caughtUp();
+      }
+    }
+    assertThat(read("run_view") - before).isLessThan(PAST);
   }
 
   private static void write(String run) throws SQLException {
-    Turn due = Journal.due(Journal.begin(), Instant.now());
+    write(run, 1, Journal.due(Journal.begin(), Instant.now()));
+  }
+
+  private static void write(String run, long number, Turn turn) throws SQLException {
     var _ =
         DATABASE
             .database()
             .now(
                 connection -> {
-                  Journal.write(connection, run, 1, "turn", due);
+                  Journal.write(connection, run, number, "turn", turn);
                   return 1;
                 });
   }
@@ -95,13 +134,14 @@ class LongJournalTest {
   }
 
   /** Rows or entries of indexes that were looked at so far. */
-  private static long read() throws SQLException {
+  private static long read(String table) throws SQLException {
     return Long.parseLong(
         ask("""
                 select seq_tup_read
                   + (select sum(idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid)
-                from pg_stat_user_tables t where relname = 'event_journal_live'
-                """)
+                from pg_stat_user_tables t where relname = '%s'
+                """
+                .formatted(table))
             .getFirst());
   }
 

@@ -21,7 +21,15 @@ final class Tree {
   /** One entity's last row, as a leaf. */
   static String leaf(Head head) {
     return hash(
-        "leaf\n%d\n%s\n%d\n%s\n".formatted(head.ordinal(), head.id(), head.seq(), head.digest()));
+        "leaf\n"
+            + head.ordinal()
+            + "\n"
+            + head.id()
+            + "\n"
+            + head.seq()
+            + "\n"
+            + head.digest()
+            + "\n");
   }
 
   /** What stands over these, in their order. */

@@ -5,7 +5,6 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.seal.Seal;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +21,6 @@ public final class OpenRows {
   public OpenRows(ContentKeys keys, Connection connection) {
     this.keys = keys;
     this.connection = connection;
-  }
-
-  /** Asks for the keys of many entities at once. */
-  public void expect(Collection<String> persistenceIds) throws SQLException {
-    Map<String, Seal> found = keys.of(connection, persistenceIds);
-    persistenceIds.forEach(id -> known.put(id, Optional.ofNullable(found.get(id))));
   }
 
   public <T extends Stored> T turn(String persistenceId, byte[] payload, Class<T> type)

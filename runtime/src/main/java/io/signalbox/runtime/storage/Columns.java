@@ -35,8 +35,11 @@ public final class Columns {
             .collect(Collectors.joining(", ", "unnest(", ")"));
     try (PreparedStatement statement = connection.prepareStatement(sql.formatted(arrays))) {
       for (int column = 0; column < width; column++) {
-        int at = column;
-        @Nullable Object[] values = rows.stream().map(row -> storable(row[at])).toArray();
+        // as texts, and not as objects, the driver sends them without escaping each
+        @Nullable String[] values = new @Nullable String[rows.size()];
+        for (int row = 0; row < values.length; row++) {
+          values[row] = storable(rows.get(row)[column]);
+        }
         statement.setArray(column + 1, connection.createArrayOf("text", values));
       }
       statement.executeUpdate();

@@ -48,6 +48,14 @@ public final class Sql {
     }
   }
 
+  /**
+   * Until the transaction ends, each statement is planned for its tables as they are. A plan that
+   * was kept from when they were small reads them whole, however they have grown since.
+   */
+  public static void planAnew(Connection c) throws SQLException {
+    update(c, "set local plan_cache_mode = force_custom_plan");
+  }
+
   public static <T> T read(String json, Class<T> type) {
     try {
       return Json.MAPPER.readValue(json, type);

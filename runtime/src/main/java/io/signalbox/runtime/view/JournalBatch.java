@@ -8,11 +8,11 @@ import io.signalbox.protocol.conversation.ConversationTurn;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
+import io.signalbox.protocol.seal.Seal;
 import io.signalbox.runtime.audit.EntryTable;
 import io.signalbox.runtime.audit.Ledger;
 import io.signalbox.runtime.audit.Link;
 import io.signalbox.runtime.seal.ContentKeys;
-import io.signalbox.runtime.seal.OpenRows;
 import io.signalbox.runtime.storage.RecentRows;
 import io.signalbox.runtime.view.WakeProjection.Wake;
 import java.sql.Connection;
@@ -35,6 +35,9 @@ import java.util.stream.Collectors;
 final class JournalBatch {
   private static final String RUN = "turn";
   private static final String SESSION = "session-turn";
+
+  /** So many rows of other nodes come only where this one is behind: all processors parse them. */
+  private static final int MANY = 2000;
 
   private final ViewSettings settings;
   private final Ledger ledger;
@@ -98,7 +101,7 @@ final class JournalBatch {
     SessionList sessions = new SessionList();
     Failures failures = new Failures();
     Map<String, Wake> wakes = new HashMap<>();
-    Map<RunId, RunProjection> runs = new RunTables(connection).load(runs(rows));
+    Map<RunId, RunProjection> runs = runs(connection, rows);
     Map<StoredRow, Turn> turns = turns(connection, rows);
     for (StoredRow row : rows) {
       String id = row.persistenceId();
@@ -179,14 +182,19 @@ final class JournalBatch {
             .ifPresentOrElse(turn -> turns.put(row, turn), () -> unknown.add(row));
       }
     }
-    OpenRows open = new OpenRows(keys, connection);
-    open.expect(
-        unknown.stream()
-            .filter(row -> JournalRow.isClosed(row.payload()))
-            .map(StoredRow::persistenceId)
-            .collect(Collectors.toSet()));
-    for (StoredRow row : unknown) {
-      turns.put(row, row.open(open, Turn.class));
+    Map<String, Seal> seals =
+        keys.of(
+            connection,
+            unknown.stream()
+                .filter(row -> JournalRow.isClosed(row.payload()))
+                .map(StoredRow::persistenceId)
+                .collect(Collectors.toSet()));
+    List<Turn> opened =
+        (unknown.size() < MANY ? unknown.stream() : unknown.parallelStream())
+            .map(row -> row.open(Optional.ofNullable(seals.get(row.persistenceId())), Turn.class))
+            .toList();
+    for (int i = 0; i < opened.size(); i++) {
+      turns.put(unknown.get(i), opened.get(i));
     }
     return turns;
   }
@@ -197,12 +205,20 @@ final class JournalBatch {
         : Optional.empty();
   }
 
-  private static List<RunId> runs(List<StoredRow> rows) {
-    return rows.stream()
-        .filter(row -> row.manifest().equals(RUN))
-        .map(row -> RunId.parse(row.entityId()))
-        .collect(Collectors.toUnmodifiableSet())
-        .stream()
-        .toList();
+  /** As the views show them so far; those that begin in these rows are not looked for. */
+  private static Map<RunId, RunProjection> runs(Connection connection, List<StoredRow> rows)
+      throws SQLException {
+    Map<RunId, RunProjection> runs = new HashMap<>();
+    List<RunId> older = new ArrayList<>();
+    for (StoredRow row : rows) {
+      if (row.manifest().equals(RUN)) {
+        RunId id = RunId.parse(row.entityId());
+        if (runs.putIfAbsent(id, RunProjection.none(id)) == null && row.sequenceNumber() > 1) {
+          older.add(id);
+        }
+      }
+    }
+    runs.putAll(new RunTables(connection).load(older));
+    return runs;
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -88,6 +89,7 @@ final class JournalTable {
       statement.execute(
           "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
               .formatted(settings.statementTimeout().toMillis()));
+      Sql.planAnew(connection);
       try (ResultSet row =
           statement.executeQuery(
               "select entities from view_offset where name = 'views' for update skip locked")) {

@@ -23,8 +23,11 @@ import java.util.stream.Stream;
 final class RunTables {
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<Map<Long, RunLine.Open>> OPEN = new TypeReference<>() {};
-  private static final String AMONG =
-      "(tenant, %s) in (select * from unnest(cast(? as text[]), cast(? as text[])))";
+
+  // a look for each run: as a join it reads the whole table where the statistics are old
+  private static final String EACH =
+      "select v.* from unnest(cast(? as text[]), cast(? as text[])) wanted (tenant, id)"
+          + " cross join lateral (%s offset 0) v";
 
   private final Connection connection;
 
@@ -52,9 +55,9 @@ final class RunTables {
 
   private List<RunLine> lines(List<RunId> ids) throws SQLException {
     String sql =
-        "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
-            + " ended_at, hidden, open from run_view where "
-            + AMONG.formatted("id");
+        EACH.formatted(
+            "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
+                + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id = wanted.id");
     return Rows.all(
         connection,
         sql,
@@ -74,8 +77,9 @@ final class RunTables {
 
   private Map<RunId, Map<String, ApprovalView>> approvals(List<RunId> ids) throws SQLException {
     String sql =
-        "select tenant, body from approval_view where status = 'open' and "
-            + AMONG.formatted("run");
+        EACH.formatted(
+            "select tenant, body from approval_view"
+                + " where status = 'open' and tenant = wanted.tenant and run = wanted.id");
     Map<RunId, Map<String, ApprovalView>> found = new HashMap<>();
     Rows.each(
         connection,

@@ -2,9 +2,9 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.runtime.seal.OpenRows;
+import io.signalbox.protocol.seal.Seal;
 import java.io.UncheckedIOException;
-import java.sql.SQLException;
+import java.util.Optional;
 
 /** One row of the journal as it lies there; the array is the row's own and not to be changed. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -21,9 +21,9 @@ record StoredRow(
   }
 
   /** With its content, where that is not erased. */
-  <T extends Stored> T open(OpenRows rows, Class<T> type) throws SQLException {
+  <T extends Stored> T open(Optional<Seal> seal, Class<T> type) {
     try {
-      return rows.turn(persistenceId, payload, type);
+      return JournalRow.read(payload, type, seal).turn();
     } catch (UncheckedIOException | IllegalArgumentException e) {
       throw new ViewFault("row " + sequenceNumber + " of " + persistenceId + " is unreadable", e);
     }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -178,6 +179,7 @@ public final class ViewActor {
   }
 
   private static Reply lag(Connection connection) throws SQLException {
+    Sql.planAnew(connection);
     return Rows.all(
             connection,
             """
