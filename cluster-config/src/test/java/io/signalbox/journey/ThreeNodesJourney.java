@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +21,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ThreeNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int EACH = 8;
+  private static final int SPREAD = 150;
+  private static final Pattern COMPLETED =
+      Pattern.compile("signalbox_runs_ended_total\\{[^}]*completed[^}]*} (\\d+)");
 
   private static ServerProcess node(Path data, int port, int index) throws Exception {
     return ServerProcess.start(
@@ -49,6 +54,7 @@ class ThreeNodesJourney {
           () -> survivor.get("/v1/cluster").expect(200).json(),
           cluster -> cluster.path("members").size() == 3);
       prepare(survivor, outside);
+      whatIsWaitedForBeginsWhereItWasAsked(nodes);
       List<String> runs = new ArrayList<>();
       for (Client node : nodes) {
         Eventually.get(
@@ -82,6 +88,33 @@ class ThreeNodesJourney {
           cluster -> cluster.path("members").size() == 2);
     }
     Folder.delete(data);
+  }
+
+  private static void whatIsWaitedForBeginsWhereItWasAsked(List<Client> nodes) throws Exception {
+    Client asked = nodes.getFirst();
+    asked.deploy("brief", "do: [{finish: {set: {state: done}}}]");
+    // most shards are placed by these, and the node has more than half its share
+    for (int i = 0; i < SPREAD; i++) {
+      asked.start("brief", "id: spread-" + i);
+    }
+    Eventually.get("all have ended", () -> ended(nodes), count -> count == SPREAD);
+    long here = ended(List.of(asked));
+    assertThat(here).as("runs that nobody waits for are spread").isLessThan(SPREAD / 2);
+    for (int i = 0; i < EACH; i++) {
+      asked.post("/v1/runs?wait=PT20S", "workflow: {namespace: journey, name: brief}").expect(201);
+    }
+    Eventually.get("these have ended too", () -> ended(nodes), count -> count == SPREAD + EACH);
+    assertThat(ended(List.of(asked))).isEqualTo(here + EACH);
+  }
+
+  /** Runs that have completed on these nodes, as their metrics tell. */
+  private static long ended(List<Client> nodes) throws Exception {
+    long sum = 0;
+    for (Client node : nodes) {
+      Matcher count = COMPLETED.matcher(node.get("/metrics").expect(200).response().body());
+      sum += count.find() ? Long.parseLong(count.group(1)) : 0;
+    }
+    return sum;
   }
 
   private static Said slowly(CountDownLatch gate) throws InterruptedException {

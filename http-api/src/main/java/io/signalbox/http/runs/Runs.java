@@ -8,6 +8,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.journal.FreshIds;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.LocalShards;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -42,21 +43,17 @@ public final class Runs {
     this.patience = patience;
   }
 
-  /** The run that gets this id, which was made up just now: nothing is stored of it yet. */
-  public RunId fresh(String tenant, String id) {
-    RunId run = new RunId(tenant, id);
-    // a run that begins on another node may come here soon after, and has rows by then
-    if (isAlone()) {
-      FreshIds.of(Adapter.toClassic(system)).add(RunCommand.KEY.name() + "|" + run.text());
-    }
+  /**
+   * A run with an id that is made up now, so that nothing is stored of it yet.
+   *
+   * @param near whether it should live on this node; all others are spread over the cluster
+   */
+  public RunId fresh(Supplier<RunId> draw, boolean near) {
+    LocalShards shards = LocalShards.of(Adapter.toClassic(system));
+    RunId run = near ? shards.near(draw, Cluster.get(system).state().members().size()) : draw.get();
+    FreshIds fresh = FreshIds.of(Adapter.toClassic(system));
+    shards.shard(run).ifPresent(it -> fresh.add(RunCommand.KEY.name() + "|" + run.text(), it));
     return run;
-  }
-
-  private boolean isAlone() {
-    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
-            .limit(2)
-            .count()
-        == 1;
   }
 
   /** A command that is answered with the run. */

@@ -108,7 +108,7 @@ public final class Starter {
             .id()
             .or(() -> derived.map(RunIds::derived))
             .map(id -> new RunId(call.tenant(), id))
-            .orElseGet(() -> rooms.runs().fresh(call.tenant(), RunIds.fresh(clock.millis())));
+            .orElseGet(() -> fresh(call.tenant(), limit.isPresent()));
     return limit
         .map(it -> rooms.runs().settled(run, order, it))
         .orElseGet(() -> rooms.runs().ask(run, order, RunCommand.Start::new))
@@ -121,5 +121,10 @@ public final class Starter {
                       .orElseGet(() -> rooms.runs().get(run))
                   : CompletableFuture.failedStage(problem);
             });
+  }
+
+  /** One that is waited for is short as a rule, and the way to another node is half its cost. */
+  private RunId fresh(String tenant, boolean awaited) {
+    return rooms.runs().fresh(() -> new RunId(tenant, RunIds.fresh(clock.millis())), awaited);
   }
 }

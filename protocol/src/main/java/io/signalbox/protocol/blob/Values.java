@@ -4,15 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -172,12 +176,39 @@ public final class Values {
         List<Part> parts = new ArrayList<>();
         for (RecordComponent component : components) {
           component.getAccessor().setAccessible(true);
-          parts.add(new Part(component.getAccessor(), mayHold(component.getType())));
+          parts.add(
+              new Part(
+                  component.getAccessor(), mayHold(component.getGenericType(), new HashSet<>())));
         }
         return new Shape(constructor, List.copyOf(parts), parts.stream().anyMatch(Part::mayHold));
       } catch (NoSuchMethodException e) {
         throw new IllegalStateException("a record without its constructor: " + type, e);
       }
+    }
+
+    /**
+     * By what is declared, so that most parts of most records are never looked at.
+     *
+     * @param seen records that are being asked about already
+     */
+    private static boolean mayHold(Type type, Set<Type> seen) {
+      return switch (type) {
+        case ParameterizedType it
+            when it.getRawType() instanceof Class<?> raw && isLookedThrough(raw) ->
+            Arrays.stream(it.getActualTypeArguments()).anyMatch(inner -> mayHold(inner, seen));
+        case Class<?> it when it.isRecord() ->
+            seen.add(it)
+                && Arrays.stream(it.getRecordComponents())
+                    .anyMatch(part -> mayHold(part.getGenericType(), seen));
+        case Class<?> it -> mayHold(it);
+        default -> true;
+      };
+    }
+
+    private static boolean isLookedThrough(Class<?> type) {
+      return type == Optional.class
+          || List.class.isAssignableFrom(type)
+          || Map.class.isAssignableFrom(type);
     }
 
     private static boolean mayHold(Class<?> type) {

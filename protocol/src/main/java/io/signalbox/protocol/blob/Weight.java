@@ -20,7 +20,7 @@ public final class Weight {
   private static final int OBJECT = 150;
   private static final int FIELD = 48;
 
-  private final Set<JsonNode> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<JsonNode> counted = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
   private final boolean claimed;
   private long sum;

@@ -1,16 +1,17 @@
 package io.signalbox.protocol.journal;
 
-import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Entities whose ids were made up on this node a moment ago, so that nothing can be stored of them:
- * they wake up without a question to the database. Only for a node that is alone: an entity that
- * woke up on another one may come here while its mark still stands, and has rows by then.
+ * they wake up without a question to the database. That holds only below the very shard that lived
+ * here before the id was known: any other may have been on another node meanwhile, and the entity
+ * with it.
  */
 public final class FreshIds implements Extension {
   private static final ExtensionId<FreshIds> ID =
@@ -21,12 +22,10 @@ public final class FreshIds implements Extension {
         }
       };
 
-  private static final long NANOS = Duration.ofSeconds(1).toNanos();
-
   /** More than this at once ask the database like all others. */
   private static final int MOST = 10_000;
 
-  private final ConcurrentHashMap<String, Long> made = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, ActorRef<?>> made = new ConcurrentHashMap<>();
 
   private FreshIds() {}
 
@@ -34,17 +33,21 @@ public final class FreshIds implements Extension {
     return ID.get(system);
   }
 
-  /** This entity's id was made up just now. */
-  public void add(String persistenceId) {
+  /** This entity's id was made up just now, and this is the actor of its shard. */
+  public void add(String persistenceId, ActorRef<?> shard) {
     if (made.size() >= MOST) {
       made.clear();
     }
-    made.put(persistenceId, System.nanoTime());
+    made.put(persistenceId, shard);
   }
 
-  /** Whether it was, and nobody has asked before; true once at most. */
+  /** The entity wakes up below this actor; told before {@link #take} is asked. */
+  public void wakes(String persistenceId, ActorRef<?> shard) {
+    made.computeIfPresent(persistenceId, (_, expected) -> expected.equals(shard) ? shard : null);
+  }
+
+  /** Whether nothing can be stored of it; true once at most. */
   public boolean take(String persistenceId) {
-    Long at = made.remove(persistenceId);
-    return at != null && System.nanoTime() - at < NANOS;
+    return made.remove(persistenceId) != null;
   }
 }

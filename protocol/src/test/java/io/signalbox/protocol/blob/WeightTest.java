@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class WeightTest {
@@ -24,6 +26,19 @@ class WeightTest {
       list.addObject().put("n", i);
     }
     assertThat(Weight.of(list)).isGreaterThan(10L * list.toString().length());
+  }
+
+  private record Branch(Optional<Branch> next, Map<String, List<Leaf>> leaves) {}
+
+  private record Leaf(Optional<String> name, Optional<Branch> back, Object anything) {}
+
+  @Test
+  void valuesAreFoundThroughRecordsThatReferToEachOther() {
+    Leaf leaf = new Leaf(Optional.of("a"), Optional.empty(), LARGE);
+    Branch inner = new Branch(Optional.empty(), Map.of("k", List.of(leaf)));
+    Leaf outer =
+        new Leaf(Optional.empty(), Optional.of(new Branch(Optional.of(inner), Map.of())), 1);
+    assertThat(Weight.of(outer)).isBetween(100_000L, 101_000L);
   }
 
   @Test

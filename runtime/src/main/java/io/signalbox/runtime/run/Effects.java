@@ -23,7 +23,11 @@ public final class Effects {
   /** Effects of facts just journalled, given the state before and after them. */
   public static List<Effect> of(
       RunId run, Rulebook rules, List<Fact> facts, RunState before, RunState after) {
-    return facts.stream().flatMap(fact -> of(run, rules, fact, before, after)).toList();
+    List<Effect> effects = new ArrayList<>();
+    for (Fact fact : facts) {
+      of(run, rules, fact, before, after).forEach(effects::add);
+    }
+    return effects;
   }
 
   /** What must be said again after the entity came back: all of it is harmless to repeat. */

@@ -2,13 +2,11 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Weight;
-import io.signalbox.protocol.run.Fact;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.RunState;
 import io.signalbox.runtime.run.Stimulus;
 import io.signalbox.runtime.run.Stimulus.Overgrown.Bound;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -47,10 +45,9 @@ final class Growth {
    *
    * @param whole the state with all values
    * @param resting the same as it stays in memory, with claims
-   * @param facts that led to it
+   * @param more what the facts weigh that led to it
    */
-  Optional<Stimulus.Overgrown> after(RunState whole, RunState resting, List<Fact> facts) {
-    long more = Weight.of(facts);
+  Optional<Stimulus.Overgrown> after(RunState whole, RunState resting, long more) {
     uncounted += more;
     if (uncounted > Math.max(LITTLE, counted / 8)
         || (counted > 0 && System.nanoTime() - countedAt > STALE)) {

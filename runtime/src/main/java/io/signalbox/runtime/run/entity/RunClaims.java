@@ -58,6 +58,9 @@ final class RunClaims {
 
   /** How many of these can be decided together, by what they claim; one at least. */
   int together(List<Stimulus> stimuli) {
+    if (stimuli.size() == 1) {
+      return 1;
+    }
     long sum = 0;
     for (int i = 0; i < stimuli.size(); i++) {
       sum += Checking.claims(stimuli.get(i)).stream().mapToLong(Claim::bytes).sum();

@@ -5,8 +5,10 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Claim;
 import io.signalbox.protocol.definition.Definition;
 import io.signalbox.protocol.journal.EntitySeal;
+import io.signalbox.protocol.journal.FreshIds;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.LocalShards;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
@@ -182,6 +184,7 @@ public final class RunEntity
     this.context = context;
     this.timers = timers;
     this.shard = shard;
+    settleIn();
     this.news = Unjournalled.of(Adapter.toClassic(context.getSystem())).open(run);
     this.doing = new RunDoing(run, parts, context, timers, news);
     this.moves = new RunMoves(run, parts);
@@ -206,6 +209,13 @@ public final class RunEntity
         new RunClaims(
             run.tenant(), parts.blobs(), turn -> seal.close(turn, turn.previous().isEmpty()));
     this.turning = new Turning(run, parts, claims);
+  }
+
+  /** Tells the node where this run's shard lives. */
+  private void settleIn() {
+    ActorRef<?> above = Adapter.toTyped(Adapter.toClassic(context).parent());
+    LocalShards.of(Adapter.toClassic(context.getSystem())).note(run, above);
+    FreshIds.of(Adapter.toClassic(context.getSystem())).wakes(persistenceId().id(), above);
   }
 
   @Override
@@ -772,7 +782,7 @@ public final class RunEntity
               settle(kept, k, rules, facts, decided.owed());
               RunTelemetry.tell(run, kept.state(), written.row().turn(), k.state());
               growth
-                  .after(decided.state(), k.state(), facts)
+                  .after(decided.state(), k.state(), decided.weight())
                   .ifPresent(why -> arrive(why, Optional.empty()));
               goOn(decided.goOn());
             })

@@ -1,8 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.Aside;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +26,6 @@ public final class SlowLane {
   private static final int TURNS = 8;
 
   private static final int MOST = 100_000;
-  private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
 
   private final Map<String, Long> averages = new ConcurrentHashMap<>();
   private final Aside aside;
@@ -88,11 +85,11 @@ public final class SlowLane {
   }
 
   private <T> T timed(String digest, Use use, Supplier<T> turn) {
-    long began = CPU.getCurrentThreadCpuTime();
+    ThreadTime time = ThreadTime.begin();
     try {
       return turn.get();
     } finally {
-      long took = CPU.getCurrentThreadCpuTime() - began;
+      long took = time.took();
       use.add(took);
       if (averages.size() > MOST) {
         averages.clear(); // they begin anew

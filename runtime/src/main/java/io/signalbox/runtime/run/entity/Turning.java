@@ -34,12 +34,14 @@ record Turning(RunId run, RunParts parts, RunClaims claims) {
    *
    * @param written absent where nothing was decided
    * @param state what it leaves, with all values
+   * @param weight of its facts, in bytes
    * @param goOn whether there is more to do at once
    */
   record Decided(
       Optional<RunClaims.Written> written,
       Rulebook rules,
       RunState state,
+      long weight,
       List<Stimulus> heeded,
       List<RunAnswers.Owed> owed,
       boolean goOn) {}
@@ -64,6 +66,7 @@ record Turning(RunId run, RunParts parts, RunClaims claims) {
     List<RunAnswers.Owed> owed = new ArrayList<>();
     Weight weight = new Weight();
     RunState state = claims.whole(kept);
+    long bytes = 0;
     boolean unfinished = false;
     for (Pending p : arrived) {
       var stimulus = claims.whole(p.stimulus());
@@ -76,9 +79,10 @@ record Turning(RunId run, RunParts parts, RunClaims claims) {
       unfinished |= decision.unfinished();
       p.replyTo()
           .ifPresent(to -> owed.add(new RunAnswers.Owed(to, p.stimulus(), decision.refusal())));
+      bytes = weight.plus(decision.facts());
       if (late.getAsBoolean()
           || facts.size() >= bounds.factsPerTurn()
-          || weight.plus(decision.facts()) >= bounds.limits().turnBytes()) {
+          || bytes >= bounds.limits().turnBytes()) {
         break;
       }
     }
@@ -88,6 +92,7 @@ record Turning(RunId run, RunParts parts, RunClaims claims) {
             : Optional.of(claims.written(turnOf(kept, facts, state, now))),
         rules,
         state,
+        bytes,
         heeded,
         owed,
         unfinished);

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.Weight;
 import io.signalbox.runtime.run.Play;
 import io.signalbox.runtime.run.Stimulus;
 import java.util.ArrayList;
@@ -23,14 +24,15 @@ class GrowthTest {
   @Test
   void whatIsHeldOnceCountsOnceHoweverOftenItIsMentioned() {
     Play play = holding(60_000);
-    assertThat(growth(100_000).after(play.state, play.state, play.turns.getFirst().facts()))
+    assertThat(
+            growth(100_000).after(play.state, play.state, Weight.of(play.turns.getFirst().facts())))
         .isEmpty();
   }
 
   @Test
   void moreThanMayBeHeldIsNoticed() {
     Play play = holding(200_000);
-    assertThat(growth(100_000).after(play.state, play.state, List.of()).orElseThrow().bytes())
+    assertThat(growth(100_000).after(play.state, play.state, 0).orElseThrow().bytes())
         .isBetween(200_000L, 210_000L);
   }
 

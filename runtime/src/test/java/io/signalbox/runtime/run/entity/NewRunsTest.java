@@ -1,0 +1,93 @@
+package io.signalbox.runtime.run.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.journal.FreshIds;
+import io.signalbox.protocol.run.LocalShards;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Where a run with a new id begins, and when it need not look for rows. */
+class NewRunsTest {
+  private final ActorTestKit kit =
+      ActorTestKit.create(ConfigFactory.parseString("pekko.cluster.sharding.number-of-shards=12"));
+  private final LocalShards shards = LocalShards.of(kit.system().classicSystem());
+  private final FreshIds fresh = FreshIds.of(kit.system().classicSystem());
+  private int drawn;
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  /** Neighbours have different shards. */
+  private RunId draw() {
+    return new RunId("t", "r" + drawn++);
+  }
+
+  private ActorRef<Object> shard() {
+    return kit.spawn(Behaviors.ignore());
+  }
+
+  @Test
+  void aNodeWithItsShareOfShardsGivesIdsThatLiveInThem() {
+    List<ActorRef<Object>> here = List.of(shard(), shard());
+    here.forEach(it -> shards.note(draw(), it));
+    assertThat(IntStream.range(0, 50).mapToObj(_ -> shards.shard(shards.near(this::draw, 3))))
+        .allSatisfy(it -> assertThat(it.orElseThrow()).isIn(here));
+  }
+
+  @Test
+  void aNodeWithFewShardsTakesAnyIdSoThatMoreArePlaced() {
+    shards.note(draw(), shard());
+    assertThat(shards.near(this::draw, 3)).isEqualTo(new RunId("t", "r1"));
+  }
+
+  @Test
+  void whereNoIdFitsTheDrawingEnds() {
+    shards.note(draw(), shard());
+    RunId elsewhere = draw();
+    assertThat(shards.near(() -> elsewhere, 6)).isEqualTo(elsewhere);
+  }
+
+  @Test
+  void aShardThatHasLeftIsForgotten() {
+    RunId run = draw();
+    ActorRef<Object> shard = shard();
+    shards.note(run, shard);
+    assertThat(shards.shard(run)).contains(shard);
+    kit.stop(shard);
+    kit.createTestProbe()
+        .awaitAssert(
+            Duration.ofSeconds(20),
+            () -> {
+              assertThat(shards.shard(run)).isEmpty();
+              return run;
+            });
+  }
+
+  @Test
+  void aNewRunLooksForNoRowsAtItsFirstAwakeningAlone() {
+    ActorRef<Object> shard = shard();
+    fresh.add("run|t|a", shard);
+    fresh.wakes("run|t|a", shard);
+    assertThat(fresh.take("run|t|a")).isTrue();
+    fresh.wakes("run|t|a", shard);
+    assertThat(fresh.take("run|t|a")).isFalse();
+  }
+
+  @Test
+  void aNewRunWhoseShardWasAwayMeanwhileLooksForItsRows() {
+    fresh.add("run|t|a", shard());
+    fresh.wakes("run|t|a", shard());
+    assertThat(fresh.take("run|t|a")).isFalse();
+  }
+}
