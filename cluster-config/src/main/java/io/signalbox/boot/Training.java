@@ -1,0 +1,127 @@
+package io.signalbox.boot;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+
+/**
+ * Gives the throwaway server from which the launcher makes Java's start-up cache ordinary work to
+ * do. The cache then holds the classes that runs need, and tells the compiler of every later server
+ * what is worth compiling before its first run does (decision 30).
+ */
+public final class Training {
+  private static final String JSON = "application/json";
+  private static final Duration TIME = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final String WORKFLOW =
+      """
+      document: {dsl: '1.0.3', namespace: training, name: order, version: '1.0.0'}
+      do:
+        - note: {call: tool, with: {tool: echo, arguments: {item: '${ .item }', count: '${ .count }'}}}
+        - choose:
+            switch:
+              - few: {when: '${ .count < 3 }', then: confirm}
+              - many: {then: price}
+        - price: {set: {item: '${ .item }', total: '${ .count * 3 }'}}
+        - confirm: {call: tool, with: {tool: echo, arguments: '${ . }'}}
+      """;
+  private static final Map<String, String> GOVERNANCE =
+      Map.of(
+          "/v1/policies/training",
+          """
+          {"rules": [{"id": "notes", "effect": "deny", "tools": ["health"], "when": "arguments.note == ''"}]}""",
+          "/v1/budgets/training",
+          """
+          {"scope": {"tool": "health"}, "limits": {"calls": 100000000}, "period": "P1D"}""",
+          "/v1/guardrails/training",
+          """
+          {"tools": ["health"], "checks": [{"detector": "secret", "on": ["arguments", "result"], "action": "block"}]}""");
+
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final URI server;
+  private final String key;
+
+  private Training(URI server, String key) {
+    this.server = server;
+    this.key = key;
+  }
+
+  /** Takes the server's address and its data folder; fails where a request does. */
+  public static void main(String[] words)
+      throws IOException, InterruptedException, ExecutionException {
+    String key = Files.readString(AdminKey.file(Path.of(words[1]))).strip();
+    new Training(URI.create(words[0]), key).run();
+  }
+
+  private void run() throws IOException, InterruptedException, ExecutionException {
+    send("POST", "/v1/workflows", "application/yaml", WORKFLOW);
+    send("PUT", "/v1/tools/health", JSON, tool());
+    for (Map.Entry<String, String> rule : GOVERNANCE.entrySet()) {
+      send("PUT", rule.getKey(), JSON, rule.getValue());
+    }
+    Callable<Integer> runs = caller("/v1/runs?wait=PT20S", n -> order(n % 6));
+    Callable<Integer> calls =
+        caller("/v1/tools/health/call", n -> "{\"arguments\": {\"note\": \"call " + n + "\"}}");
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Integer> done : threads.invokeAll(List.of(runs, runs, runs, calls))) {
+        done.get();
+      }
+    }
+  }
+
+  private static String order(int count) {
+    return """
+        {"workflow": {"namespace": "training", "name": "order"}, "input": {"item": "paper", "count": %d}}"""
+        .formatted(count);
+  }
+
+  private String tool() {
+    return """
+        {"kind": "http", "description": "Asks this server", "risk": "read",
+         "parameters": {"type": "object", "properties": {"note": {"type": "string", "maxLength": 100}}},
+         "config": {"method": "get", "url": "%s"}}"""
+        .formatted(server.resolve("/health/live"));
+  }
+
+  /** Posts again and again until the time is over. */
+  private Callable<Integer> caller(String path, IntFunction<String> body) {
+    return () -> {
+      int done = 0;
+      for (long end = System.nanoTime() + TIME.toNanos(); System.nanoTime() - end < 0; done++) {
+        send("POST", path, JSON, body.apply(done));
+      }
+      return done;
+    };
+  }
+
+  private void send(String method, String path, String type, String body)
+      throws IOException, InterruptedException {
+    HttpResponse<String> answer =
+        client.send(
+            HttpRequest.newBuilder(server.resolve(path))
+                .timeout(PATIENCE)
+                .header("Authorization", "Bearer " + key)
+                .header("Content-Type", type)
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    if (answer.statusCode() >= 300) {
+      throw new IOException(path + " was answered " + answer.statusCode() + ": " + answer.body());
+    }
+  }
+}
