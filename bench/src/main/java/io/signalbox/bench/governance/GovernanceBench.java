@@ -2,6 +2,7 @@ package io.signalbox.bench.governance;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Range;
 import com.sun.net.httpserver.HttpServer;
 import io.signalbox.bench.Bench;
 import io.signalbox.bench.governance.Pace.Side;
@@ -18,10 +19,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 
@@ -48,6 +51,10 @@ public final class GovernanceBench implements Bench {
     int rate = options.number("rate", 350);
     int seconds = options.number("seconds", options.quick() ? 20 : 60);
     int warmUp = options.number("warmup", options.quick() ? 90 : 150);
+    Optional<Path> record = options.text("record").map(Path::of).map(Path::toAbsolutePath);
+    Map<Side, Processors> processors;
+    List<Pace.Second> measured;
+    List<Range<Instant>> governed;
     HttpServer outside = outside();
     try (Scratch scratch = Scratch.make();
         Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
@@ -55,7 +62,7 @@ public final class GovernanceBench implements Bench {
             Server.start(
                 scratch.folder().resolve("ours"),
                 postgres.fresh("governance"),
-                Server.recording(options.text("record").map(Path::of)))) {
+                Server.recording(record, Waits.SETTINGS))) {
       String secret = Setting.make(server, "http://127.0.0.1:" + outside.getAddress().getPort());
       String narrow = "Authorization: Bearer " + secret + "\r\n";
       try (Pace pace =
@@ -65,14 +72,18 @@ public final class GovernanceBench implements Bench {
                   side == Side.GOVERNED ? Wire.open(server.address(), narrow) : server.connect())) {
         warm(pace, server, warmUp);
         Progress.say("processor time of each side");
-        Map<Side, Processors> processors =
-            Processors.measure(pace, server, postgres, Math.max(2, seconds / 8), rate / 2);
+        processors = Processors.measure(pace, server, postgres, Math.max(2, seconds / 8), rate / 2);
         Progress.say("both in turn");
-        tell(options, rate, processors, pace.steady(seconds, rate, List.of(Side.values())));
+        measured = pace.steady(seconds, rate, List.of(Side.values()));
+        governed = pace.governed();
       }
     } finally {
       outside.stop(0);
     }
+    // a recording is written when its server ends
+    Map<String, Waits.Share> waits =
+        record.isPresent() ? Waits.read(record.get()).during(governed) : Map.of();
+    tell(options, rate, processors, measured, waits);
     return 0;
   }
 
@@ -95,7 +106,11 @@ public final class GovernanceBench implements Bench {
   }
 
   private static void tell(
-      Options options, int rate, Map<Side, Processors> processors, List<Pace.Second> seconds) {
+      Options options,
+      int rate,
+      Map<Side, Processors> processors,
+      List<Pace.Second> seconds,
+      Map<String, Waits.Share> waits) {
     long seed = options.number("seed", 1);
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.put("perSecond", rate).put("seconds", seconds.size());
@@ -130,6 +145,21 @@ public final class GovernanceBench implements Bench {
     table.append(line("processor, database", governed.databaseMs(), free.databaseMs()));
     table.append('\n');
     table.append(line("processor, client", governed.clientMs(), free.clientMs())).append('\n');
+    waits.forEach(
+        (what, share) -> {
+          result
+              .withObject("/waits")
+              .putObject(what)
+              .put("ofSlowest", share.ofSlowest())
+              .put("ofAll", share.ofAll());
+          table.append(
+              String.format(
+                  Locale.ROOT,
+                  "%-22s %3.0f %% of the slowest governed calls' time, %4.1f %% of all time%n",
+                  what,
+                  100 * share.ofSlowest(),
+                  100 * share.ofAll()));
+        });
     if (options.json()) {
       System.out.println(result);
     } else {

@@ -1,15 +1,19 @@
 package io.signalbox.bench.governance;
 
+import com.google.common.collect.Range;
 import io.signalbox.bench.kit.Load;
 import io.signalbox.bench.kit.Wire;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +35,7 @@ final class Pace implements AutoCloseable {
 
   private final Map<Side, BlockingQueue<Wire>> connections = new EnumMap<>(Side.class);
   private final AtomicInteger number = new AtomicInteger();
+  private final Queue<Range<Instant>> governed = new ConcurrentLinkedQueue<>();
 
   /** Opens a connection. */
   interface Door {
@@ -63,6 +68,7 @@ final class Pace implements AutoCloseable {
   /** So many seconds at so many calls a second, these sides in turn. */
   List<Second> steady(int seconds, int rate, List<Side> turns)
       throws IOException, InterruptedException {
+    governed.clear();
     List<List<Future<Long>>> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       long begin = System.nanoTime();
@@ -93,6 +99,11 @@ final class Pace implements AutoCloseable {
     }
   }
 
+  /** From when to when each governed call of the last steady time was waited for. */
+  List<Range<Instant>> governed() {
+    return List.copyOf(governed);
+  }
+
   private long call(Side side, long due) throws IOException {
     BlockingQueue<Wire> open = Objects.requireNonNull(connections.get(side));
     Wire wire = taken(open);
@@ -107,7 +118,12 @@ final class Pace implements AutoCloseable {
       if (answer.status() != 200) {
         throw new IOException(side + " was answered " + answer);
       }
-      return System.nanoTime() - due;
+      long took = System.nanoTime() - due;
+      if (side == Side.GOVERNED) {
+        Instant now = Instant.now();
+        governed.add(Range.closedOpen(now.minusNanos(took), now));
+      }
+      return took;
     } finally {
       open.add(wire);
     }

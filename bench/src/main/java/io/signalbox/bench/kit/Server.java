@@ -117,12 +117,18 @@ public final class Server implements AutoCloseable {
 
   /** Flags for a flight recording into this file, if one is wanted. */
   public static List<String> recording(Optional<Path> file) {
+    return recording(file, "");
+  }
+
+  /** The same with more settings, each after a comma. */
+  public static List<String> recording(Optional<Path> file, String more) {
     return file.map(
             it ->
                 List.of(
                     "-XX:StartFlightRecording=settings=profile,jdk.CPUTimeSample#enabled=true,"
                         + "jdk.CPUTimeSample#throttle=10ms,filename="
-                        + it))
+                        + it
+                        + more))
         .orElse(List.of());
   }
 

@@ -19,7 +19,7 @@ import jdk.jfr.consumer.RecordingFile;
 
 /**
  * What one run takes: from a flight recording by room and by kind of work, and from the database's
- * own statistics by table.
+ * own statistics its rows and statements by table.
  */
 final class Counts {
   private static final Pattern ROOM =
@@ -30,13 +30,21 @@ final class Counts {
   select 'rows written to ' || relname, n_tup_ins + n_tup_upd + n_tup_del from pg_stat_user_tables
   union all select 'commits', xact_commit from pg_stat_database where datname = current_database()
   union all select 'bytes of write-ahead log', wal_bytes from pg_stat_wal
+  union all select what || coalesce(' on ' || substring(query from '(?:into|update|from) ([a-z]+_[a-z_]+|wake)'), ' on others'),
+    cast(sum(amount) as bigint) from pg_stat_statements,
+    lateral (values ('statements', calls), ('µs of statements', 1000 * total_exec_time)) it (what, amount) group by 1
   """;
+
+  /** What the database has to be started with. */
+  static final Map<String, String> SETTINGS =
+      Map.of("shared_preload_libraries", "pg_stat_statements");
 
   private Counts() {}
 
   /** So far; the database tells them up to a second late. */
   static Map<String, Long> ofDatabase(Postgres.Base base) throws IOException {
     try (Connection c = base.connect()) {
+      Sql.update(c, "create extension if not exists pg_stat_statements");
       return Sql.all(c, TABLES, row -> Map.entry(row.getString(1), row.getLong(2))).stream()
           .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     } catch (SQLException e) {
@@ -47,10 +55,13 @@ final class Counts {
   /** Samples between two times; each belongs to the innermost room on its stack. */
   static Map<String, Long> ofServer(Path recording, Instant from, Instant to) throws IOException {
     Map<String, Long> counts = new TreeMap<>();
+    Calls calls = new Calls(from, to);
     try (RecordingFile file = new RecordingFile(recording)) {
       while (file.hasMoreEvents()) {
         RecordedEvent it = file.readEvent();
-        if (it.getStartTime().isAfter(from) && it.getStartTime().isBefore(to)) {
+        if (it.getEventType().getName().equals("jdk.MethodTiming")) {
+          calls.take(it);
+        } else if (it.getStartTime().isAfter(from) && it.getStartTime().isBefore(to)) {
           switch (it.getEventType().getName()) {
             case "jdk.CPUTimeSample" ->
                 counts.merge(
@@ -66,6 +77,7 @@ final class Counts {
         }
       }
     }
+    counts.putAll(calls.counts());
     return counts;
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.bench.runs;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.kit.Latencies;
 import io.signalbox.bench.kit.Load;
 import io.signalbox.bench.kit.Postgres;
 import io.signalbox.bench.kit.Progress;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 
 /** The gateway: each step a granted, journalled call of the built-in tool {@code echo}. */
 final class Ours {
+  private static final int THOUSAND = 1000;
   private static final String RUN =
       """
       {"workflow": {"namespace": "bench", "name": "five"}, "input": {"order": 17, "note": "x"}}""";
@@ -33,51 +36,81 @@ final class Ours {
   private final Map<Integer, ObjectNode> levels = new LinkedHashMap<>();
 
   private final Postgres postgres;
+  private final boolean counted;
   private final List<Stretch> stretches = new ArrayList<>();
 
-  /** The time of one level, its runs, and what the database counted meanwhile. */
+  /** The time of one level, its runs, and what the database and the system counted meanwhile. */
   private record Stretch(
-      int callers, Instant from, Instant to, double runs, Map<String, Long> database) {}
+      int callers, Instant from, Instant to, double runs, Map<String, Long> outside) {}
 
-  private Ours(Postgres postgres) {
+  private Ours(Postgres postgres, boolean counted) {
     this.postgres = postgres;
+    this.counted = counted;
   }
 
-  /** Figures by number of callers. */
-  static Map<Integer, ObjectNode> measure(
-      Path folder, Postgres postgres, RunsBench.Plan plan, Optional<Path> record)
+  /** Adds the figures by number of callers, and those of the first runs after the start. */
+  static void measure(
+      Path folder, Postgres postgres, RunsBench.Plan plan, Optional<Path> record, ObjectNode result)
       throws IOException, InterruptedException {
-    Ours ours = new Ours(postgres);
+    Ours ours = new Ours(postgres, record.isPresent());
     Postgres.Base base = postgres.fresh("ours");
-    try (Server server = Server.start(folder.resolve("ours"), base, Server.recording(record))) {
+    List<String> flags = Server.recording(record, Calls.SETTINGS);
+    try (Server server = Server.start(folder.resolve("ours"), base, flags)) {
       deploy(server);
+      ObjectNode thousands = result.putObject("thousand");
+      thousands.set("first", thousand(server, "first"));
       Progress.say("signalbox: warming up");
       load(server, 32, Duration.ZERO, Duration.ofSeconds(5)); // cold, many at once wait too long
       load(server, plan.highest(), Duration.ZERO, plan.oneLevel());
       for (int callers : plan.levels()) {
         ours.level(server, base, callers, plan);
       }
+      thousands.set("last", thousand(server, "last"));
     }
     if (record.isPresent()) {
       ours.count(record.get());
     }
-    return ours.levels;
+    ours.levels.forEach(
+        (callers, figures) -> result.withObject("/ours").set(callers.toString(), figures));
+  }
+
+  /** A thousand runs, one after the other. */
+  private static ObjectNode thousand(Server server, String which) throws IOException {
+    Latencies taken = new Latencies();
+    long begun = System.nanoTime();
+    try (Caller caller = new Caller(server.connect())) {
+      while (taken.count() < THOUSAND) {
+        long from = System.nanoTime();
+        caller.call();
+        taken.add(System.nanoTime() - from);
+      }
+    }
+    Level level = Level.of(new Load.Figures(1, THOUSAND, (System.nanoTime() - begun) / 1e9, taken));
+    Progress.say(
+        String.format(
+            Locale.ROOT,
+            "signalbox, the %s thousand: %.1f ms a run, p50 %.1f ms",
+            which,
+            1000 / level.runsPerSecond(),
+            level.p50Ms()));
+    return level.json();
   }
 
   private void count(Path recording) throws IOException {
     for (Stretch it : stretches) {
       ObjectNode each = Objects.requireNonNull(levels.get(it.callers())).putObject("perRun");
-      Stream.of(Counts.ofServer(recording, it.from(), it.to()), it.database())
+      Stream.of(Counts.ofServer(recording, it.from(), it.to()), it.outside())
           .flatMap(all -> new TreeMap<>(all).entrySet().stream())
-          .filter(count -> count.getValue() / it.runs() >= 0.05)
-          .forEach(count -> each.put(count.getKey(), Level.tenth(count.getValue() / it.runs())));
+          .filter(count -> count.getValue() / it.runs() >= 0.005)
+          .forEach(count -> each.put(count.getKey(), hundredth(count.getValue() / it.runs())));
     }
   }
 
   private void level(Server server, Postgres.Base base, int callers, RunsBench.Plan plan)
       throws IOException, InterruptedException {
     long[] before = journal(base);
-    Map<String, Long> counted = Counts.ofDatabase(base);
+    Map<String, Long> earlier = counted ? Counts.ofDatabase(base) : Map.of();
+    Perf perf = counted ? Perf.watch(server.pid()) : Perf.NONE;
     Instant from = Instant.now();
     Duration serverBefore = server.processorTime();
     Duration databaseBefore = postgres.processorTime();
@@ -89,9 +122,12 @@ final class Ours {
     long[] after = journal(base);
     long gap = base.numbers(GAP + checkpoint + ") made")[0];
     double runs = Math.max(1, after[2] - before[2]);
-    Map<String, Long> more = Counts.ofDatabase(base);
-    more.replaceAll((name, now) -> now - counted.getOrDefault(name, 0L));
-    stretches.add(new Stretch(callers, from, Instant.now(), runs, more));
+    if (counted) {
+      Map<String, Long> more = Counts.ofDatabase(base);
+      more.replaceAll((name, now) -> now - earlier.getOrDefault(name, 0L));
+      more.putAll(perf.counts());
+      stretches.add(new Stretch(callers, from, Instant.now(), runs, more));
+    }
     Level level = Level.of(figures);
     Progress.say(
         String.format(

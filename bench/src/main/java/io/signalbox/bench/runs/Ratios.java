@@ -27,6 +27,15 @@ final class Ratios {
     if (fastest < Double.MAX_VALUE && !one.isMissingNode()) {
       ratios.put("p50VsBestPeer1", hundredth(one.path("p50Ms").asDouble() / fastest));
     }
+    double first = result.at("/thousand/first/runsPerSecond").asDouble();
+    if (first > 0) {
+      // the better of the two: a thousand runs are soon over, and may have met a bad moment
+      double warm =
+          Math.max(
+              result.at("/thousand/last/runsPerSecond").asDouble(),
+              one.path("runsPerSecond").asDouble());
+      ratios.put("firstThousandVsWarm", hundredth(warm / first));
+    }
   }
 
   private static double hundredth(double value) {

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Runs of five sequential outside steps, 1, 32 and 256 at a time; beside them, in the same minutes
@@ -58,19 +58,16 @@ public final class RunsBench implements Bench {
     Set<String> parts =
         Set.of(options.text("only").orElse("limit,ours,dbos-java,restate").split(","));
     ObjectNode result = JsonNodeFactory.instance.objectNode();
+    Optional<Path> record = options.text("record").map(Path::of).map(Path::toAbsolutePath);
     try (Scratch scratch = Scratch.make();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"))) {
-      Map<Integer, ObjectNode> ours = new TreeMap<>();
+        Postgres postgres =
+            Postgres.start(
+                scratch.folder().resolve("postgres"),
+                record.isPresent() ? Counts.SETTINGS : Map.of())) {
+      result.putObject("ours");
       if (parts.contains("ours")) {
-        ours.putAll(
-            Ours.measure(
-                scratch.folder(),
-                postgres,
-                plan,
-                options.text("record").map(Path::of).map(Path::toAbsolutePath)));
+        Ours.measure(scratch.folder(), postgres, plan, record, result);
       }
-      ObjectNode levels = result.putObject("ours");
-      ours.forEach((callers, figures) -> levels.set(callers.toString(), figures));
       ObjectNode peers = result.putObject("peers");
       Peers.measure(scratch.folder(), postgres, plan, parts, peers);
       limit(scratch.folder(), postgres, plan, parts, result);

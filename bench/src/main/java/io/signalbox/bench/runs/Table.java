@@ -16,6 +16,9 @@ final class Table {
         String.format(
             LINE, "", "at once", "runs/s", "steps/s", "p50 ms", "p99 ms", "rows/run", "bytes/run"));
     rows(text, "signalbox", result.path("ours"));
+    result
+        .path("thousand")
+        .forEachEntry((which, f) -> row(text, "  its " + which + " thousand", "1", f));
     result.path("peers").properties().forEach(peer -> rows(text, peer.getKey(), peer.getValue()));
     for (Map.Entry<String, JsonNode> limit : result.path("limit").properties()) {
       text.append(
@@ -49,7 +52,7 @@ final class Table {
                             text.append(
                                 String.format(
                                     Locale.ROOT,
-                                    "a run, %s at once: %10.1f %s%n",
+                                    "a run, %s at once: %10.2f %s%n",
                                     callers,
                                     count.asDouble(),
                                     what))));
@@ -57,19 +60,20 @@ final class Table {
   }
 
   private static void rows(StringBuilder text, String name, JsonNode levels) {
-    for (Map.Entry<String, JsonNode> level : levels.properties()) {
-      JsonNode f = level.getValue();
-      text.append(
-          String.format(
-              LINE,
-              name,
-              level.getKey(),
-              f.path("runsPerSecond").asText(),
-              f.path("stepsPerSecond").asText(),
-              f.path("p50Ms").asText(),
-              f.path("p99Ms").asText(),
-              f.path("rowsPerRun").asText(),
-              f.path("bytesPerRun").asText()));
-    }
+    levels.forEachEntry((callers, figures) -> row(text, name, callers, figures));
+  }
+
+  private static void row(StringBuilder text, String name, String callers, JsonNode f) {
+    text.append(
+        String.format(
+            LINE,
+            name,
+            callers,
+            f.path("runsPerSecond").asText(),
+            f.path("stepsPerSecond").asText(),
+            f.path("p50Ms").asText(),
+            f.path("p99Ms").asText(),
+            f.path("rowsPerRun").asText(),
+            f.path("bytesPerRun").asText()));
   }
 }

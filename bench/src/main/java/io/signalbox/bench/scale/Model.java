@@ -7,14 +7,14 @@ import java.util.Optional;
 
 /**
  * What a run of five steps costs in a cluster of any size whose nodes have machines of their own.
- * Of n nodes the one that is asked holds the run once in n times, and else hands it on, there and
- * back.
+ * The node that is asked holds a run that is waited for, but the one that reads the journal has
+ * written only one row in n itself, and must parse the others.
  *
- * @param hereMs processor time of the nodes where the one that is asked holds the run
- * @param handedOnMs what it takes more where another one does
+ * @param hereMs processor time of a node that is alone
+ * @param elsewhereMs what a run takes more where another node than the reader holds it
  * @param databaseMs processor time of the database
  */
-record Model(double hereMs, double handedOnMs, double databaseMs) {
+record Model(double hereMs, double elsewhereMs, double databaseMs) {
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
   private static final int MANY = 100;
 
@@ -22,14 +22,14 @@ record Model(double hereMs, double handedOnMs, double databaseMs) {
    * What one size of cluster showed, with all processors of the machine at work.
    *
    * @param apart what a run costs where as many gateways, each a single node, share the machine and
-   *     know nothing of each other: they slow each other down just as much, but hand nothing on
+   *     know nothing of each other: they slow each other down just as much, but share nothing
    * @param journalRows that a run writes
    * @param readPerSecond journal rows that the one reader takes in when it has to catch up
    */
   record Measured(int nodes, Work perRun, Work apart, double journalRows, double readPerSecond) {
-    /** What it costs to hand on a run. */
-    double handedOnMs() {
-      return (perRun.nodesMs() - apart.nodesMs()) / handedOn(nodes);
+    /** What a run of another node costs more. */
+    double elsewhereMs() {
+      return (perRun.nodesMs() - apart.nodesMs()) / elsewhere(nodes);
     }
   }
 
@@ -40,18 +40,18 @@ record Model(double hereMs, double handedOnMs, double databaseMs) {
         measured.stream().max(Comparator.comparingInt(Measured::nodes)).orElseThrow();
     return one.filter(it -> largest.nodes() > 1)
         .map(it -> it.perRun())
-        .map(run -> new Model(run.nodesMs(), largest.handedOnMs(), run.databaseMs()));
+        .map(run -> new Model(run.nodesMs(), largest.elsewhereMs(), run.databaseMs()));
   }
 
   /** Processor time of the nodes for a run. */
   double nodesMs(int nodes) {
-    return hereMs + handedOnMs * handedOn(nodes);
+    return hereMs + elsewhereMs * elsewhere(nodes);
   }
 
   /** Each measured size beside what the model says of it, and what it says of a hundred nodes. */
   void tell(List<Measured> measured, ArrayNode rows) {
     for (Measured it : measured) {
-      double shared = it.apart().nodesMs() + handedOnMs * handedOn(it.nodes());
+      double shared = it.apart().nodesMs() + elsewhereMs * elsewhere(it.nodes());
       rows.addObject()
           .put("nodes", it.nodes())
           .put("nodesUsFound", Math.round(it.perRun().nodesMs() * 1000))
@@ -70,7 +70,7 @@ record Model(double hereMs, double handedOnMs, double databaseMs) {
         .put("readerCarriesRunsPerSecond", Math.round(last.readPerSecond() / last.journalRows()));
   }
 
-  private static double handedOn(int nodes) {
+  private static double elsewhere(int nodes) {
     return (nodes - 1.0) / nodes;
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.bench.scale;
 
 import io.signalbox.bench.kit.Postgres;
 import io.signalbox.boot.postgres.Pause;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,12 +14,13 @@ import java.time.Duration;
  * takes itself, and then timed while it catches up.
  */
 final class Reading {
+  // by the rows' numbers: to count them would take a processor from the reader
   private static final String BEHIND =
       """
-      select count(*) from event_journal_live j, view_offset o
-      where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)\
+      select (select ordering from event_journal_live order by xid desc, ordering desc limit 1)
+        - ordering from view_offset where name = 'views'\
       """;
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration LOOK = Duration.ofMillis(20);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private final Postgres.Base base;
@@ -45,13 +47,18 @@ final class Reading {
       statement.execute("select from view_offset where name = 'views' for update");
       writing.run();
       connection.commit();
+      connection.setAutoCommit(true);
+      return catchingUp(connection);
     } catch (SQLException e) {
-      throw new IOException("the journal's reader could not be held up: " + e.getMessage(), e);
+      throw new IOException("the journal's reader could not be timed: " + e.getMessage(), e);
     }
-    long all = behind();
+  }
+
+  private static double catchingUp(Connection connection) throws IOException, SQLException {
+    long all = behind(connection);
     long begun = System.nanoTime();
     long first = all;
-    for (long left = all; left > 0; left = behind()) {
+    for (long left = all; left > 0; left = behind(connection)) {
       if (System.nanoTime() - begun > PATIENCE.toNanos()) {
         throw new IOException("the journal's reader does not catch up");
       }
@@ -64,7 +71,7 @@ final class Reading {
     return first * 1e9 / (System.nanoTime() - begun);
   }
 
-  private long behind() throws IOException {
-    return base.numbers(BEHIND)[0];
+  private static long behind(Connection connection) throws SQLException {
+    return Sql.all(connection, BEHIND, row -> row.getLong(1)).getFirst();
   }
 }

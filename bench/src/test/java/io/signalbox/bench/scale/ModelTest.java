@@ -13,7 +13,7 @@ class ModelTest {
   }
 
   @Test
-  void aRunCostsWhatItCostsHereAndWhatHandingOnTakes() {
+  void aRunCostsWhatItCostsHereAndWhatOtherNodesAdd() {
     Model model = Model.of(List.of(measured(1, 1.0, 1.0), measured(3, 1.8, 1.4))).orElseThrow();
     assertThat(model.nodesMs(1)).isCloseTo(1.0, within(1e-9));
     assertThat(model.nodesMs(2)).isCloseTo(1.3, within(1e-9));

@@ -1,0 +1,96 @@
+package io.signalbox.bench.governance;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordedMethod;
+import jdk.jfr.consumer.RecordingFile;
+
+/**
+ * What the server was at while its slowest calls waited, by a flight recording: of each thing that
+ * took 3 ms or longer, its part of their time, and of all the time. One that has much more of
+ * theirs is a cause. Several may go on at once, and one may wait for the other.
+ */
+final class Waits {
+  private static final Map<String, String> TRACED =
+      Map.of(
+          "io.signalbox.boot.database.GroupedJournal::write", "a commit",
+          "io.signalbox.agents.hands.quota.Accounts::reserve", "the keeper of budgets",
+          "io.signalbox.protocol.journal.JsonSnapshots::toBinary", "a snapshot",
+          "io.signalbox.runtime.view.JournalBatch::apply", "the journal's reader");
+
+  /** What a recording needs besides. */
+  static final String SETTINGS =
+      ",jdk.Compilation#threshold=3ms,jdk.MethodTrace#threshold=3ms"
+          + ",jdk.MethodTrace#stackTrace=false,jdk.MethodTrace#filter="
+          + String.join(";", TRACED.keySet());
+
+  private final Map<String, RangeSet<Instant>> times = new TreeMap<>();
+
+  /** Parts of the time, from 0 to 1. */
+  record Share(double ofSlowest, double ofAll) {}
+
+  static Waits read(Path recording) throws IOException {
+    Waits waits = new Waits();
+    try (RecordingFile file = new RecordingFile(recording)) {
+      while (file.hasMoreEvents()) {
+        RecordedEvent it = file.readEvent();
+        name(it).ifPresent(name -> waits.add(name, it.getStartTime(), it.getEndTime()));
+      }
+    }
+    return waits;
+  }
+
+  void add(String what, Instant from, Instant to) {
+    times.computeIfAbsent(what, _ -> TreeRangeSet.create()).add(Range.closedOpen(from, to));
+  }
+
+  private static Optional<String> name(RecordedEvent event) {
+    return switch (event.getEventType().getName()) {
+      case "jdk.GCPhasePause" -> Optional.of("the collector");
+      case "jdk.Compilation" -> Optional.of("the compiler");
+      case "jdk.MethodTrace" -> {
+        RecordedMethod method = event.getValue("method");
+        yield Optional.ofNullable(TRACED.get(method.getType().getName() + "::" + method.getName()));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  /** For the slowest hundredth of these calls, of which there is one at least. */
+  Map<String, Share> during(List<Range<Instant>> calls) {
+    List<Range<Instant>> slowest =
+        calls.stream()
+            .sorted(Comparator.comparingLong(Waits::nanos).reversed())
+            .limit(Math.ceilDiv(calls.size(), 100))
+            .toList();
+    List<Range<Instant>> all = List.of(calls.stream().reduce(Range::span).orElseThrow());
+    Map<String, Share> shares = new TreeMap<>();
+    times.forEach(
+        (what, when) -> shares.put(what, new Share(part(when, slowest), part(when, all))));
+    return shares;
+  }
+
+  private static double part(RangeSet<Instant> when, List<Range<Instant>> of) {
+    double within =
+        of.stream()
+            .flatMap(it -> when.subRangeSet(it).asRanges().stream())
+            .mapToLong(Waits::nanos)
+            .sum();
+    return within / of.stream().mapToLong(Waits::nanos).sum();
+  }
+
+  private static long nanos(Range<Instant> time) {
+    return Duration.between(time.lowerEndpoint(), time.upperEndpoint()).toNanos();
+  }
+}

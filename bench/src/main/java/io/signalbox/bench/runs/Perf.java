@@ -1,0 +1,51 @@
+package io.signalbox.bench.runs;
+
+import io.signalbox.bench.kit.Progress;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A process's instructions and changes of thread, counted by Linux's {@code perf}. Many virtual
+ * machines count no instructions; what is not counted is told and left out.
+ */
+final class Perf {
+  static final Perf NONE = new Perf(Optional.empty());
+
+  private final Optional<Process> perf;
+
+  private Perf(Optional<Process> perf) {
+    this.perf = perf;
+  }
+
+  /** Counts from now on. */
+  static Perf watch(long pid) {
+    // it counts for as long as its command runs, which ends with its input
+    String command = "perf stat -x , -e instructions,context-switches -p " + pid + " cat";
+    try {
+      return new Perf(Optional.of(new ProcessBuilder(command.split(" ")).start()));
+    } catch (IOException missing) {
+      Progress.say("no instructions are counted: perf is not installed");
+      return NONE;
+    }
+  }
+
+  /** Stops counting. */
+  Map<String, Long> counts() throws IOException {
+    Map<String, Long> counts = new HashMap<>();
+    if (perf.isPresent()) {
+      perf.get().getOutputStream().close();
+      for (String line : perf.get().errorReader(StandardCharsets.UTF_8).lines().toList()) {
+        String[] fields = line.split(",", -1);
+        if (fields.length > 2 && fields[0].matches("\\d+")) {
+          counts.put(fields[2] + " of the server", Long.valueOf(fields[0]));
+        } else {
+          Progress.say("perf does not count all: " + line);
+        }
+      }
+    }
+    return counts;
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.bench.governance;
+
+import org.jspecify.annotations.NullMarked;
