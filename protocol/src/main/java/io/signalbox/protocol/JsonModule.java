@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -43,11 +44,17 @@ public final class JsonModule extends SimpleModule {
             .getDeserializationConfig()
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES));
-    context.addBeanDeserializerModifier(new OptionalTrees());
+    context.addBeanDeserializerModifier(new Readers());
   }
 
-  private static final class OptionalTrees extends BeanDeserializerModifier {
+  private static final class Readers extends BeanDeserializerModifier {
     private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+        DeserializationConfig config, BeanDescription description, JsonDeserializer<?> general) {
+      return description.getBeanClass() == Instant.class ? new QuickInstants(general) : general;
+    }
 
     @Override
     public JsonDeserializer<?> modifyReferenceDeserializer(
