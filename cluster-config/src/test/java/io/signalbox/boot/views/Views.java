@@ -1,6 +1,5 @@
 package io.signalbox.boot.views;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
@@ -52,16 +51,20 @@ final class Views implements AutoCloseable {
   }
 
   ActorRef<JournalReader.Command> reader() {
-    return kit.spawn(JournalReader.create(database, SETTINGS, ledger(), _ -> {}));
+    return reader(database, SETTINGS);
   }
 
-  private static Ledger ledger() {
+  ActorRef<JournalReader.Command> reader(Database by, ViewSettings settings) {
+    Ledger ledger = new Ledger(audit(), InstantSource.system());
+    return kit.spawn(JournalReader.create(by, settings, ledger, _ -> {}));
+  }
+
+  static AuditSettings audit() {
     try {
       Path key = Files.createTempDirectory("signalbox-key").resolve("audit.key");
-      Config audit =
+      return AuditSettings.from(
           ConfigFactory.parseMap(Map.of("key-file", key.toString()))
-              .withFallback(ConfigFactory.load().getConfig("signalbox.runtime.audit"));
-      return new Ledger(AuditSettings.from(audit), InstantSource.system());
+              .withFallback(ConfigFactory.load().getConfig("signalbox.runtime.audit")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -4,6 +4,7 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Turn;
 import io.signalbox.runtime.audit.Verification.Fault;
+import io.signalbox.runtime.storage.Sql;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,39 +14,54 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Compares the search view with what the journal makes of it: of each entity how many entries there
  * are, and the sum of their hashes.
  */
 final class Comparison {
+  private static final String AHEAD =
+      """
+      select distinct e.persistence_id, e.seq_nr from audit_entry e
+      left join entity_head h using (persistence_id)
+      where e.tenant = ? and e.seq_nr > coalesce(h.seq_nr, 0)
+      """;
+
   private final Map<String, long[]> sums = new HashMap<>();
   private final Map<String, String> starters = new HashMap<>();
   private final Map<String, Head> heads;
   private final Map<String, Long> searchedFrom;
+  private final Set<Place> ahead;
+
+  private record Place(String id, long seq) {}
 
   /**
-   * Up to these heads, which the view is of.
-   *
-   * @param searchedFrom of entities older than the view: the first row that is in it
+   * Of a tenant, up to these heads. Rows behind them count where the view has them already, as it
+   * may while a batch is read or after one has failed.
    */
-  Comparison(Map<String, Head> heads, Map<String, Long> searchedFrom) {
+  Comparison(Connection connection, String tenant, Map<String, Head> heads) throws SQLException {
     this.heads = heads;
-    this.searchedFrom = searchedFrom;
+    this.searchedFrom = new JournalRows(connection).searchedFrom();
+    this.ahead =
+        Set.copyOf(
+            Sql.all(connection, AHEAD, it -> new Place(it.getString(1), it.getLong(2)), tenant));
   }
 
   void row(Verification.Row row, Link link) {
     Head head = heads.get(row.id());
-    if (head == null
-        || row.seq() > head.seq()
-        || row.seq() < searchedFrom.getOrDefault(row.id(), 1L)) {
-      return;
-    }
-    if (link.deletes()) {
+    boolean read = head != null && row.seq() <= head.seq();
+    boolean shown =
+        read
+            ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
+            : ahead.contains(new Place(row.id(), row.seq()));
+    if (read && link.deletes()) {
       sums.remove(row.id()); // the view forgot the rest with the run
     }
-    for (Entry entry : entries(row, link)) {
-      add(row.id(), text(entry), 1);
+    if (shown) {
+      entries(row, link).forEach(entry -> add(row.id(), text(entry), 1));
+    } else if (row.seq() == 1) {
+      entries(row, link); // it names who acts in the later rows
     }
   }
 

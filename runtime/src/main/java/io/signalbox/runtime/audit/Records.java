@@ -98,7 +98,7 @@ public record Records(
     journal.atOneMoment();
     Optional<Checkpoint.Signed> newest = journal.newest();
     JournalRows.Heads heads = journal.heads(Optional.of(tenant));
-    Comparison view = new Comparison(heads.ofTenant(), journal.searchedFrom());
+    Comparison view = new Comparison(connection, tenant, heads.ofTenant());
     Verification check = new Verification(heads.ofTenant(), view::row);
     newest.ifPresent(
         signed -> {

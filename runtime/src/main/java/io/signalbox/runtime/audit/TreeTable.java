@@ -48,7 +48,7 @@ final class TreeTable {
     if (leaves == 0) {
       return Tree.root(List.of());
     }
-    Set<Long> places = above(changed);
+    Set<Long> places = above(changed.isEmpty() ? List.of(0L) : changed); // any leads to the root
     Map<Long, List<String>> below = leaves(places);
     long width = leaves;
     for (int level = 1; ; level++) {

@@ -95,23 +95,28 @@ final class EntityHeads {
   }
 
   /**
-   * Moves the head of the row's entity on.
+   * A row as its entity's next head.
    *
    * @param previous the digest that the row claims to follow
-   * @param starts who starts the run with this row; absent for all other rows
+   * @param startedBy who started the run; empty text for what is none
    */
-  void move(StoredRow row, String previous, Optional<String> starts) {
-    String id = row.persistenceId();
+  record Move(String id, long seq, String digest, String previous, String startedBy) {
+    static Move to(StoredRow row, String previous, String startedBy) {
+      String digest = ChainCheck.digest(row.payload());
+      return new Move(row.persistenceId(), row.sequenceNumber(), digest, previous, startedBy);
+    }
+  }
+
+  void move(Move to) {
+    String id = to.id();
     Known known = heads.get(id);
     if (known == null) {
       known = new Known(new Head(entities++, id, 0, ""), "");
-    } else if (!known.head().digest().equals(previous)) {
-      broken.add("row %d of %s does not follow the row before".formatted(row.sequenceNumber(), id));
+    } else if (!known.head().digest().equals(to.previous())) {
+      broken.add("row %d of %s does not follow the row before".formatted(to.seq(), id));
     }
-    Head head =
-        new Head(
-            known.head().ordinal(), id, row.sequenceNumber(), ChainCheck.digest(row.payload()));
-    Known moved = new Known(head, starts.orElse(known.startedBy()));
+    Known moved =
+        new Known(new Head(known.head().ordinal(), id, to.seq(), to.digest()), to.startedBy());
     heads.put(id, moved);
     changed.put(id, moved);
   }

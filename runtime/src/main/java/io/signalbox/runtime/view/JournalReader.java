@@ -8,6 +8,7 @@ import io.signalbox.runtime.storage.RecentRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Keeps the views up with the journal, and seals it. One runs on every node; the lock on the
- * offset's row lets one at a time read, and passes on by itself when a node dies.
+ * offset's row lets one node at a time read, and passes on by itself when a node dies.
  */
 public final class JournalReader {
   /** What the reader tells itself. */
@@ -56,6 +57,7 @@ public final class JournalReader {
     this.batch =
         new JournalBatch(
             settings,
+            database,
             ledger,
             RecentRows.of(Adapter.toClassic(context.getSystem())),
             ContentKeys.of(Adapter.toClassic(context.getSystem())));
@@ -78,21 +80,21 @@ public final class JournalReader {
   }
 
   private Behavior<Command> begin() {
-    poll();
+    poll(Optional.empty());
     return Behaviors.receive(Command.class).onAnyMessage(this::on).build();
   }
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Poll _ -> poll();
+      case Poll _ -> poll(Optional.empty());
       case Read read -> {
         if (failures > 0) {
           context.getLog().info("reading the journal again after {} failures", failures);
           failures = 0;
         }
         read.done().broken().forEach(this::alarm);
-        if (read.done().more()) {
-          poll();
+        if (read.done().ahead().isPresent()) {
+          poll(read.done().ahead());
         } else {
           later(settings.pauseAfter(Duration.ofNanos(System.nanoTime() - began)));
         }
@@ -103,10 +105,10 @@ public final class JournalReader {
     return Behaviors.same();
   }
 
-  private void poll() {
+  private void poll(Optional<JournalBatch.Ahead> ahead) {
     began = System.nanoTime();
     context.pipeToSelf(
-        database.call(batch::apply),
+        database.call(connection -> batch.apply(connection, ahead)),
         (done, failure) -> failure == null ? new Read(done) : new Failed(cause(failure)));
   }
 

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * The journal behind the offset. A row is read once every transaction that began no later has
@@ -38,8 +38,7 @@ final class JournalTable {
             order by xid, ordering rows unbounded preceding) - octet_length(event_payload) as before
         from (
           select * from event_journal_live
-          where (xid, ordering) > (
-              select o.xid, o.ordering from view_offset o where o.name = 'views')
+          where (xid, ordering) > (cast(? as xid8), ?)
             and xid < pg_snapshot_xmin(pg_current_snapshot())
           order by xid, ordering limit ?) next) j
       where j.before < ?
@@ -79,29 +78,46 @@ final class JournalTable {
     }
   }
 
-  /**
-   * Becomes the one reader until this transaction ends: how many entities are known so far; absent
-   * while another is.
-   */
-  OptionalLong become() throws SQLException {
+  /** Where a row stands in the order of reading. */
+  record Place(String xid, long ordering) {}
+
+  /** The last row that was read, and how many entities are known up to there. */
+  record Offset(Place place, long entities) {}
+
+  /** A node that hangs in this transaction does not keep the others from reading. */
+  JournalTable bound() throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      // a node that hangs in mid-batch must not keep the others from reading
       statement.execute(
           "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
               .formatted(settings.statementTimeout().toMillis()));
-      Sql.planAnew(connection);
-      try (ResultSet row =
-          statement.executeQuery(
-              "select entities from view_offset where name = 'views' for update skip locked")) {
-        return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
-      }
     }
+    Sql.planAnew(connection);
+    return this;
   }
 
-  List<StoredRow> next() throws SQLException {
+  /** Takes the turn to read until this transaction ends; absent while another has it. */
+  Optional<Offset> become() throws SQLException {
+    return bound().offset(" for update skip locked");
+  }
+
+  boolean standsAt(Offset offset) throws SQLException {
+    return offset("").filter(offset::equals).isPresent();
+  }
+
+  private Optional<Offset> offset(String lock) throws SQLException {
+    return Sql.all(
+            connection,
+            "select xid::text, ordering, entities from view_offset where name = 'views'" + lock,
+            row -> new Offset(new Place(row.getString(1), row.getLong(2)), row.getLong(3)))
+        .stream()
+        .findFirst();
+  }
+
+  /** One batch. */
+  List<StoredRow> after(Place place) throws SQLException {
+    long began = System.nanoTime();
     try (PreparedStatement statement = connection.prepareStatement(NEXT)) {
-      statement.setInt(1, settings.batch());
-      statement.setLong(2, MOST_BYTES);
+      Sql.bind(statement, place.xid(), place.ordering(), settings.batch(), MOST_BYTES);
       List<StoredRow> rows = new ArrayList<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
@@ -115,6 +131,7 @@ final class JournalTable {
                   row.getBytes(6)));
         }
       }
+      ReadingPart.FETCH.since(began);
       return rows;
     }
   }
@@ -125,7 +142,7 @@ final class JournalTable {
         || rows.stream().mapToLong(row -> row.payload().length).sum() >= MOST_BYTES;
   }
 
-  void readTo(StoredRow last, long entities) throws SQLException {
+  void readTo(Place last, long entities) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "update view_offset set xid = cast(? as xid8), ordering = ?, entities = ?, fault ="

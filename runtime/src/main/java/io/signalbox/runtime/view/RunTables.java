@@ -101,16 +101,24 @@ final class RunTables {
     statement.setArray(2, connection.createArrayOf("text", runs));
   }
 
-  void store(Collection<RunProjection> runs) throws SQLException {
+  /** Runs as rows of the two tables. */
+  record Ready(Columns lines, Columns approvals) {}
+
+  static Ready ready(Collection<RunProjection> runs) {
     Columns lines = new Columns(14);
     Columns approvals = new Columns(8);
     for (RunProjection run : runs) {
       run.line().ifPresent(line -> add(lines, line));
       run.approvals().values().forEach(view -> add(approvals, run.run().tenant(), view));
     }
-    lines.execute(
-        connection,
-        """
+    return new Ready(lines, approvals);
+  }
+
+  void store(Ready rows) throws SQLException {
+    rows.lines()
+        .execute(
+            connection,
+            """
         insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
           started_at, ended_at, waiting_for, hidden, search, open)
         select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
@@ -122,9 +130,10 @@ final class RunTables {
           version = excluded.version, digest = excluded.digest, labels = excluded.labels,
           search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open
         """);
-    approvals.execute(
-        connection,
-        """
+    rows.approvals()
+        .execute(
+            connection,
+            """
         insert into approval_view (tenant, id, run, status, requested_at, body, asked, ends_at)
         select tenant, id, run, status, cast(requested_at as timestamptz), cast(body as json),
           cast(asked as text[]), coalesce(cast(ends_at as timestamptz), '9999-12-31T00:00:00Z')

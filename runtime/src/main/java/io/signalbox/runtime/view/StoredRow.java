@@ -15,6 +15,10 @@ record StoredRow(
     long sequenceNumber,
     String manifest,
     byte[] payload) {
+  JournalTable.Place place() {
+    return new JournalTable.Place(xid, ordering);
+  }
+
   /** The part of the persistence id that is the entity's id. */
   String entityId() {
     return persistenceId.substring(persistenceId.indexOf('|') + 1);

@@ -16,13 +16,8 @@ import java.util.Map;
 
 /** Keeps the table of who listens as the journal says: all of a batch in two statements. */
 final class SubscriptionProjection {
-  private final Connection connection;
   private final Map<String, Wish> begun = new LinkedHashMap<>();
   private final List<Wish> ended = new ArrayList<>();
-
-  SubscriptionProjection(Connection connection) {
-    this.connection = connection;
-  }
 
   void apply(RunId run, Turn turn) {
     if (turn.copiedFrom().isPresent()) {
@@ -44,7 +39,7 @@ final class SubscriptionProjection {
   }
 
   /** Writes what has come together. */
-  void store() throws SQLException {
+  void store(Connection connection) throws SQLException {
     if (!ended.isEmpty()) {
       Subscriptions.replace(connection, ended);
     }

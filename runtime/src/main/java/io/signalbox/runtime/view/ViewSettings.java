@@ -8,6 +8,7 @@ public record ViewSettings(
     Duration pollInterval,
     Duration pollLongest,
     int batch,
+    int readers,
     Duration statementTimeout,
     Duration retryShortest,
     Duration retryLongest,
@@ -18,6 +19,7 @@ public record ViewSettings(
     positive("poll-interval", pollInterval);
     ordered("poll-interval", pollInterval, "poll-longest", pollLongest);
     within("batch", batch, 1, 10_000);
+    within("readers", readers, 1, 64);
     positive("statement-timeout", statementTimeout);
     positive("retry-shortest", retryShortest);
     ordered("retry-shortest", retryShortest, "retry-longest", retryLongest);
@@ -49,6 +51,7 @@ public record ViewSettings(
         views.getDuration("poll-interval"),
         views.getDuration("poll-longest"),
         views.getInt("batch"),
+        views.getInt("readers"),
         views.getDuration("statement-timeout"),
         views.getDuration("retry-shortest"),
         views.getDuration("retry-longest"),

@@ -1,0 +1,106 @@
+package io.signalbox.runtime.view;
+
+import com.google.common.base.Throwables;
+import io.signalbox.runtime.audit.EntryTable;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Takes in the slices of a batch at once, each on a thread and a connection of its own. Only the
+ * audit trail's entries are written that way: they are most of the work, and the one view that may
+ * be written twice. They are committed before the batch is, so a batch that fails leaves entries of
+ * rows that are read again. See decision 31.
+ */
+final class Readers {
+  /** Not virtual: parsing would keep the carriers from the calls that are under way. */
+  private static final Executor THREADS =
+      work -> Thread.ofPlatform().daemon().name("signalbox-reader").start(work);
+
+  private final Database database;
+  private final ViewSettings settings;
+
+  Readers(Database database, ViewSettings settings) {
+    this.database = database;
+    this.settings = settings;
+  }
+
+  /** Entries that are being written. */
+  @FunctionalInterface
+  interface Writing {
+    /** Returns once the batch's transaction may be committed. */
+    void finish() throws SQLException;
+  }
+
+  static List<Slice> project(List<List<StoredRow>> dealt, Slice.Before before) throws SQLException {
+    return dealt.size() == 1
+        ? List.of(new Slice(dealt.getFirst(), before))
+        : all(
+            dealt.stream()
+                .map(rows -> CompletableFuture.supplyAsync(() -> new Slice(rows, before), THREADS))
+                .toList());
+  }
+
+  /**
+   * Begins to write the slices' entries; those of a single one go by the batch's own connection.
+   *
+   * @param from where the batch begins
+   */
+  Writing write(List<Slice> slices, Connection batch, JournalTable.Offset from)
+      throws SQLException {
+    List<CompletableFuture<Boolean>> aside = new ArrayList<>();
+    for (Slice slice : slices) {
+      if (slices.size() == 1) {
+        store(batch, slice.entries());
+      } else {
+        aside.add(database.call(own -> store(own, slice.entries(), from)).toCompletableFuture());
+      }
+    }
+    return () -> {
+      if (all(aside).contains(false)) {
+        throw new SQLException("another node has read on meanwhile");
+      }
+      for (Slice slice : slices) {
+        slice.entries().dropForgotten(batch);
+      }
+    };
+  }
+
+  /** Not where the batch has lost its turn: its runs may have been deleted since. */
+  private boolean store(Connection own, EntryTable entries, JournalTable.Offset from)
+      throws SQLException {
+    JournalTable journal = new JournalTable(own, settings).bound();
+    // the batch's own commit follows, and waits for the disk for both
+    Sql.update(own, "set local synchronous_commit = off");
+    EntryTable.holdOffForgetting(own);
+    boolean inTime = journal.standsAt(from);
+    if (inTime) {
+      store(own, entries);
+    }
+    return inTime;
+  }
+
+  private static void store(Connection connection, EntryTable entries) throws SQLException {
+    long began = System.nanoTime();
+    entries.store(connection);
+    ReadingPart.ENTRIES.since(began);
+  }
+
+  private static <T> List<T> all(List<CompletableFuture<T>> results) throws SQLException {
+    try {
+      CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)).join();
+      return results.stream().map(CompletableFuture::join).toList();
+    } catch (CompletionException e) {
+      Throwable why = e.getCause() == null ? e : e.getCause();
+      Throwables.throwIfInstanceOf(why, SQLException.class);
+      Throwables.throwIfUnchecked(why);
+      throw e;
+    }
+  }
+}
