@@ -6,17 +6,20 @@ import io.signalbox.bench.kit.Nodes;
 import io.signalbox.bench.kit.Postgres;
 import io.signalbox.bench.kit.Progress;
 import io.signalbox.bench.kit.Wire;
+import io.signalbox.boot.postgres.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Nodes side by side on this machine: of one cluster, or each a gateway of its own. */
 final class Gateways implements AutoCloseable {
   private static final int CALLERS = 96;
   private static final int MOST_WINDOWS = 20;
+  private static final Duration COLLECTED = Duration.ofSeconds(6);
   private static final double STEADY = 0.95;
   private static final List<String> FLAGS = List.of("-Xms512m", "-Xmn320m");
 
@@ -38,6 +41,22 @@ final class Gateways implements AutoCloseable {
     return gateways;
   }
 
+  /** A single node whose journal has one reader: no part of its work waits for another. */
+  static Gateways ofOneReader(Path data, Postgres postgres, Postgres.Base base)
+      throws IOException, InterruptedException {
+    Gateways gateways = new Gateways(postgres);
+    gateways.add(data, base, 1, "-Dsignalbox.runtime.views.readers=1");
+    return gateways;
+  }
+
+  /** What the first node has counted so far. */
+  String metrics() throws IOException {
+    Pause.of(COLLECTED);
+    try (Wire wire = nodes().getFirst().server().connect()) {
+      return wire.get("/metrics").body();
+    }
+  }
+
   /** So many nodes that know nothing of each other, each with its own database. */
   static Gateways apart(Path data, Postgres postgres, int size)
       throws IOException, InterruptedException {
@@ -48,9 +67,10 @@ final class Gateways implements AutoCloseable {
     return gateways;
   }
 
-  private void add(Path data, Postgres.Base base, int size)
+  private void add(Path data, Postgres.Base base, int size, String... more)
       throws IOException, InterruptedException {
-    Nodes cluster = Nodes.start(data, base, FLAGS, size);
+    Nodes cluster =
+        Nodes.start(data, base, Stream.concat(FLAGS.stream(), Stream.of(more)).toList(), size);
     clusters.add(cluster);
     try (Wire wire = cluster.running().getFirst().server().connect()) {
       FiveSteps.deploy(wire);

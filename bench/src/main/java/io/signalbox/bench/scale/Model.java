@@ -24,7 +24,8 @@ record Model(double hereMs, double elsewhereMs, double databaseMs) {
    * @param apart what a run costs where as many gateways, each a single node, share the machine and
    *     know nothing of each other: they slow each other down just as much, but share nothing
    * @param journalRows that a run writes
-   * @param readPerSecond journal rows that the one reader takes in when it has to catch up
+   * @param readPerSecond journal rows that the readers take in on this machine when they have to
+   *     catch up
    */
   record Measured(int nodes, Work perRun, Work apart, double journalRows, double readPerSecond) {
     /** What a run of another node costs more. */

@@ -10,8 +10,8 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * How fast the journal's one reader is: it is held up while runs are written, by the lock that it
- * takes itself, and then timed while it catches up.
+ * How fast the journal is read: its readers are held up while runs are written, by their own lock,
+ * and then timed while they catch up.
  */
 final class Reading {
   // by the rows' numbers: to count them would take a processor from the reader
@@ -37,6 +37,11 @@ final class Reading {
   /** Rows in the journal. */
   long written() throws IOException {
     return base.numbers("select count(*) from event_journal_live")[0];
+  }
+
+  /** Runs that the lists show. */
+  long runs() throws IOException {
+    return base.numbers("select count(*) from run_view")[0];
   }
 
   /** Rows a second that it reads of what is written meanwhile. */

@@ -26,6 +26,8 @@ import java.util.Set;
  * cannot do more here: what is seen is the cost of being several.
  */
 public final class ScaleBench implements Bench {
+  private static final Duration BACKLOG = Duration.ofSeconds(10);
+
   private final List<Model.Measured> measured = new ArrayList<>();
 
   @Override
@@ -49,6 +51,7 @@ public final class ScaleBench implements Bench {
                 model.tell(measured, result.putArray("model"));
                 tell(options, result.withArray("model"), measured.size() + 1);
               });
+      tell(options, result.withArray("readers").add(readers(scratch, postgres)), 1);
       String counts = options.text("waiting").orElse(options.quick() ? "20000" : "100000,1000000");
       for (int many : numbers(counts)) {
         Path data = scratch.folder().resolve("waiting-" + many);
@@ -83,7 +86,8 @@ public final class ScaleBench implements Bench {
       long written = reading.written();
       loaded = cluster.load(time);
       rows = (double) (reading.written() - written) / loaded.figures().done();
-      readPerSecond = reading.perSecondAfter(() -> cluster.load(time.dividedBy(3)));
+      reading.perSecondAfter(() -> cluster.load(BACKLOG)); // the parser gets warm
+      readPerSecond = reading.perSecondAfter(() -> cluster.load(BACKLOG));
     }
     Load.Figures figures = loaded.figures();
     Work perRun = loaded.perRun();
@@ -102,6 +106,30 @@ public final class ScaleBench implements Bench {
         .put("apartNodesUsPerRun", Math.round(apart.nodesMs() * 1000))
         .put("apartDatabaseUsPerRun", Math.round(apart.databaseMs() * 1000))
         .put("readerRowsPerSecond", Math.round(readPerSecond));
+  }
+
+  /** The parts of a single reader's work while it catches up, which it has done twice before. */
+  private static ObjectNode readers(Scratch scratch, Postgres postgres)
+      throws IOException, InterruptedException {
+    Progress.say("the parts of reading the journal");
+    Postgres.Base base = postgres.fresh("readers");
+    try (Gateways one =
+        Gateways.ofOneReader(scratch.folder().resolve("readers"), postgres, base).warm(BACKLOG)) {
+      Reading reading = new Reading(base);
+      for (int i = 0; i < 2; i++) {
+        reading.perSecondAfter(() -> one.load(BACKLOG));
+      }
+      Readers before = Readers.of(one.metrics());
+      long runs = reading.runs();
+      long rows = reading.written();
+      double perSecond = reading.perSecondAfter(() -> one.load(BACKLOG));
+      runs = reading.runs() - runs;
+      rows = reading.written() - rows;
+      return Readers.of(one.metrics())
+          .since(before, runs)
+          .tell(JsonNodeFactory.instance.objectNode())
+          .put("runsPerSecondFoundOf1", Math.round(perSecond * runs / rows));
+    }
   }
 
   /** What a run costs where as many gateways share the machine and nothing else. */

@@ -22,6 +22,15 @@ class ModelTest {
   }
 
   @Test
+  void moreReadersHelpUntilWhatTheyCannotShareIsAllThatIsLeft() {
+    Readers parts = new Readers(20, 10, 40, 120, 30);
+    assertThat(parts.runsPerSecond(1)).isCloseTo(1e6 / 200, within(1e-6));
+    assertThat(parts.runsPerSecond(2)).isCloseTo(1e6 / 90, within(1e-6));
+    assertThat(parts.runsPerSecond(8)).isCloseTo(1e6 / 45, within(1e-6));
+    assertThat(new Readers(100, 10, 40, 120, 30).runsPerSecond(8)).isCloseTo(1e4, within(1e-6));
+  }
+
+  @Test
   void withoutASingleNodeOrMoreThanOneThereIsNoModel() {
     assertThat(Model.of(List.of(measured(2, 1.5, 1.3), measured(3, 1.8, 1.4)))).isEmpty();
     assertThat(Model.of(List.of(measured(1, 1.0, 1.0)))).isEmpty();
