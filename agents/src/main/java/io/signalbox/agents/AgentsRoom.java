@@ -44,6 +44,7 @@ import io.signalbox.protocol.guard.Pseudonyms;
 import io.signalbox.protocol.mcp.McpOrder;
 import io.signalbox.protocol.memory.Knowledge;
 import io.signalbox.protocol.notify.Errand;
+import io.signalbox.protocol.run.Expected;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OwnTools;
@@ -78,6 +79,7 @@ public final class AgentsRoom {
    * The ways into the room; sessions are found by sharding.
    *
    * @param atOnce carries out on the spot what takes but a moment
+   * @param expected has a call counted while its turn is being written
    * @param hands carries out all other calls
    * @param builtins tools that are there without being put
    * @param mcp asks servers of the Model Context Protocol what changes nothing
@@ -89,6 +91,7 @@ public final class AgentsRoom {
    */
   public record Doors(
       AtOnce atOnce,
+      Expected expected,
       ActorRef<Perform> hands,
       ActorRef<McpOrder> mcp,
       McpServers servers,
@@ -184,6 +187,7 @@ public final class AgentsRoom {
             Props.empty());
     return new Doors(
         atOnce,
+        accounts,
         hands,
         mcp,
         servers,

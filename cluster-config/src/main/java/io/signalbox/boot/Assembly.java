@@ -125,6 +125,7 @@ final class Assembly implements AutoCloseable {
             agents.processes(),
             agents.secrets(),
             agents.atOnce(),
+            agents.expected(),
             agents.hands(),
             blobs,
             Optional.of(settings.adminKey().administrator()),

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.Outside.Said;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +65,65 @@ class BudgetJourney {
       assertThat(used("one").at("/used/calls").asInt()).isZero();
       call("broken").problem(502);
       assertThat(outside.received("/broken")).hasSize(2);
+    }
+  }
+
+  @Test
+  void whatAGuardrailHoldsBackDrawsNothing() throws Exception {
+    try (Outside outside = Outside.open().on("/watched", _ -> Said.json(200, "{}"))) {
+      tool("watched", outside);
+      client.put("/v1/budgets/once", "{scope: 'tool:watched', limits: {calls: 1}}").expect(201);
+      refuseAWord("watched");
+      client.post("/v1/tools/watched/call", "{arguments: {say: never}}").problem(403);
+      call("watched").expect(200);
+      assertThat(outside.received("/watched")).hasSize(1);
+    }
+  }
+
+  @Test
+  void whatAGuardrailHoldsBackTakesNoTurnOfARate() throws Exception {
+    try (Outside outside = Outside.open().on("/rare", _ -> Said.json(200, "{}"))) {
+      tool("rare", outside);
+      client
+          .put("/v1/budgets/daily", "{scope: 'tool:rare', rate: {calls: 1, per: P1D}}")
+          .expect(201);
+      refuseAWord("rare");
+      client.post("/v1/tools/rare/call", "{arguments: {say: never}}").problem(403);
+      call("rare").expect(200);
+    }
+  }
+
+  private void refuseAWord(String tool) throws Exception {
+    client
+        .put(
+            "/v1/guardrails/" + tool,
+            "{tools: [%s], checks: [{detector: words, any: [never], 'on': [arguments], action: block}]}"
+                .formatted(tool))
+        .expect(201);
+  }
+
+  @Test
+  void aCallIsCountedWhileItsTurnIsWrittenAndComesBackWhereThatFails() throws Exception {
+    try (Outside outside = Outside.open().on("/unwritten", _ -> Said.json(200, "{}"));
+        Connection connection = Chain.open(GATEWAY.database());
+        Statement statement = connection.createStatement()) {
+      tool("unwritten", outside);
+      client.put("/v1/budgets/lost", "{scope: 'tool:unwritten', limits: {calls: 1}}").expect(201);
+      client.deploy("lost", "do: [{use: {call: tool, with: {tool: unwritten}}}]");
+      statement.execute(
+          "alter table event_journal add constraint refusing"
+              + " check (persistence_id <> 'run|default|lost') not valid");
+      Thread starting =
+          Thread.startVirtualThread(new FutureTask<>(() -> client.begin("lost", "id: lost")));
+      try {
+        // a counter is there once something was reserved in it
+        Eventually.get(
+            "it came back", () -> used("lost"), it -> it.at("/reserved/calls").asInt(-1) == 0);
+        assertThat(outside.received("/unwritten")).isEmpty();
+        call("unwritten").expect(200);
+      } finally {
+        starting.interrupt();
+      }
     }
   }
 

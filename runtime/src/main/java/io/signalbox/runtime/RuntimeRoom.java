@@ -16,6 +16,7 @@ import io.signalbox.protocol.notify.Errand;
 import io.signalbox.protocol.notify.LinkCommand;
 import io.signalbox.protocol.quota.Curbs;
 import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.run.Expected;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -111,6 +112,7 @@ public final class RuntimeRoom {
    * @param processes kinds of process that {@code run} may start
    * @param secrets whether there is a secret of this name
    * @param atOnce carries out what takes but a moment, absent for all else
+   * @param expected hears of calls whose turn is being written, to have them counted meanwhile
    * @param hands who carries out calls to the outside
    * @param blobs where large values are kept
    * @param administrator the key that may do everything, where there is one
@@ -124,6 +126,7 @@ public final class RuntimeRoom {
       Set<String> processes,
       Predicate<String> secrets,
       Function<Perform, Optional<Outcome>> atOnce,
+      Expected expected,
       ActorRef<Perform> hands,
       Blobs blobs,
       Optional<AccessActor.Administrator> administrator,
@@ -152,6 +155,7 @@ public final class RuntimeRoom {
             catalog.definitions(),
             catalog.rulebooks(),
             atOnce,
+            expected,
             hands,
             events,
             blobs,

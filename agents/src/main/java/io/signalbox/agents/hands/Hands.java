@@ -138,8 +138,8 @@ public final class Hands extends AbstractBehavior<Perform> {
     Runnable call =
         () -> {
           try {
-            runs.tell(
-                order.run(),
+            answer(
+                order,
                 order.kind() == CallKind.MODEL
                     ? models.apply(order)
                     : watched.carryOut(order, this::counted));
@@ -161,7 +161,13 @@ public final class Hands extends AbstractBehavior<Perform> {
   }
 
   private void answer(Perform order, Outcome outcome) {
-    runs.tell(order.run(), new RunCommand.Performed(order.key(), order.attempt(), outcome));
+    answer(order, new RunCommand.Performed(order.key(), order.attempt(), outcome));
+  }
+
+  /** The keeper hears first, or it might give back what the next attempt has asked for. */
+  private void answer(Perform order, RunCommand.Performed told) {
+    accounts.over(order);
+    runs.tell(order.run(), told);
   }
 
   private static Outcome tooMuch() {

@@ -29,6 +29,16 @@ public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, Mode
     return budgets.stream().anyMatch(budget -> bill.paths().anyMatch(budget::covers));
   }
 
+  /**
+   * Whether all that is reserved for the bill comes back should its call not be made, and takes
+   * nobody's turn meanwhile: not so under a rate, or a limit of calls at once.
+   */
+  public boolean returnable(Bill bill) {
+    return budgets.stream()
+        .filter(budget -> budget.rate().isPresent() || budget.concurrency().isPresent())
+        .noneMatch(budget -> bill.paths().anyMatch(budget::covers));
+  }
+
   /** The freeze that covers the thing of that kind and name, if one does. */
   public Optional<Freeze> freeze(String kind, String name) {
     return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();

@@ -54,15 +54,18 @@ final class Deciding {
   }
 
   QuotaReply reserve(Bill bill, Instant until) {
-    if (state.knows(bill.key())) {
+    boolean anew = countedElsewhere(bill);
+    if (state.knows(bill.key()) && !anew) {
       return new QuotaReply.Granted(bill.key());
     }
+    QuotaFact returned = new QuotaFact.Returned(bill.key());
+    QuotaState without = anew ? state.after(returned, now) : state;
     List<String> counters = new ArrayList<>();
     Map<String, Instant> rates = new HashMap<>();
     List<String> places = new ArrayList<>();
     for (Budget budget : budgets) {
-      for (CounterId id : counted(budget, bill)) {
-        Counter counter = state.counter(id.text());
+      for (CounterId id : counted(budget, bill, now)) {
+        Counter counter = without.counter(id.text());
         Optional<No> no =
             Fitting.objection(budget, id, counter, bill.most(), now).or(() -> full(id.text()));
         if (no.isPresent()) {
@@ -78,17 +81,33 @@ final class Deciding {
         }
       }
     }
+    if (anew) {
+      record(returned);
+    }
     if (!counters.isEmpty()) {
       record(new QuotaFact.Reserved(bill.key(), bill.most(), counters, rates, places, until));
     }
     return new QuotaReply.Granted(bill.key());
   }
 
+  /**
+   * Whether what is under way by this key lacks a counter of this bill. A call is counted while its
+   * run's turn is written: should that turn be lost, the next one may give the key to another call.
+   */
+  private boolean countedElsewhere(Bill bill) {
+    Charge charge = state.calls().get(bill.key());
+    return charge != null
+        && charge.stage() == Stage.OPEN
+        && budgets.stream()
+            .flatMap(budget -> counted(budget, bill, charge.at()).stream())
+            .anyMatch(id -> !charge.counters().contains(id.text()));
+  }
+
   /** More than one where a run above it has another counter of the same budget. */
-  private List<CounterId> counted(Budget budget, Bill bill) {
+  private static List<CounterId> counted(Budget budget, Bill bill, Instant at) {
     return bill.paths()
         .filter(budget::covers)
-        .map(path -> CounterId.of(budget, path, now))
+        .map(path -> CounterId.of(budget, path, at))
         .distinct()
         .toList();
   }

@@ -266,6 +266,37 @@ class QuotaLawsTest {
     assertThat(deciding.reserve(bill("three"), BEGIN)).isInstanceOf(QuotaReply.Refused.class);
   }
 
+  @Test
+  void aKeyThatALostTurnHadGivenToAnotherCallOpensNoBudget() {
+    Budget each =
+        new Budget(
+            "each",
+            Map.of(Budget.TOOL, Budget.EACH),
+            Optional.of(1L),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            OnLimit.FAIL);
+    var deciding = new Deciding(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
+    deciding.reserve(ofTool("spent", "earlier"), BEGIN);
+    deciding.reserve(ofTool("first", "lost"), BEGIN);
+    assertThat(deciding.reserve(ofTool("spent", "lost"), BEGIN))
+        .isInstanceOf(QuotaReply.Refused.class);
+    assertThat(deciding.reserve(ofTool("second", "lost"), BEGIN))
+        .isInstanceOf(QuotaReply.Granted.class);
+    assertThat(deciding.reserve(ofTool("second", "later"), BEGIN))
+        .isInstanceOf(QuotaReply.Refused.class);
+    assertThat(deciding.reserve(ofTool("first", "later"), BEGIN))
+        .isInstanceOf(QuotaReply.Granted.class);
+  }
+
+  private static Bill ofTool(String tool, String key) {
+    return new Bill("default", key, Map.of(Budget.TOOL, tool), new Amounts(1, 0, 0, 0));
+  }
+
   /** Of a run elsewhere, whose topmost run is at home. */
   private static Bill bill(String child) {
     return new Bill(

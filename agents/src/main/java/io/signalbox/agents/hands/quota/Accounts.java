@@ -1,10 +1,13 @@
 package io.signalbox.agents.hands.quota;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.quota.Amounts;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.run.Expected;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Usage;
@@ -21,12 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has a call counted before it is made, and tells afterwards how it ended. A call that cannot be
- * counted is not made. Called on a virtual thread: it may wait.
+ * counted is not made. What is not {@link Expected} is called on a virtual thread: it may wait.
  */
-public final class Accounts {
+public final class Accounts implements Expected {
   private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
   private static final Duration COME_BACK = Duration.ofSeconds(5);
 
+  /** More calls than these are counted when their turn has come. */
+  private static final int MOST_EXPECTED = 1000;
+
+  private final Cache<Bill, CompletableFuture<QuotaReply>> expected;
   private final QuotaDoor quotas;
   private final QuotaPatience patience;
   private final InstantSource clock;
@@ -35,6 +42,31 @@ public final class Accounts {
     this.quotas = quotas;
     this.patience = patience;
     this.clock = clock;
+    this.expected = CacheBuilder.newBuilder().expireAfterWrite(patience.whole()).build();
+  }
+
+  @Override
+  public void expect(Perform order) {
+    if (expected.size() >= MOST_EXPECTED) {
+      expected.cleanUp();
+    } else {
+      order.bill().ifPresent(bill -> expected.put(bill, ask(bill, order.leaseUntil())));
+    }
+  }
+
+  @Override
+  public void over(Perform order) {
+    order
+        .bill()
+        .filter(_ -> order.mode() == Perform.Mode.SEND && order.attempt() == 1)
+        .filter(bill -> expected.asMap().remove(bill) != null)
+        .ifPresent(bill -> settle(bill, End.FAILED, Optional.empty()));
+  }
+
+  private CompletableFuture<QuotaReply> ask(Bill bill, Instant until) {
+    return quotas
+        .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), patience.ask())
+        .toCompletableFuture();
   }
 
   /** Makes the call, if nobody counts it or there is room for it. */
@@ -63,9 +95,8 @@ public final class Accounts {
     while (clock.instant().isBefore(last)) {
       try {
         QuotaReply reply =
-            quotas
-                .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), patience.ask())
-                .toCompletableFuture()
+            Optional.ofNullable(expected.asMap().remove(bill))
+                .orElseGet(() -> ask(bill, until))
                 .get(patience.whole().toMillis(), TimeUnit.MILLISECONDS);
         switch (reply) {
           case QuotaReply.Granted _ -> {

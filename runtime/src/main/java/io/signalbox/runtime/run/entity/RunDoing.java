@@ -11,8 +11,10 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Unjournalled;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.catalog.Rulebook;
 import io.signalbox.runtime.run.Effect;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ final class RunDoing {
   private final Unjournalled.News news;
   private final ClusterSharding sharding;
   private final Map<String, Effect.Subscribe> subscribed = new HashMap<>();
+  private final List<Perform> expected = new ArrayList<>();
   private final ChildCalls children;
 
   RunDoing(
@@ -47,6 +50,30 @@ final class RunDoing {
     this.news = news;
     this.sharding = ClusterSharding.get(context.getSystem());
     this.children = new ChildCalls(run, parts.definitions(), context, sharding);
+  }
+
+  /** Of a turn that is not written yet: its calls may be counted meanwhile, and no more. */
+  void expect(List<Effect> effects, Rulebook rules) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Send(Perform order)
+          && order.mode() == Perform.Mode.SEND
+          && order.attempt() == 1
+          && order.bill().filter(rules.curbs()::returnable).isPresent()) {
+        expected.add(order);
+        parts.expected().expect(order);
+      }
+    }
+  }
+
+  /** The turn is written: from here on the hands answer for its calls. */
+  void written() {
+    expected.clear();
+  }
+
+  /** The run begins anew or ends: what a turn that was not written would have ordered is not. */
+  void unwritten() {
+    expected.forEach(parts.expected()::over);
+    expected.clear();
   }
 
   /** What stays on this node gets its large values, what travels keeps its claims. */

@@ -287,6 +287,7 @@ public final class RunEntity
   }
 
   private void release() {
+    doing.unwritten();
     seat.leave();
     growth.release();
   }
@@ -769,16 +770,20 @@ public final class RunEntity
     List<Fact> facts = written.row().turn().facts();
     Rulebook rules = decided.rules();
     recent.add(persistenceId().id(), lastSequenceNumber(context) + 1, written.row());
+    Optional<List<Effect>> foreseen =
+        known(written.row()).map(after -> Effects.of(run, rules, facts, kept.state(), after));
+    foreseen.ifPresent(effects -> doing.expect(effects, rules));
     return Effect()
         .persist(written.row())
         .thenRun(
             (Kept k) -> {
+              doing.written();
               journalled(decided.heeded());
               claims.stored(
                   k, decided.state(), Summaries.status(decided.state()) != RunStatus.RUNNING);
-              for (Effect effect : Effects.of(run, rules, facts, kept.state(), k.state())) {
-                act(effect, k.claimed());
-              }
+              foreseen
+                  .orElseGet(() -> Effects.of(run, rules, facts, kept.state(), k.state()))
+                  .forEach(effect -> act(effect, k.claimed()));
               settle(kept, k, rules, facts, decided.owed());
               RunTelemetry.tell(run, kept.state(), written.row().turn(), k.state());
               growth

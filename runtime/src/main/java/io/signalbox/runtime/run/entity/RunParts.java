@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.run.Expected;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.runtime.catalog.Definitions;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * What every run entity of a node works with.
  *
  * @param atOnce carries out what takes but a moment, absent for all else
+ * @param expected hears of calls whose turn is being written, to have them counted meanwhile
  * @param hands who carries out all else
  * @param slow where runs decide whose turns take long, and {@code longTurns} which those are
  */
@@ -26,6 +28,7 @@ public record RunParts(
     Definitions definitions,
     Rulebooks rulebooks,
     Function<Perform, Optional<Outcome>> atOnce,
+    Expected expected,
     ActorRef<Perform> hands,
     ActorRef<EventCommand> events,
     Blobs blobs,
