@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -96,6 +97,7 @@ public final class Accounts implements Expected {
       try {
         QuotaReply reply =
             Optional.ofNullable(expected.asMap().remove(bill))
+                .filter(early -> !isOldRefusal(early))
                 .orElseGet(() -> ask(bill, until))
                 .get(patience.whole().toMillis(), TimeUnit.MILLISECONDS);
         switch (reply) {
@@ -127,6 +129,11 @@ public final class Accounts implements Expected {
       }
     }
     return Optional.of(unreachable(why));
+  }
+
+  /** The call may have waited for a place since, and others have made room. */
+  private static boolean isOldRefusal(Future<QuotaReply> early) {
+    return early.state() == Future.State.SUCCESS && early.resultNow() instanceof QuotaReply.Refused;
   }
 
   private static void pause(Duration moment) {
