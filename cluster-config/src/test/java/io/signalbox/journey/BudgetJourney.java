@@ -111,7 +111,7 @@ class BudgetJourney {
       client.put("/v1/budgets/lost", "{scope: 'tool:unwritten', limits: {calls: 1}}").expect(201);
       client.deploy("lost", "do: [{use: {call: tool, with: {tool: unwritten}}}]");
       statement.execute(
-          "alter table event_journal add constraint refusing"
+          "alter table event_journal_live add constraint refusing"
               + " check (persistence_id <> 'run|default|lost') not valid");
       Thread starting =
           Thread.startVirtualThread(new FutureTask<>(() -> client.begin("lost", "id: lost")));

@@ -48,7 +48,7 @@ class DeadLetterJourney {
         """
         create function no_row() returns trigger language plpgsql as $$
         begin raise exception 'this row cannot be written'; end $$;
-        create trigger no_row before insert on event_journal for each row
+        create trigger no_row before insert on event_journal_live for each row
         when (new.persistence_id = 'run|default|stuck') execute function no_row()
         """);
     publisher.publish("go", "dead.go", "{n: 1}");
@@ -58,7 +58,7 @@ class DeadLetterJourney {
     assertThat(letter.path("attempts").asInt()).isEqualTo(3);
     assertThat(letter.at("/body/data/n").asInt()).isEqualTo(1);
     assertThat(letter.path("reason").asText()).isNotEmpty();
-    change("drop trigger no_row on event_journal; drop function no_row()");
+    change("drop trigger no_row on event_journal_live; drop function no_row()");
     // the run is back once its journal takes rows again, which it tries less and less often
     Eventually.get("the run answers", () -> client.get("/v1/runs/stuck").status(), it -> it == 200);
     String resend = "/v1/dead-letters/" + letter.path("id").asText() + "/resend";

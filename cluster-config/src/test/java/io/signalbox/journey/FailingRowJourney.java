@@ -50,7 +50,7 @@ class FailingRowJourney {
         """
         create function no_row() returns trigger language plpgsql as $$
         begin raise exception 'this row cannot be written'; end $$;
-        create trigger no_row before insert on event_journal for each row
+        create trigger no_row before insert on event_journal_live for each row
         when (new.persistence_id = 'run|default|unlucky') execute function no_row()
         """);
     client
@@ -68,7 +68,7 @@ class FailingRowJourney {
     }
     assertThat(Duration.ofNanos(System.nanoTime() - delivered)).isLessThan(Duration.ofSeconds(30));
     assertThat(client.types("unlucky")).doesNotContain("event.received");
-    change("drop trigger no_row on event_journal; drop function no_row()");
+    change("drop trigger no_row on event_journal_live; drop function no_row()");
     assertThat(client.completed("unlucky").at("/output/done").asBoolean()).isTrue();
     Chain.isWhole(GATEWAY.database(), "unlucky");
     Chain.isWhole(GATEWAY.database(), healthy.getFirst());

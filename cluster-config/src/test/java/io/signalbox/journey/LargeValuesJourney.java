@@ -220,7 +220,7 @@ class LargeValuesJourney {
         """
         create function no_torn() returns trigger language plpgsql as $$
         begin raise exception 'this row cannot be written'; end $$;
-        create trigger no_torn before insert on event_journal for each row
+        create trigger no_torn before insert on event_journal_live for each row
         when (new.persistence_id = 'run|default|torn') execute function no_torn()
         """);
     JsonNode input = Json.object().set("items", list(7, 3000));
@@ -235,7 +235,7 @@ class LargeValuesJourney {
     assertThat(status).isGreaterThanOrEqualTo(500);
     assertThat(number("select count(*) from blob")).isEqualTo(before + 1);
     assertThat(blobsOf("torn")).isZero();
-    change("drop trigger no_torn on event_journal; drop function no_torn()");
+    change("drop trigger no_torn on event_journal_live; drop function no_torn()");
     Eventually.get(
         "the same start is taken",
         () ->
