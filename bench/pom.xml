@@ -8,12 +8,5 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.core</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration><includes><include>**/*Test.java</include><include>**/*Journey.java</include></includes></configuration></plugin>
-    </plugins>
-  </build>
 </project>

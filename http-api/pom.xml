@@ -10,7 +10,6 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_${scala}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-jackson_${scala}</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>io.kamon</groupId><artifactId>kamon-core_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala}</artifactId><scope>test</scope></dependency>
@@ -18,10 +17,10 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- the console; where there is no Node.js it says so and is left out -->
+      <!-- Bundles the console. Without Node.js, the script prints a notice and the console is omitted. -->
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version>
-        <executions><execution><id>console</id><phase>process-resources</phase><goals><goal>exec</goal></goals>
-          <configuration><executable>${project.basedir}/console/bundle</executable><arguments><argument>${project.build.directory}</argument></arguments></configuration></execution></executions></plugin>
+        <executions><execution><id>console</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
+          <configuration><executable>${project.basedir}/console/bundle</executable><arguments><argument>${project.build.directory}</argument><argument>${console.mode}</argument></arguments></configuration></execution></executions></plugin>
     </plugins>
   </build>
 </project>

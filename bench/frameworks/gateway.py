@@ -29,7 +29,7 @@ class Gateway(socketserver.ThreadingTCPServer):
         super().__init__(("127.0.0.1", 0), _Passage)
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.data = data
-        self.port = random.randrange(12_000, 19_000)
+        self.port = random.randrange(13_000, 14_990)
         self.ready = set(range(1, nodes + 1))
         self.options = ["--port", str(self.port), "--nodes", str(nodes)]
         self.environment = {**os.environ, "OPENAI_BASE_URL": desk.url + "/v1", "OPENAI_API_KEY": ""}

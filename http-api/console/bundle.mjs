@@ -14,6 +14,8 @@ const PACKED = /\.(js|css|html|svg|json|txt|map)$/
 
 const here = dirname(fileURLToPath(import.meta.url))
 const target = process.argv[2]
+/** A fast build skips the type check. Its result is never reused by a checked build. */
+const fast = process.argv[3] === 'fast'
 const out = join(target, 'classes/console')
 const stamp = join(target, 'console.made')
 const dist = join(here, 'dist')
@@ -74,9 +76,11 @@ function heaviest(manifest) {
 
 const begun = Date.now()
 const now = digest()
-if (existsSync(stamp) && readFileSync(stamp, 'utf8') === now && existsSync(join(out, 'index.html'))) process.exit(0)
+const reusable = fast ? [now, `${now} unchecked`] : [now]
+if (existsSync(stamp) && reusable.includes(readFileSync(stamp, 'utf8')) && existsSync(join(out, 'index.html'))) process.exit(0)
 if (!installed()) run('npm', 'ci', '--no-audit', '--no-fund', '--ignore-scripts')
-run('npm', 'run', 'build')
+if (fast) run(join(here, 'node_modules/.bin/vite'), 'build')
+else run('npm', 'run', 'build')
 
 const most = heaviest(JSON.parse(readFileSync(join(dist, '.vite/manifest.json'), 'utf8')))
 const kib = (bytes) => `${Math.ceil(bytes / 1024)} KiB`
@@ -99,5 +103,5 @@ const keep = (name, bytes) => {
 for (const file of served) keep(relative(dist, file), readFileSync(file))
 keep('third-party.txt', Buffer.from(notices))
 writeFileSync(join(out, 'files'), `${lines.join('\n')}\n`)
-writeFileSync(stamp, now)
+writeFileSync(stamp, reusable.at(-1))
 console.log(`the console was built in ${((Date.now() - begun) / 1000).toFixed(1)} s; ${most.page} has the most script to begin with: ${kib(most.bytes)}`)

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -51,7 +52,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
 
     private static Running start() {
       try {
-        Running running = EmbeddedPostgres.start(DATA);
+        Running running = EmbeddedPostgres.start(DATA, Map.of("fsync", "off"));
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> stop(running)));
         return running;
       } catch (IOException e) {
@@ -69,16 +70,33 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
     }
   }
 
+  /** The database that is migrated once and then copied for each test class. */
+  private static final class Template {
+    static final String NAME = create("test_template");
+
+    private static String create(String name) {
+      try {
+        administer("create database " + name);
+      } catch (SQLException e) {
+        throw new IllegalStateException("The template database cannot be created.", e);
+      }
+      Flyway.configure()
+          .dataSource(urlOf(name), Server.RUNNING.user(), Server.RUNNING.password())
+          .load()
+          .migrate();
+      return name;
+    }
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) throws SQLException {
-    administer("create database " + name);
-    pool = new HikariDataSource(); // one that was used takes no settings, and CI repeats a class
+    administer("create database " + name + " template " + Template.NAME);
+    pool = new HikariDataSource();
     pool.setJdbcUrl(url());
     pool.setUsername(user());
     pool.setPassword(password());
     pool.setMaximumPoolSize(8);
     pool.setMinimumIdle(0);
-    Flyway.configure().dataSource(pool).load().migrate();
   }
 
   @Override
@@ -88,6 +106,10 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
   }
 
   public String url() {
+    return urlOf(name);
+  }
+
+  private static String urlOf(String name) {
     return Server.RUNNING.url().replaceFirst("/[^/]+$", "/" + name);
   }
 

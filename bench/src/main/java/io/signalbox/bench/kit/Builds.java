@@ -30,6 +30,7 @@ public final class Builds {
     run(home, "git", "archive", "--output=" + sources, name);
     run(commit, "tar", "-xf", sources.toString());
     Progress.say("building " + name);
+    disableLinters(commit.resolve("pom.xml"));
     String mvn = System.getProperty("signalbox.mvn", "mvn");
     run(
         commit,
@@ -37,12 +38,19 @@ public final class Builds {
         "-B",
         "-q",
         "-T1C",
+        "-Dfast",
         "-Dmaven.test.skip",
         "-pl",
         "cluster-config",
         "-am",
         "package");
     return commit;
+  }
+
+  /** Older commits ignore {@code -Dfast}, and Error Prone would take most of their build time. */
+  private static void disableLinters(Path pom) throws IOException {
+    Files.writeString(
+        pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
   }
 
   private static void run(Path folder, String... command) throws IOException, InterruptedException {

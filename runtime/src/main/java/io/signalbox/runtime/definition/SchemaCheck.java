@@ -9,7 +9,6 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.serverlessworkflow.api.types.Workflow;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +41,7 @@ final class SchemaCheck {
   }
 
   static SchemaCheck load() {
-    try (InputStream in = Workflow.class.getResourceAsStream("/schema/workflow.yaml")) {
+    try (InputStream in = SchemaCheck.class.getResourceAsStream("/schema/workflow.yaml")) {
       if (in == null) {
         throw new IllegalStateException("the workflow library brings no schema/workflow.yaml");
       }

@@ -1,0 +1,18 @@
+package io.signalbox.bench.crews;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.bench.kit.Options;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The short form of {@code bench crews}. */
+@Tag("long")
+class CrewsCrashJourney {
+  @Test
+  void crewsLoseNothingWithANode() throws Exception {
+    CrewsBench bench = new CrewsBench();
+    assertThat(bench.run(Options.of(List.of("--quick"), bench.options(), bench.flags()))).isZero();
+  }
+}

@@ -1,0 +1,42 @@
+package io.signalbox.bench.rolling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.signalbox.bench.kit.Options;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Replaces three nodes of an earlier release with nodes of this build, one at a time and under
+ * load. The property {@code signalbox.upgrade.from} lists the releases, separated by commas. Each
+ * is a commit or the folder of a built checkout.
+ */
+@Tag("long")
+class UpgradeJourney {
+  private static final String LATEST_RELEASE = "d3201c79";
+
+  static List<String> releases() {
+    return List.of(System.getProperty("signalbox.upgrade.from", LATEST_RELEASE).split(",", -1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void noRequestFailsWhileNodesOfTwoVersionsAreOneCluster(String release) throws Exception {
+    if (release.equals(LATEST_RELEASE)) {
+      // A shallow clone or a source archive lacks the commit. A release that was asked for by
+      // name must exist.
+      assumeThat(
+              new ProcessBuilder("git", "cat-file", "-e", release + "^{commit}").start().waitFor())
+          .as("the clone contains the commit of the latest release")
+          .isZero();
+    }
+    RollingBench bench = new RollingBench();
+    Options options =
+        Options.of(
+            List.of("--quick", "--rate", "10", "--from", release), bench.options(), bench.flags());
+    assertThat(bench.run(options)).isZero();
+  }
+}
