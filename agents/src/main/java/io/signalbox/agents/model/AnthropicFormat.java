@@ -24,6 +24,11 @@ record AnthropicFormat() implements Format {
   private static final Set<String> PLAIN = Set.of("text", "tool_use");
 
   @Override
+  public StreamAssembler newStreamAssembler() {
+    return new AnthropicStreamAssembler();
+  }
+
+  @Override
   public String path(String model) {
     return "/messages";
   }

@@ -5,33 +5,35 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.sse.SseParser;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.model.Chat;
 
 /** Chat completions that come in pieces though one answer was asked for, as some servers send. */
 final class Chunks {
-  private static final String DATA = "data:";
-
   private Chunks() {}
 
   /** The whole answer as one JSON text; a text that is no stream stays as it is. */
   static String joined(String text) throws JsonProcessingException {
-    if (!text.startsWith(DATA) && !text.startsWith(":") && !text.startsWith("event:")) {
+    if (!SseParser.isEventStream(text)) {
       return text;
     }
     ObjectNode whole = Json.object();
     ObjectNode choice = whole.putArray("choices").addObject();
     ObjectNode message = choice.putObject("message");
+    JsonEventReader events =
+        new JsonEventReader(
+            text.length(),
+            chunk -> {
+              JsonNode piece = chunk.path("choices").path(0);
+              merge(message, piece.path("delta"));
+              keep(choice, piece, "finish_reason", "error");
+              keep(whole, chunk, "id", "model", "usage", "error");
+            });
     for (String line : text.lines().toList()) {
-      String data = line.startsWith(DATA) ? line.substring(DATA.length()).strip() : "";
-      if (data.startsWith("{")) {
-        JsonNode chunk = Reply.json(data);
-        JsonNode piece = chunk.path("choices").path(0);
-        merge(message, piece.path("delta"));
-        keep(choice, piece, "finish_reason", "error");
-        keep(whole, chunk, "id", "model", "usage", "error");
-      }
+      events.readLine(line);
     }
+    events.finish();
     return whole.toString();
   }
 

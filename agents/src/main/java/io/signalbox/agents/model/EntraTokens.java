@@ -51,8 +51,9 @@ final class EntraTokens implements SignIn {
                 .collect(Collectors.joining());
   }
 
-  URI endpoint() {
-    return endpoint;
+  @Override
+  public Stream<URI> trustedEndpoints() {
+    return Stream.of(endpoint);
   }
 
   @Override

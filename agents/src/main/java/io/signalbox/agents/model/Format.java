@@ -35,6 +35,11 @@ interface Format {
     return true;
   }
 
+  /** Creates the assembler for one streamed response. The default reads OpenAI's chunks. */
+  default StreamAssembler newStreamAssembler() {
+    return new OpenAiStreamAssembler();
+  }
+
   /** What a JSON object that came with 200 says. */
   Reply read(JsonNode body);
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The providers and the bounds all of them share.
@@ -15,9 +16,14 @@ import java.util.TreeSet;
  * @param maxAnswerBytes the longest answer that is read
  */
 public record ModelsSettings(
-    int maxInFlight, long maxAnswerBytes, Map<String, Supply> providers, Prices prices) {
+    int maxInFlight,
+    long maxAnswerBytes,
+    Map<String, Supply> providers,
+    Set<String> publicHosts,
+    Prices prices) {
   public ModelsSettings {
     providers = Map.copyOf(providers);
+    publicHosts = Set.copyOf(publicHosts);
     if (maxInFlight < 1) {
       throw new IllegalArgumentException("max-in-flight must be at least 1, not " + maxInFlight);
     }
@@ -27,28 +33,7 @@ public record ModelsSettings(
     }
   }
 
-  private static final Set<String> PUBLIC =
-      Set.of(
-          "api.openai.com",
-          "api.anthropic.com",
-          "api.mistral.ai",
-          "generativelanguage.googleapis.com");
   private static final Set<String> RESERVED = Set.of("scripted", "route", "a2a");
-
-  /** What a further provider does not take over from the one that its kind is named after. */
-  private static final Config UNSET =
-      ConfigFactory.parseMap(
-          Map.of(
-              "api-key",
-              "",
-              "entra.client-secret",
-              "",
-              "access-key-id",
-              "",
-              "secret-access-key",
-              "",
-              "session-token",
-              ""));
 
   /**
    * An address that the operator gave may lie anywhere; the public ones must be of the internet.
@@ -57,45 +42,76 @@ public record ModelsSettings(
     Set<String> trusted = new TreeSet<>(reach.trusted());
     providers.values().stream()
         .flatMap(Supply::addresses)
-        .filter(it -> !PUBLIC.contains(it.getHost()))
+        .filter(it -> !publicHosts.contains(it.getHost()))
         .map(EgressSettings::place)
         .forEach(trusted::add);
     return new EgressSettings(reach.hosts(), reach.networks(), reach.loopback(), trusted);
   }
 
   public static ModelsSettings from(Config config) {
+    return from(config, ProviderRegistry.BUILT_IN);
+  }
+
+  static ModelsSettings from(Config config, ProviderRegistry registry) {
+    Set<String> publicHosts = new TreeSet<>();
+    Map<String, Supply> providers = providers(config, registry, publicHosts);
     return new ModelsSettings(
         config.getInt("max-in-flight"),
         config.getBytes("max-answer-bytes"),
-        providers(config),
+        providers,
+        publicHosts,
         new Prices(Price.all(config.getConfig("prices"))));
   }
 
-  private static Map<String, Supply> providers(Config config) {
+  private static Config settingsOf(ProviderDescriptor descriptor, Config config) {
+    return config
+        .withFallback(descriptor.defaults().atKey(descriptor.kind()))
+        .getConfig(descriptor.kind());
+  }
+
+  private static Config blankCredentials(ProviderDescriptor descriptor) {
+    return ConfigFactory.parseMap(
+        descriptor.credentialKeys().stream().collect(Collectors.toMap(key -> key, _ -> "")));
+  }
+
+  /** Builds every configured provider and adds its public hosts to {@code publicHosts}. */
+  private static Map<String, Supply> providers(
+      Config config, ProviderRegistry registry, Set<String> publicHosts) {
     Map<String, Supply> all = new TreeMap<>();
-    Supply.KINDS.forEach(
-        kind -> Supply.from(kind, config.getConfig(kind)).ifPresent(it -> all.put(kind, it)));
+    for (ProviderDescriptor descriptor : registry.descriptors()) {
+      Config settings = settingsOf(descriptor, config);
+      descriptor.configure(settings).ifPresent(it -> all.put(descriptor.kind(), it));
+      publicHosts.addAll(descriptor.publicHosts(settings));
+    }
     for (String name : config.getObject("providers").keySet()) {
-      if (!name.matches("[a-z0-9-]+") || RESERVED.contains(name) || Supply.KINDS.contains(name)) {
+      if (!name.matches("[a-z0-9-]+")
+          || RESERVED.contains(name)
+          || registry.find(name).isPresent()) {
         throw new IllegalArgumentException(
             "providers." + name + ": needs a name of its own, of small letters, digits and dashes");
       }
       Config own = config.getConfig("providers." + name);
       String kind = own.hasPath("kind") ? own.getString("kind") : "openai";
-      if (!Supply.KINDS.contains(kind)) {
-        throw new IllegalArgumentException(
-            "providers." + name + ".kind must be one of " + Supply.KINDS);
-      }
-      Config usual = config.getConfig(kind);
+      ProviderDescriptor descriptor =
+          registry
+              .find(kind)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "providers." + name + ".kind must be one of " + registry.kinds()));
+      Config usual = settingsOf(descriptor, config);
       for (var setting : own.withoutPath("kind").entrySet()) {
         if (!usual.hasPath(setting.getKey())) {
           throw new IllegalArgumentException(
               "providers." + name + "." + setting.getKey() + ": unknown key");
         }
       }
+      Config settings = own.withFallback(blankCredentials(descriptor)).withFallback(usual);
+      publicHosts.addAll(descriptor.publicHosts(settings));
       all.put(
           name,
-          Supply.from(kind, own.withFallback(UNSET).withFallback(usual))
+          descriptor
+              .configure(settings)
               .orElseThrow(
                   () -> new IllegalArgumentException("providers." + name + " needs a base-url")));
     }

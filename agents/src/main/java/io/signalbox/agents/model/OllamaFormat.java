@@ -26,6 +26,11 @@ record OllamaFormat() implements Format {
   private static final int MOST_ROOM = 262_144;
 
   @Override
+  public StreamAssembler newStreamAssembler() {
+    return new OllamaStreamAssembler();
+  }
+
+  @Override
   public String path(String model) {
     return "/api/chat";
   }

@@ -3,10 +3,8 @@ package io.signalbox.agents.model;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.sse.SseLimitException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.model.Chat;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Flow;
 
 /**
@@ -16,16 +14,17 @@ import java.util.concurrent.Flow;
 final class Pieces implements Flow.Subscriber<String> {
   private final Utterance heard;
   private final StringBuilder text = new StringBuilder();
-  private final ObjectNode whole = Json.object();
-  private final Map<Integer, ObjectNode> blocks = new TreeMap<>();
-  private boolean begun;
-  private boolean ended;
+  private final StreamAssembler assembler;
+  private final JsonEventReader events;
+  private final ObjectNode error = Json.object();
   private boolean garbled;
   private volatile boolean speaks;
   private volatile long lastAt = System.nanoTime();
 
-  Pieces(Utterance heard) {
+  Pieces(Utterance heard, StreamAssembler assembler, long maxCharacters) {
     this.heard = heard;
+    this.assembler = assembler;
+    this.events = new JsonEventReader(maxCharacters, this::take);
   }
 
   @Override
@@ -36,95 +35,33 @@ final class Pieces implements Flow.Subscriber<String> {
   @Override
   public void onNext(String line) {
     text.append(line).append('\n');
-    String data = line.startsWith("data:") ? line.substring("data:".length()).strip() : line;
-    ended |= data.equals("[DONE]");
+    boolean jsonLine = line.startsWith("{");
     try {
-      if (data.startsWith("{") && Reply.json(data) instanceof ObjectNode piece) {
-        long before = heard.length();
-        boolean calls =
-            !piece.at("/choices/0/delta/tool_calls").isEmpty()
-                || !piece.at("/message/tool_calls").isEmpty()
-                || piece.has("delta");
-        take(piece);
-        // pings, and chunks that only name the role, are no tokens
-        if (calls || heard.length() > before) {
-          lastAt = System.nanoTime();
-          speaks = true;
-        }
+      if (jsonLine) {
+        take(Reply.json(line));
+      } else {
+        events.readLine(line);
       }
-    } catch (JsonProcessingException _) {
+    } catch (JsonProcessingException | SseLimitException _) {
       // else one line of a server that answers whole all the same
-      garbled |= line.startsWith("data:");
+      garbled |= !jsonLine;
     }
   }
 
-  private void take(ObjectNode piece) {
-    JsonNode choice = piece.at("/choices/0");
-    if (choice.has("delta") && !piece.hasNonNull("error")) {
-      JsonNode delta = choice.get("delta");
-      begun = true;
-      ended |= choice.hasNonNull("finish_reason");
-      heard.add(
-          Chat.text(delta.path("content")),
-          delta.path("reasoning_content").asText(delta.path("reasoning").asText("")));
-    } else if (piece.hasNonNull("error")) {
-      whole.setAll(piece);
-      ended = true;
-    } else if (piece.has("done")) {
-      ollama(piece);
-    } else {
-      anthropic(piece);
+  private void take(JsonNode chunk) {
+    if (!(chunk instanceof ObjectNode piece)) {
+      return;
     }
-  }
-
-  private void ollama(ObjectNode piece) {
-    begun = true;
-    ended |= piece.path("done").asBoolean();
-    JsonNode part = piece.path("message");
-    whole.setAll(piece.<ObjectNode>without("message"));
-    ObjectNode message = whole.withObjectProperty("message");
-    grow(message, part, "content", "thinking");
-    part.path("tool_calls").forEach(message.withArrayProperty("tool_calls")::add);
-    heard.add(part.path("content").asText(""), part.path("thinking").asText(""));
-  }
-
-  private void anthropic(ObjectNode piece) {
-    int index = piece.path("index").asInt();
-    switch (piece.path("type").asText()) {
-      case "message_start" -> {
-        begun = true;
-        whole.setAll(piece.withObjectProperty("message"));
-      }
-      case "content_block_start" -> blocks.put(index, piece.withObjectProperty("content_block"));
-      case "content_block_delta" -> {
-        JsonNode delta = piece.path("delta");
-        grow(
-            blocks.computeIfAbsent(index, _ -> Json.object()),
-            delta,
-            "text",
-            "thinking",
-            "signature",
-            "partial_json");
-        heard.add(delta.path("text").asText(""), delta.path("thinking").asText(""));
-      }
-      case "message_delta" -> {
-        whole.setAll(piece.withObjectProperty("delta"));
-        piece
-            .path("usage")
-            .propertyStream()
-            .filter(it -> !it.getValue().isNull())
-            .forEach(it -> whole.withObjectProperty("usage").set(it.getKey(), it.getValue()));
-      }
-      case "message_stop" -> ended = true;
-      default -> {} // pings, and kinds that may be added
+    if (piece.hasNonNull("error")) {
+      error.setAll(piece);
+      return;
     }
-  }
-
-  private static void grow(ObjectNode into, JsonNode part, String... names) {
-    for (String name : names) {
-      if (part.hasNonNull(name)) {
-        into.put(name, into.path(name).asText("") + part.get(name).asText());
-      }
+    long before = heard.length();
+    boolean calls = assembler.accept(piece, heard);
+    // pings, and chunks that only name the role, are no tokens
+    if (calls || heard.length() > before) {
+      lastAt = System.nanoTime();
+      speaks = true;
     }
   }
 
@@ -132,11 +69,17 @@ final class Pieces implements Flow.Subscriber<String> {
   public void onError(Throwable failure) {} // the client throws it
 
   @Override
-  public void onComplete() {}
+  public void onComplete() {
+    try {
+      events.finish();
+    } catch (JsonProcessingException _) {
+      garbled = true;
+    }
+  }
 
   /** Whether it stopped before its end: half an answer is none. */
   boolean broken() {
-    return garbled || (begun && !ended);
+    return garbled || (assembler.isIncomplete() && !events.isDone() && error.isEmpty());
   }
 
   /** Whether a token has come. */
@@ -151,12 +94,7 @@ final class Pieces implements Flow.Subscriber<String> {
 
   /** As the answer would have been in one piece, or as {@link Chunks} takes it. */
   String joined() {
-    for (ObjectNode block : blocks.values()) {
-      if (block.has("partial_json")) {
-        block.set("input", block.remove("partial_json"));
-      }
-      whole.withArrayProperty("content").add(block);
-    }
+    ObjectNode whole = assembler.response().setAll(error);
     return whole.isEmpty() ? text.toString().strip() : whole.toString();
   }
 }

@@ -33,11 +33,13 @@ final class Provider implements Model {
   private final Supply supply;
   private final Format format;
   private final Wire wire;
+  private final long maxBytes;
 
   Provider(String name, Supply supply, long maxBytes, Egress egress) {
     this.name = name;
     this.supply = supply;
     this.format = supply.format();
+    this.maxBytes = maxBytes;
     this.wire = new Wire(supply.at().timeout(), maxBytes, egress);
   }
 
@@ -171,7 +173,8 @@ final class Provider implements Model {
 
   private HttpResponse<String> send(Errand it, URI to, Map<String, String> headers, String body)
       throws IOException, Setback {
-    Pieces pieces = new Pieces(it.live().orElseGet(Utterance::new));
+    Pieces pieces =
+        new Pieces(it.live().orElseGet(Utterance::new), format.newStreamAssembler(), maxBytes);
     HttpResponse<String> response =
         wire.post(
             to,

@@ -11,7 +11,7 @@ class PiecesTest {
   private final Utterance heard = new Utterance();
 
   private Reply read(Format format, String stream) throws Exception {
-    Pieces pieces = new Pieces(heard);
+    Pieces pieces = new Pieces(heard, format.newStreamAssembler(), 10_000);
     List<String> lines = stream.lines().toList();
     lines.subList(0, lines.size() - 1).forEach(pieces::onNext);
     assertThat(pieces.broken()).as("without its last line").isTrue();
@@ -47,6 +47,49 @@ class PiecesTest {
         data: {"type":"message_stop"}
         """);
     assertThat(reply.attached().orElseThrow().at("/0/signature").asText()).isEqualTo("sig");
+  }
+
+  private Pieces openAiStream(long maxCharacters, String... lines) {
+    Pieces subscriber = new Pieces(heard, new OpenAiStreamAssembler(), maxCharacters);
+    List.of(lines).forEach(subscriber::onNext);
+    subscriber.onComplete();
+    return subscriber;
+  }
+
+  @Test
+  void anEventMaySpanLinesAndFollowAByteOrderMark() throws Exception {
+    Pieces subscriber =
+        openAiStream(
+            1000,
+            (char) 0xFEFF + "data: {\"choices\":[{\"delta\":{\"content\":\"Hi\"}",
+            ": keep-alive",
+            "data: }]}",
+            "",
+            "data: [DONE]");
+    assertThat(subscriber.broken()).isFalse();
+    assertThat(heard.words()).isEqualTo("Hi");
+    assertThat(
+            Reply.json(Chunks.joined(subscriber.joined()))
+                .at("/choices/0/message/content")
+                .asText())
+        .isEqualTo("Hi");
+  }
+
+  @Test
+  void aMalformedTruncatedOrOversizedEventBreaksTheStream() {
+    assertThat(openAiStream(1000, "data: {oops}", "", "data: [DONE]").broken()).isTrue();
+    assertThat(openAiStream(1000, "data: {\"choices\":").broken()).isTrue();
+    assertThat(openAiStream(10, "data: {\"choices\":[]}").broken()).isTrue();
+    assertThat(openAiStream(1000, "data: {\"choices\":[]}").broken()).isFalse();
+  }
+
+  @Test
+  void anErrorEventEndsTheStreamAndBecomesTheResponse() {
+    Pieces subscriber =
+        openAiStream(
+            1000, "data: {\"choices\":[{\"delta\":{}}]}", "data: {\"error\":\"overloaded\"}");
+    assertThat(subscriber.broken()).isFalse();
+    assertThat(subscriber.joined()).isEqualTo("{\"error\":\"overloaded\"}");
   }
 
   @Test

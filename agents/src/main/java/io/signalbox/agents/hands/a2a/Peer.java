@@ -9,6 +9,8 @@ import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.kit.Shortened;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.agents.sse.SseEvent;
+import io.signalbox.agents.sse.SseParser;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.a2a.Older;
 import io.signalbox.protocol.model.Chat;
@@ -20,7 +22,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -121,14 +122,8 @@ record Peer(Hand http, Perform order, ObjectNode with, boolean older) {
         .set("params", old ? Older.writeParams(method, params) : params);
     JsonNode content = content(request);
     List<JsonNode> events =
-        Stream.of(content.asText().split("\\r?\\n\\r?\\n"))
-            .map(
-                event ->
-                    event
-                        .lines()
-                        .filter(it -> it.startsWith("data:"))
-                        .map(it -> it.substring("data:".length()))
-                        .collect(Collectors.joining("\n")))
+        SseParser.parseAll(content.asText()).stream()
+            .map(SseEvent::data)
             .filter(it -> !it.isBlank())
             .map(it -> Chat.arguments(TextNode.valueOf(it)))
             .toList();
