@@ -1,63 +1,67 @@
 package io.signalbox.agents.route;
 
+import io.signalbox.agents.resilience.CircuitBreaker;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.model.ModelRoute;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * How one model of a route fares at this node. Unlike Pekko's breaker it also opens for as long as
  * a Retry-After says.
  */
 final class Circuit {
-  private int failures;
-  private int inFlight;
-  private Instant closedAt = Instant.EPOCH;
-  private int status;
+  private final CircuitBreaker breaker;
+  private volatile int status;
 
-  /** Takes a place, or says why the model is left alone. Once its time is over, one call tries. */
-  synchronized Optional<ModelAnswer> enter(
-      ModelRoute.Circuit rule, ModelRoute.Leg leg, Instant now) {
-    if (now.isBefore(closedAt)) {
-      return passedOver(
-          status, "not asked: it is left alone until " + closedAt, Duration.between(now, closedAt));
-    }
-    if (inFlight >= (broken(rule) ? 1 : leg.maxInFlight().orElse(Integer.MAX_VALUE))) {
-      return passedOver(
-          429, "not asked: it has " + inFlight + " calls in flight", Duration.ofSeconds(1));
-    }
-    inFlight++;
-    return Optional.empty();
+  Circuit(ModelRoute.Circuit rule) {
+    this.breaker =
+        new CircuitBreaker(
+            rule.failures(), rule.resetAfter(), CircuitBreaker.LateCalls.COUNT, _ -> {});
   }
 
-  private boolean broken(ModelRoute.Circuit rule) {
-    return rule.failures() > 0 && failures >= rule.failures();
+  /** Makes the call if the circuit admits it, and otherwise returns the reason as a failure. */
+  ModelAnswer execute(ModelRoute.Leg leg, InstantSource clock, Supplier<ModelAnswer> call) {
+    Instant now = clock.instant();
+    return switch (breaker.acquire(now, leg.maxInFlight().orElse(Integer.MAX_VALUE))) {
+      case CircuitBreaker.Open(Instant closedAt) ->
+          passedOver(
+              status,
+              "not asked: it is left alone until " + closedAt,
+              Duration.between(now, closedAt));
+      case CircuitBreaker.Saturated(int inFlight) ->
+          passedOver(
+              429, "not asked: it has " + inFlight + " calls in flight", Duration.ofSeconds(1));
+      case CircuitBreaker.Permit permit -> {
+        ModelAnswer answer;
+        try {
+          answer = call.get();
+        } catch (RuntimeException | Error e) {
+          permit.release(clock.instant());
+          throw e;
+        }
+        note(permit, answer, clock.instant());
+        yield answer;
+      }
+    };
   }
 
-  private static Optional<ModelAnswer> passedOver(int status, String why, Duration left) {
-    return Optional.of(new ModelAnswer.Failed(status, why, Optional.of(left)));
-  }
-
-  synchronized void leave() {
-    inFlight--;
+  private static ModelAnswer passedOver(int status, String why, Duration left) {
+    return new ModelAnswer.Failed(status, why, Optional.of(left));
   }
 
   /** What one caller's request or budget is to blame for says nothing of the model. */
-  synchronized void note(ModelRoute.Circuit rule, ModelAnswer answer, Instant now) {
+  private void note(CircuitBreaker.Permit permit, ModelAnswer answer, Instant now) {
     if (!(answer instanceof ModelAnswer.Failed failed)) {
-      failures = 0;
+      permit.succeed(now);
     } else if (Routing.mayPass(failed) || failed.status() == 401 || failed.status() == 404) {
-      failures++;
       status = failed.status() == 429 ? 429 : 503;
-      closedAt =
-          Collections.max(
-              List.of(
-                  closedAt,
-                  now.plus(failed.retryAfter().orElse(Duration.ZERO)),
-                  broken(rule) ? now.plus(rule.resetAfter()) : now));
+      permit.fail(now, failed.retryAfter().orElse(Duration.ZERO));
+    } else {
+      permit.release(now);
     }
   }
 }

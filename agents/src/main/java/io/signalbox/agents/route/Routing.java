@@ -107,19 +107,9 @@ public final class Routing {
     }
     Circuit circuit =
         circuits.computeIfAbsent(
-            new Place(trip.tenant(), trip.route(), attempt.leg()), _ -> new Circuit());
-    return circuit
-        .enter(trip.route().circuit(), attempt.leg(), clock.instant())
-        .orElseGet(
-            () -> {
-              try {
-                ModelAnswer answer = ask.apply(attempt);
-                circuit.note(trip.route().circuit(), answer, clock.instant());
-                return answer;
-              } finally {
-                circuit.leave();
-              }
-            });
+            new Place(trip.tenant(), trip.route(), attempt.leg()),
+            _ -> new Circuit(trip.route().circuit()));
+    return circuit.execute(attempt.leg(), clock, () -> ask.apply(attempt));
   }
 
   private static ModelAnswer told(List<Tried> tried) {

@@ -1,8 +1,12 @@
 package io.signalbox.agents.hands.fuse;
 
+import io.signalbox.agents.resilience.CircuitBreaker;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolHealth;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +15,7 @@ import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.tag.TagSet;
 import org.apache.pekko.actor.Scheduler;
-import org.apache.pekko.pattern.CircuitBreaker;
-import org.apache.pekko.pattern.CircuitBreakerOpenException;
+import scala.concurrent.ExecutionContext;
 
 /** One tool's circuit breaker and its places on this node. Called on virtual threads: it waits. */
 final class Fuse {
@@ -20,13 +23,14 @@ final class Fuse {
       Kamon.gauge("signalbox.tool.circuit", "Circuit of a tool: 0 closed, 1 half-open, 2 open");
   private static final Metric.Counter REFUSED =
       Kamon.counter("signalbox.tool.refused", "Calls not made: circuit open, or no place free");
-  // longer than any call: how long a call may take is the tool's own timeout
-  private static final Duration LONGEST = Duration.ofHours(2);
+  private static final long ORIGIN_NANOS = System.nanoTime();
+  private static final Duration MIN_RETRY_AFTER = Duration.ofMillis(1);
 
   final FuseSettings settings;
   private final String tool;
   private final TagSet tags;
   private final Semaphore places;
+  private final Scheduler scheduler;
   private final CircuitBreaker breaker;
 
   Fuse(String tenant, String tool, FuseSettings settings, Scheduler scheduler) {
@@ -34,15 +38,39 @@ final class Fuse {
     this.tool = tool;
     this.tags = TagSet.of("tool", tool).withTag("tenant", tenant);
     this.places = new Semaphore(settings.calls(), true);
+    this.scheduler = scheduler;
     this.breaker =
-        CircuitBreaker.create(
-            scheduler,
-            settings.failures() == 0 ? Integer.MAX_VALUE : settings.failures(),
-            LONGEST,
-            settings.resetAfter());
-    breaker.addOnOpenListener(() -> OPEN.withTags(tags).update(2));
-    breaker.addOnHalfOpenListener(() -> OPEN.withTags(tags).update(1));
-    breaker.addOnCloseListener(() -> OPEN.withTags(tags).update(0));
+        new CircuitBreaker(
+            settings.failures(),
+            settings.resetAfter(),
+            CircuitBreaker.LateCalls.IGNORE,
+            this::publishPhase);
+  }
+
+  /** Returns monotonic time, so that a change of the system clock does not affect the circuit. */
+  private static Instant now() {
+    return Instant.EPOCH.plusNanos(System.nanoTime() - ORIGIN_NANOS);
+  }
+
+  private void publishPhase(CircuitBreaker.Phase phase) {
+    int value =
+        switch (phase) {
+          case CLOSED -> 0;
+          case HALF_OPEN -> 1;
+          case OPEN -> 2;
+        };
+    OPEN.withTags(tags).update(value);
+    if (phase == CircuitBreaker.Phase.OPEN) {
+      // The gauge must change to half-open even if no call arrives.
+      Runnable refresh = () -> breaker.status(now());
+      try {
+        scheduler.scheduleOnce(
+            settings.resetAfter(), refresh, ExecutionContext.fromExecutor(Runnable::run));
+      } catch (IllegalStateException | IllegalArgumentException _) {
+        // The scheduler has stopped or the delay exceeds its range. The next call updates the
+        // gauge.
+      }
+    }
   }
 
   Outcome around(Supplier<Outcome> call) {
@@ -59,19 +87,39 @@ final class Fuse {
       return refused("stopping", "the gateway is stopping", Duration.ofSeconds(2));
     }
     try {
-      return breaker.callWithSyncCircuitBreaker(
-          call::get,
-          (outcome, thrown) -> thrown.isPresent() || outcome.filter(Fuse::fails).isPresent());
-    } catch (CircuitBreakerOpenException e) {
-      Duration left = Duration.ofNanos(Math.max(1_000_000, e.remainingDuration().toNanos()));
-      return refused(
-          "circuit",
-          "the circuit of %s is open after %d failures in a row; one call tries in %d ms"
-              .formatted(tool, settings.failures(), left.toMillis()),
-          left);
+      Instant now = now();
+      return switch (breaker.acquire(now, Integer.MAX_VALUE)) {
+        case CircuitBreaker.Permit permit -> execute(permit, call);
+        case CircuitBreaker.Open(Instant until) -> rejectAsOpen(Duration.between(now, until));
+        case CircuitBreaker.Saturated _ -> rejectAsOpen(Duration.ZERO);
+      };
     } finally {
       places.release();
     }
+  }
+
+  private static Outcome execute(CircuitBreaker.Permit permit, Supplier<Outcome> call) {
+    boolean failed = true;
+    try {
+      Outcome outcome = call.get();
+      failed = fails(outcome);
+      return outcome;
+    } finally {
+      if (failed) {
+        permit.fail(now(), Duration.ZERO);
+      } else {
+        permit.succeed(now());
+      }
+    }
+  }
+
+  private Outcome rejectAsOpen(Duration remaining) {
+    Duration left = Collections.max(List.of(MIN_RETRY_AFTER, remaining));
+    return refused(
+        "circuit",
+        "the circuit of %s is open after %d failures in a row; one call tries in %d ms"
+            .formatted(tool, settings.failures(), left.toMillis()),
+        left);
   }
 
   private Outcome refused(String why, String detail, Duration later) {
@@ -95,13 +143,19 @@ final class Fuse {
   }
 
   boolean idle() {
-    return breaker.isClosed() && places.availablePermits() == settings.calls();
+    return breaker.status(now()).phase() == CircuitBreaker.Phase.CLOSED
+        && places.availablePermits() == settings.calls();
   }
 
   ToolHealth health() {
+    CircuitBreaker.Status status = breaker.status(now());
     return new ToolHealth(
-        breaker.isOpen() ? "open" : breaker.isHalfOpen() ? "half-open" : "closed",
-        breaker.isClosed() ? breaker.currentFailureCount() : settings.failures(),
+        switch (status.phase()) {
+          case CLOSED -> "closed";
+          case HALF_OPEN -> "half-open";
+          case OPEN -> "open";
+        },
+        status.phase() == CircuitBreaker.Phase.CLOSED ? status.failures() : settings.failures(),
         settings.calls() - places.availablePermits());
   }
 }
