@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.pcollections.PMap;
+import org.pcollections.PSequence;
 
 /**
  * The JSON values inside messages, facts and states, whatever their kind: records are looked
@@ -89,9 +91,9 @@ public final class Values {
         Object is = any(was, change);
         yield is == was ? option : Optional.of(is);
       }
-      case List<?> list when Persistent.is(list) -> persistent(list, change);
+      case PSequence<?> list -> persistent(list, change);
       case List<?> list -> list(list, change);
-      case Map<?, ?> map when Persistent.is(map) -> persistent(map, change);
+      case PMap<?, ?> map -> persistent(map, change);
       case Map<?, ?> map -> map(map, change);
       case Record record -> record(record, change);
       default -> value;
@@ -120,22 +122,24 @@ public final class Values {
     return changed ? all : map;
   }
 
-  private static Object persistent(List<?> list, UnaryOperator<JsonNode> change) {
-    List<?> now = list;
+  @SuppressWarnings("unchecked") // A changed item keeps its type.
+  private static <E> Object persistent(PSequence<E> list, UnaryOperator<JsonNode> change) {
+    PSequence<E> now = list;
     int index = 0;
     for (Object was : list) {
       Object is = any(was, change);
-      now = is == was ? now : Persistent.with(now, index, is);
+      now = is == was ? now : now.with(index, (E) is);
       index++;
     }
     return now;
   }
 
-  private static Object persistent(Map<?, ?> map, UnaryOperator<JsonNode> change) {
-    Map<?, ?> now = map;
-    for (Map.Entry<?, ?> entry : map.entrySet()) {
+  @SuppressWarnings("unchecked") // A changed value keeps its type.
+  private static <K, V> Object persistent(PMap<K, V> map, UnaryOperator<JsonNode> change) {
+    PMap<K, V> now = map;
+    for (Map.Entry<K, V> entry : map.entrySet()) {
       Object is = any(entry.getValue(), change);
-      now = is == entry.getValue() ? now : Persistent.with(now, entry.getKey(), is);
+      now = is == entry.getValue() ? now : now.plus(entry.getKey(), (V) is);
     }
     return now;
   }

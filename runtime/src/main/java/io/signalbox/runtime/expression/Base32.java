@@ -1,5 +1,6 @@
 package io.signalbox.runtime.expression;
 
+import com.google.common.io.BaseEncoding;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 
@@ -10,23 +11,12 @@ final class Base32 {
   private Base32() {}
 
   static String write(byte[] bytes) {
-    StringBuilder text = new StringBuilder();
-    int held = 0;
-    int bits = 0;
-    for (byte each : bytes) {
-      held = (held << 8 | (each & 0xff)) & 0xffff;
-      for (bits += 8; bits >= 5; bits -= 5) {
-        text.append(DIGITS.charAt(held >> (bits - 5) & 31));
-      }
-    }
-    if (bits > 0) {
-      text.append(DIGITS.charAt(held << (5 - bits) & 31));
-    }
-    return text.append("=".repeat((8 - text.length() % 8) % 8)).toString();
+    return BaseEncoding.base32().encode(bytes);
   }
 
   /** Nothing where it is none. */
   static Optional<byte[]> read(String text) {
+    // Guava's decoder is stricter: it rejects incomplete groups and text after the padding.
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int held = 0;
     int bits = 0;
