@@ -40,6 +40,7 @@ import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.guard.DetectorCatalog;
 import io.signalbox.protocol.guard.Pseudonyms;
 import io.signalbox.protocol.mcp.McpOrder;
 import io.signalbox.protocol.memory.Knowledge;
@@ -99,7 +100,8 @@ public final class AgentsRoom {
       Set<String> processes,
       ToolHealth.Board tools,
       Places places,
-      Predicate<String> secrets) {
+      Predicate<String> secrets,
+      DetectorCatalog detectors) {
     public Doors {
       builtins = List.copyOf(builtins);
       processes = Set.copyOf(processes);
@@ -195,7 +197,8 @@ public final class AgentsRoom {
         settings.hands().processes().kinds(),
         fuses,
         places,
-        secrets::has);
+        secrets::has,
+        watch.detectors());
   }
 
   /** Looks after the servers of the Model Context Protocol that the catalog names, on one node. */

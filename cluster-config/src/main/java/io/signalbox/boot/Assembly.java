@@ -161,6 +161,7 @@ final class Assembly implements AutoCloseable {
         blobs,
         commons,
         agents.tools(),
+        agents.detectors(),
         settings.agents().models().prices().byModel().keySet(),
         metrics,
         health::latest,

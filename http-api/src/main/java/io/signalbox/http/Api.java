@@ -51,7 +51,8 @@ final class Api {
             doors.blobs(),
             doors.commons(),
             doors.audit(),
-            doors.tools());
+            doors.tools(),
+            doors.detectors());
     Jobs jobs = new Jobs(rooms, starter);
     return Stream.of(
             rest.endpoints(rooms, starter, decisions, lasting),

@@ -13,6 +13,7 @@ import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.guard.DetectorCatalog;
 import io.signalbox.protocol.mcp.McpOrder;
 import io.signalbox.protocol.notify.LinkCommand;
 import io.signalbox.protocol.tool.ToolHealth;
@@ -49,6 +50,7 @@ public record Doors(
     Blobs blobs,
     Commons commons,
     ToolHealth.Board tools,
+    DetectorCatalog detectors,
     Set<String> models,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,

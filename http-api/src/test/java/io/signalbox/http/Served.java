@@ -19,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -95,6 +96,7 @@ final class Served {
         new BlobsInMemory(),
         NoCommons.ONE,
         (_, _) -> Optional.empty(),
+        () -> Map.of("ticket", new TicketDetectorSpec()),
         Set.of(),
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

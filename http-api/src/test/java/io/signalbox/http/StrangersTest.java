@@ -48,6 +48,7 @@ class StrangersTest {
             doors.blobs(),
             doors.commons(),
             doors.tools(),
+            doors.detectors(),
             doors.models(),
             doors.prometheus(),
             doors.health(),

@@ -28,9 +28,6 @@ import java.util.stream.Stream;
  * {@code output}. Ids, images and signatures are not looked at.
  */
 record GuardedChat(Watch watch) {
-  /** Instructions are full of orders, and the model's own words were looked at before. */
-  private static final Set<String> OF_OTHERS = Set.of("injection", "topic", "judge", "length");
-
   private static final String ARGUMENTS = "arguments";
   private static final Set<String> WORDS =
       Set.of(
@@ -133,7 +130,7 @@ record GuardedChat(Watch watch) {
             || value.valueStream().anyMatch(JsonNode::isTextual));
   }
 
-  private static Guards milder(Guards guards) {
+  private Guards milder(Guards guards) {
     return new Guards(
         guards.where(),
         guards.rules().stream()
@@ -145,7 +142,7 @@ record GuardedChat(Watch watch) {
                         it.agents(),
                         it.tools(),
                         it.checks().stream()
-                            .filter(check -> !OF_OTHERS.contains(check.detector()))
+                            .filter(watch.detectors()::inspectsOwnMessages)
                             .toList(),
                         it.reveal(),
                         it.approvers(),

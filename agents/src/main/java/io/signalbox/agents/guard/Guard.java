@@ -26,10 +26,10 @@ import java.util.TreeSet;
 
 /**
  * Looks at content on its way: every check of every guardrail that fits, one verdict. Reaches
- * nothing outside but what {@link Detectors} is given; may take long, so never on an actor.
+ * nothing outside but what {@link DetectorRegistry} is given; may take long, so never on an actor.
  */
 public final class Guard {
-  private final Detectors detectors;
+  private final DetectorRegistry detectors;
   private final int mostCharacters;
   private final Duration longest;
 
@@ -37,10 +37,15 @@ public final class Guard {
    * @param mostCharacters what is longer is looked at up to there, and the rest counts as found
    * @param longest time for one content; what is not looked at by then counts as found too
    */
-  public Guard(Detectors detectors, int mostCharacters, Duration longest) {
+  public Guard(DetectorRegistry detectors, int mostCharacters, Duration longest) {
     this.detectors = detectors;
     this.mostCharacters = mostCharacters;
     this.longest = longest;
+  }
+
+  /** Returns the detectors that checks can name. */
+  public DetectorRegistry detectors() {
+    return detectors;
   }
 
   /**
@@ -103,7 +108,7 @@ public final class Guard {
     List<Found> found = new ArrayList<>();
     for (Guardrail rule : guards.rules()) {
       for (Check check : rule.checks()) {
-        if (check.on().contains(stage) && !check.detector().equals("loop")) {
+        if (check.on().contains(stage) && detectors.inspectsContent(check)) {
           look(stage, rule, check, texts.all(), scope, found);
           if (!texts.whole()) {
             found.add(unseen(rule, check, stage, ""));
@@ -137,7 +142,7 @@ public final class Guard {
     for (JsonTexts.Text text : texts) {
       try {
         scope.checkTime();
-        for (Hit hit : detectors.find(check, stage, text, scope)) {
+        for (Hit hit : detectors.detect(check, stage, text, scope)) {
           found.add(
               new Found(
                   new Finding(

@@ -177,11 +177,10 @@ class ProviderRegistryTest {
 
   @Test
   void anAdditionalProviderInheritsSettingsButNotCredentials() {
+    ModelsSettings configured =
+        settings("acme { api-key = k, timeout = 7s }, providers.second.kind = acme");
     ProviderSettings second =
-        settings("acme { api-key = k, timeout = 7s }, providers.second.kind = acme")
-            .providers()
-            .get("second")
-            .at();
+        Optional.ofNullable(configured.providers().get("second")).orElseThrow().at();
     assertThat(second.timeout()).hasSeconds(7);
     assertThat(second.apiKey()).isEmpty();
   }

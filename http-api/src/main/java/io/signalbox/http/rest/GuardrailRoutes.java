@@ -11,6 +11,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.guard.Action;
+import io.signalbox.protocol.guard.DetectorCatalog;
 import io.signalbox.protocol.guard.Guardrail;
 import java.util.List;
 import java.util.Locale;
@@ -23,8 +24,10 @@ final class GuardrailRoutes {
 
   private final Rooms rooms;
   private final Named guardrails;
+  private final DetectorCatalog detectors;
 
-  GuardrailRoutes(Rooms rooms) {
+  GuardrailRoutes(Rooms rooms, DetectorCatalog detectors) {
+    this.detectors = detectors;
     this.rooms = rooms;
     this.guardrails = new Named(rooms, "guardrail");
   }
@@ -49,7 +52,7 @@ final class GuardrailRoutes {
         .thenApply(guardrails::kept);
   }
 
-  private static Guardrail guardrail(String name, Fields fields) {
+  private Guardrail guardrail(String name, Fields fields) {
     Named.header(fields, name);
     List<String> namespaces = fields.texts("namespaces");
     List<String> agents = fields.texts("agents");
@@ -59,7 +62,7 @@ final class GuardrailRoutes {
         fields.object("reveal").map(_ -> reveal(fields.inside("reveal")));
     List<String> approvers = fields.texts("approvers");
     String onError = fields.choice("onError", ON_ERROR);
-    var read = GuardrailChecks.read(checks, fields);
+    var read = GuardrailChecks.read(checks, detectors.specs(), fields);
     if (approvers.isEmpty()
         && (onError.equals("ask") || read.stream().anyMatch(it -> it.action() == Action.ASK))) {
       fields.fault("approvers", "must name who is asked, such as role:reviewer");

@@ -13,6 +13,7 @@ import io.signalbox.http.wire.Endpoint;
 import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.blob.Blobs;
+import io.signalbox.protocol.guard.DetectorCatalog;
 import io.signalbox.protocol.tool.ToolHealth;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,7 +31,8 @@ public record RestFront(
     Blobs blobs,
     Commons commons,
     Archive audit,
-    ToolHealth.Board tools) {
+    ToolHealth.Board tools,
+    DetectorCatalog detectors) {
 
   /**
    * How long things take at most.
@@ -88,7 +90,7 @@ public record RestFront(
             new LinkRoutes(rooms, decisions).endpoints(),
             new ScheduleRoutes(rooms).endpoints(),
             new ToolRoutes(rooms, oneTask, tools).endpoints(),
-            new GuardrailRoutes(rooms).endpoints(),
+            new GuardrailRoutes(rooms, detectors).endpoints(),
             new AgentRoutes(rooms, sessions, oneTask).endpoints(),
             new AgentSessionRoutes(
                     new Named(rooms, "agent"), sessions, commons.journals(), following)

@@ -15,10 +15,6 @@ public final class Sensitive {
   public static final Set<String> PERSONAL =
       Set.of("card", "iban", "national-id", "email", "phone", "ip");
 
-  /** The detectors by name. */
-  public static final Set<String> DETECTORS =
-      Set.of("secret", "card", "iban", "national-id", "email", "phone", "ip", "name", "personal");
-
   private static final Map<String, Detector> KINDS =
       Map.of(
           "secret", new Secrets(),

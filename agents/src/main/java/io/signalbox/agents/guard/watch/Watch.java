@@ -2,7 +2,7 @@ package io.signalbox.agents.guard.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.agents.guard.Detectors;
+import io.signalbox.agents.guard.DetectorRegistry;
 import io.signalbox.agents.guard.Guard;
 import io.signalbox.agents.guard.Judges;
 import io.signalbox.agents.guard.Redaction;
@@ -59,7 +59,7 @@ public final class Watch {
     var embedder = new MiniLm(settings.remembered());
     var client = HttpClient.newBuilder().connectTimeout(settings.patience()).build();
     var detectors =
-        new Detectors(
+        DetectorRegistry.builtIn(
             new InjectionDetector(embedder, Classifier.trained()),
             new Topics(embedder),
             new Judges(client, egress, settings.credentials()),
@@ -68,6 +68,11 @@ public final class Watch {
         new Guard(detectors, settings.mostCharacters(), settings.longest()),
         pseudonyms,
         settings.patience());
+  }
+
+  /** Returns the detectors that checks can name. */
+  public DetectorRegistry detectors() {
+    return guard.detectors();
   }
 
   /**

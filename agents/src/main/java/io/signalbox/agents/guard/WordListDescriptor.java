@@ -1,0 +1,30 @@
+package io.signalbox.agents.guard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guard.sensitive.Hit;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** Detects any of the listed words as whole words, ignoring case. */
+record WordListDescriptor() implements DetectorDescriptor {
+  @Override
+  public String name() {
+    return "words";
+  }
+
+  @Override
+  public Set<String> optionNames() {
+    return Set.of("any");
+  }
+
+  @Override
+  public void validate(JsonNode options, BiConsumer<String, String> errors) {
+    DetectorOptionRules.checkStrings(options, "any", errors);
+  }
+
+  @Override
+  public List<Hit> detect(Input input) {
+    return Wording.words(input.options().path("any"), input.text());
+  }
+}

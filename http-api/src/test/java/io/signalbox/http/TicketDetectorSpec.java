@@ -1,0 +1,40 @@
+package io.signalbox.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.guard.Action;
+import io.signalbox.protocol.guard.DetectorSpec;
+import io.signalbox.protocol.guard.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** A detector that exists only in tests and reaches the API through the detector catalog. */
+record TicketDetectorSpec() implements DetectorSpec {
+  @Override
+  public String name() {
+    return "ticket";
+  }
+
+  @Override
+  public Set<String> optionNames() {
+    return Set.of("prefix");
+  }
+
+  @Override
+  public void validate(JsonNode options, BiConsumer<String, String> errors) {
+    if (!options.path("prefix").asText().matches("[A-Z]+")) {
+      errors.accept("prefix", "must consist of capital letters");
+    }
+  }
+
+  @Override
+  public List<Stage> defaultStages() {
+    return List.of(Stage.OUTPUT);
+  }
+
+  @Override
+  public Optional<Action> defaultAction() {
+    return Optional.of(Action.FLAG);
+  }
+}
