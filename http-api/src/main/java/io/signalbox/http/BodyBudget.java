@@ -1,6 +1,7 @@
 package io.signalbox.http;
 
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +21,8 @@ final class BodyBudget {
   <T> CompletionStage<T> within(long bytes, Supplier<CompletionStage<T>> work) {
     if (free.addAndGet(-bytes) < 0) {
       free.addAndGet(bytes);
-      throw Problem.notReady("too many large requests at a time", SOON);
+      throw Problem.notReady("too many large requests at a time", SOON)
+          .withCode(ErrorCode.OVERLOADED);
     }
     try {
       return work.get().whenComplete((_, _) -> free.addAndGet(bytes));

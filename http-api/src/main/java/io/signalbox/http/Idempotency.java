@@ -9,6 +9,7 @@ import io.signalbox.http.wire.Endpoint.Handler;
 import io.signalbox.http.wire.Hashes;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import java.time.Duration;
@@ -48,7 +49,8 @@ final class Idempotency {
       return handler.handle(call).thenApply(Function.identity());
     }
     if (!FORM.matcher(key.get()).matches()) {
-      throw Problem.invalid(HEADER + " must be 1 to 256 printable ASCII characters");
+      throw Problem.invalid(HEADER + " must be 1 to 256 printable ASCII characters")
+          .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID);
     }
     String target =
         call.request().getUri().path()

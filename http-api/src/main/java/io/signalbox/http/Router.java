@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,10 @@ final class Router {
       return otherwise
           .apply(request)
           .map(endpoint -> new Match(endpoint, Map.of()))
-          .orElseThrow(() -> Problem.notFound("there is nothing at this path"));
+          .orElseThrow(
+              () ->
+                  Problem.notFound("there is nothing at this path")
+                      .withCode(ErrorCode.ENDPOINT_NOT_FOUND));
     }
     String methods = String.join(", ", allowed);
     throw Problem.of(405, "method-not-allowed", "Method not allowed", "allowed here: " + methods)

@@ -1,6 +1,7 @@
 package io.signalbox.http;
 
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
@@ -40,11 +41,12 @@ enum Site {
 
   static Problem another() {
     return Problem.of(
-        403,
-        "cross-site",
-        "Not from here",
-        "a session counts for changes that the console itself asks for (Origin, Sec-Fetch-Site);"
-            + " anything else sends a key as Authorization: Bearer ...");
+            403,
+            "cross-site",
+            "Not from here",
+            "a session counts for changes that the console itself asks for (Origin, Sec-Fetch-Site);"
+                + " anything else sends a key as Authorization: Bearer ...")
+        .withCode(ErrorCode.CROSS_SITE_REQUEST);
   }
 
   private static boolean isUs(String origin, String host) {

@@ -1869,7 +1869,7 @@ components:
             properties:
               error:
                 type: object
-                properties: {message: {type: string}, type: {type: string}, param: {type: [string, "null"]}, code: {type: string}, rule: {type: string}, run: {type: string}}
+                properties: {message: {type: string}, type: {type: string}, param: {type: [string, "null"]}, code: {type: string}, signalbox_code: {$ref: "#/components/schemas/ErrorCode"}, rule: {type: string}, run: {type: string}}
     Up: {description: Up, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Down: {description: Down, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Steered: {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
@@ -2170,6 +2170,7 @@ components:
         status: {type: integer}
         detail: {type: string}
         instance: {type: string}
+        code: {$ref: "#/components/schemas/ErrorCode"}
         rule: {type: string, description: "With 403, the rule that decided"}
         run: {type: string, description: "With failed calls, the run that made them"}
         errors:
@@ -2294,6 +2295,11 @@ components:
         title: {type: string}
         detail: {type: string}
         instance: {type: string, format: json-pointer}
+        code: {$ref: "#/components/schemas/ErrorCode"}
+    ErrorCode:
+      type: string
+      description: A stable error code, listed in docs/reference/errors.md. Later versions may add codes. Errors that were stored before codes existed have none.
+      examples: [run_not_found, egress_denied]
     Run:
       type: object
       required: [id, workflow, digest, status, input, labels, startedAt, waitingFor, currentTasks, usage]

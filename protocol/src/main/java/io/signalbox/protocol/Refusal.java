@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A "no" that a caller can cause; the HTTP room turns each kind into one problem document. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "refusal")
@@ -18,14 +19,40 @@ import java.util.List;
 public sealed interface Refusal extends Sent {
   String detail();
 
+  /** The id of an {@link ErrorCode}. It is absent in a refusal from a node that predates codes. */
+  Optional<String> code();
+
+  /** Returns a copy with a more specific code. */
+  default Refusal withCode(ErrorCode specific) {
+    Optional<String> id = specific.asField();
+    return switch (this) {
+      case NotFound it -> new NotFound(it.detail(), id);
+      case Conflict it -> new Conflict(it.detail(), it.faults(), id);
+      case NotAllowed it -> new NotAllowed(it.detail(), it.rule(), id);
+      case Invalid it -> new Invalid(it.detail(), it.faults(), id);
+      case TooBusy it -> new TooBusy(it.detail(), it.retryAfter(), id);
+    };
+  }
+
   /** Unknown, or not visible to the caller: 404. */
-  record NotFound(String detail) implements Refusal {}
+  record NotFound(String detail, Optional<String> code) implements Refusal {
+    @JsonCreator
+    public NotFound {}
+
+    public NotFound(String detail) {
+      this(detail, ErrorCode.NOT_FOUND.asField());
+    }
+  }
 
   /** At odds with the current state, perhaps at places that can be named: 409. */
-  record Conflict(String detail, List<Fault> faults) implements Refusal {
+  record Conflict(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
     @JsonCreator
     public Conflict {
       faults = List.copyOf(faults);
+    }
+
+    public Conflict(String detail, List<Fault> faults) {
+      this(detail, faults, ErrorCode.CONFLICT.asField());
     }
 
     public Conflict(String detail) {
@@ -34,15 +61,34 @@ public sealed interface Refusal extends Sent {
   }
 
   /** Not permitted; names the deciding rule: 403. */
-  record NotAllowed(String detail, String rule) implements Refusal {}
+  record NotAllowed(String detail, String rule, Optional<String> code) implements Refusal {
+    @JsonCreator
+    public NotAllowed {}
+
+    public NotAllowed(String detail, String rule) {
+      this(detail, rule, ErrorCode.forRule(rule).asField());
+    }
+  }
 
   /** Well-formed but wrong; every fault at once: 422. */
-  record Invalid(String detail, List<Fault> faults) implements Refusal {
+  record Invalid(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
+    @JsonCreator
     public Invalid {
       faults = List.copyOf(faults);
+    }
+
+    public Invalid(String detail, List<Fault> faults) {
+      this(detail, faults, ErrorCode.INVALID_REQUEST.asField());
     }
   }
 
   /** Cannot take it now; worth trying again after the given time: 503. */
-  record TooBusy(String detail, Duration retryAfter) implements Refusal {}
+  record TooBusy(String detail, Duration retryAfter, Optional<String> code) implements Refusal {
+    @JsonCreator
+    public TooBusy {}
+
+    public TooBusy(String detail, Duration retryAfter) {
+      this(detail, retryAfter, ErrorCode.UNAVAILABLE.asField());
+    }
+  }
 }

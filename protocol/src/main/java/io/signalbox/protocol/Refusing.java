@@ -29,6 +29,11 @@ public final class Refusing extends RuntimeException {
     return new Refusing(new Refusal.TooBusy(why, Duration.ofSeconds(2)));
   }
 
+  /** Returns a copy whose refusal has a more specific code. */
+  public Refusing withCode(ErrorCode code) {
+    return new Refusing(refusal.withCode(code));
+  }
+
   public Refusal refusal() {
     return refusal;
   }

@@ -79,7 +79,8 @@ record Fare(ModelAccounts payers, Curbs curbs, Perform order, Origin origin, Loa
     Optional<Outcome.Failed> no = payers.accounts().reserve(bill, order.leaseUntil());
     if (no.isPresent()) {
       return new ModelAnswer.Failed(
-          no.get().status(), no.get().detail(), no.get().retryAfter(), no.get().limited());
+              no.get().status(), no.get().detail(), no.get().retryAfter(), no.get().limited())
+          .withCode(no.get().errorCode());
     }
     long began = payers.clock().millis();
     Optional<Usage> drawn = Optional.empty();

@@ -10,6 +10,7 @@ import io.signalbox.agents.model.Models;
 import io.signalbox.agents.model.Utterance;
 import io.signalbox.agents.route.Routing;
 import io.signalbox.agents.session.ModelAccounts;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.Refusing;
@@ -68,14 +69,19 @@ public final class ModelHand {
       }
       outcome = Setback.error("validation", 400, "'request' must be an object");
     } catch (Refusing e) {
-      outcome = Setback.error("communication", 503, "the model was not asked: " + e.getMessage());
+      outcome =
+          Setback.error("communication", 503, "the model was not asked: " + e.getMessage())
+              .withCode(ErrorCode.UNAVAILABLE);
     } catch (CancellationException _) {
-      outcome = new Outcome.Unknown("the gateway stopped while the model was asked");
+      outcome =
+          new Outcome.Unknown("the gateway stopped while the model was asked")
+              .withCode(ErrorCode.NODE_LOST);
     } catch (RuntimeException e) {
       LOG.error("call {} of run {} broke its hand", order.key(), order.run(), e);
       outcome =
           Setback.error(
-              "runtime", 500, "asking the model went wrong; the gateway's log has the cause");
+                  "runtime", 500, "asking the model went wrong; the gateway's log has the cause")
+              .withCode(ErrorCode.INTERNAL_ERROR);
     }
     return new RunCommand.Performed(order.key(), order.attempt(), outcome);
   }
@@ -88,7 +94,8 @@ public final class ModelHand {
     ModelRoute named =
         curbs.routes().get(routed ? name.substring(ModelRoute.PREFIX.length()) : name);
     if (named == null && routed) {
-      return Setback.error("validation", 404, "there is no " + name);
+      return Setback.error("validation", 404, "there is no " + name)
+          .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     // an agent that was written for OpenAI names no provider
     ModelRoute route =
@@ -177,6 +184,7 @@ public final class ModelHand {
           Optional.of(
                   WorkflowError.standard(
                           "communication", status, "Communication error", it.detail(), "")
+                      .withCode(it.errorCode())
                       .after(it.retryAfter()))
               .map(plain -> it.limited().map(limit -> plain.by(limit.rule())).orElse(plain));
       return new Outcome.Failed(

@@ -6,6 +6,7 @@ import io.signalbox.agents.hands.fuse.Fuses;
 import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.mcp.McpServers;
 import io.signalbox.agents.hands.quota.Accounts;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -172,7 +173,8 @@ public final class Hands extends AbstractBehavior<Perform> {
 
   private static Outcome tooMuch() {
     return new Outcome.Failed(
-        "communication", 503, "too many calls in flight at this node", Optional.of(COME_BACK));
+            "communication", 503, "too many calls in flight at this node", Optional.of(COME_BACK))
+        .withCode(ErrorCode.OVERLOADED);
   }
 
   private Behavior<Perform> stop() {

@@ -20,6 +20,7 @@ import io.signalbox.agents.hands.sql.Datasources;
 import io.signalbox.agents.hands.sql.SqlHand;
 import io.signalbox.agents.hands.web.HttpToolHand;
 import io.signalbox.agents.hands.web.Wire;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -87,7 +88,8 @@ public final class Toolbox implements AutoCloseable {
   }
 
   private static Outcome unconnected(Perform order) throws Setback {
-    throw Setback.invalid("no connectors are within reach here");
+    throw Setback.invalid("no connectors are within reach here")
+        .withCode(ErrorCode.CONNECTOR_UNAVAILABLE);
   }
 
   /** Gets ready in the background what the first calls would otherwise wait for. */
@@ -144,7 +146,10 @@ public final class Toolbox implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.error("call {} of run {} broke its hand", order.key(), order.run(), e);
       return Stake.of(hasEffect(order), order)
-          .outcome(new Ending.Silent(Setback.error("runtime", 500, "the connector broke: " + e)));
+          .outcome(
+              new Ending.Silent(
+                  Setback.error("runtime", 500, "the connector broke: " + e)
+                      .withCode(ErrorCode.INTERNAL_ERROR)));
     }
   }
 
@@ -188,7 +193,10 @@ public final class Toolbox implements AutoCloseable {
       case "builtin" ->
           builtins
               .hand(tool.name())
-              .orElseThrow(() -> Setback.invalid("no tool named " + tool.name() + " is built in"));
+              .orElseThrow(
+                  () ->
+                      Setback.invalid("no tool named " + tool.name() + " is built in")
+                          .withCode(ErrorCode.TOOL_NOT_FOUND));
       default -> throw Setback.invalid("tools of kind " + tool.kind() + " are not supported");
     };
   }
@@ -197,7 +205,8 @@ public final class Toolbox implements AutoCloseable {
     if (order.tool().isPresent()) {
       var faults = Schemas.faults(order.tool().get().parameters(), order.arguments());
       if (!faults.isEmpty()) {
-        throw Setback.invalid("arguments do not fit the tool: " + Schemas.tell(faults));
+        throw Setback.invalid("arguments do not fit the tool: " + Schemas.tell(faults))
+            .withCode(ErrorCode.ARGUMENTS_INVALID);
       }
     }
   }
@@ -209,9 +218,10 @@ public final class Toolbox implements AutoCloseable {
       if (!faults.isEmpty()) {
         var error =
             Setback.error(
-                "runtime",
-                502,
-                "the result does not fit what the tool declares: " + Schemas.tell(faults));
+                    "runtime",
+                    502,
+                    "the result does not fit what the tool declares: " + Schemas.tell(faults))
+                .withCode(ErrorCode.RESULT_INVALID);
         throw new Setback(Stake.of(hasEffect(order), order).outcome(new Ending.Unfit(error)));
       }
     }

@@ -6,6 +6,7 @@ import io.signalbox.agents.hands.secrets.Vault;
 import io.signalbox.agents.hands.web.Answer;
 import io.signalbox.agents.hands.web.Ask;
 import io.signalbox.agents.hands.web.Wire;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.notify.Errand;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,8 @@ final class Routes {
     String value = vault.fields(name).get("");
     if (value == null) {
       throw Setback.failed(
-          "configuration", 424, "the secret '" + name + "' has several values; one is needed");
+              "configuration", 424, "the secret '" + name + "' has several values; one is needed")
+          .withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }

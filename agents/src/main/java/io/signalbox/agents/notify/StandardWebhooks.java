@@ -1,6 +1,7 @@
 package io.signalbox.agents.notify;
 
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -39,7 +40,8 @@ final class StandardWebhooks {
           : secret.getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException _) {
       throw Setback.failed(
-          "configuration", 424, "the webhook's secret begins with whsec_ but is not Base64");
+              "configuration", 424, "the webhook's secret begins with whsec_ but is not Base64")
+          .withCode(ErrorCode.SECRET_INVALID);
     }
   }
 

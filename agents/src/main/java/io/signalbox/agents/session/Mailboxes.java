@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.Brief;
@@ -41,7 +42,8 @@ final class Mailboxes {
 
   static Optional<Refusal> objection(SessionState state, SessionFact.Steered act) {
     if (state.erased()) {
-      return Optional.of(new Refusal.Conflict("the session was erased"));
+      return Optional.of(
+          new Refusal.Conflict("the session was erased").withCode(ErrorCode.CONTENT_ERASED));
     }
     if (act.act() == Mailbox.Act.PAUSE || act.act() == Mailbox.Act.RESUME) {
       return Optional.empty();
@@ -51,7 +53,10 @@ final class Mailboxes {
         ? Optional.of(new Refusal.NotFound("no such message is in the mailbox"))
         : meant
             .filter(Exchange::working)
-            .map(_ -> new Refusal.Conflict("the agent is at work on this message"));
+            .map(
+                _ ->
+                    new Refusal.Conflict("the agent is at work on this message")
+                        .withCode(ErrorCode.SESSION_BUSY));
   }
 
   static SessionLoop.Decision steer(SessionState state, SessionFact.Steered act, Instant at) {

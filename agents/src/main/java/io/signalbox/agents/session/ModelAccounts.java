@@ -8,6 +8,7 @@ import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.agents.model.Prices;
 import io.signalbox.agents.model.Utterance;
 import io.signalbox.agents.route.Routing;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionFact.MessageReceived;
@@ -60,7 +61,9 @@ public record ModelAccounts(
       throw new CancellationException("the model call was given up");
     } catch (ExecutionException | TimeoutException e) {
       return new ModelAnswer.Failed(
-          503, "the model was not asked: the tenant's budgets cannot be read: " + e.getMessage());
+              503,
+              "the model was not asked: the tenant's budgets cannot be read: " + e.getMessage())
+          .withCode(ErrorCode.UNAVAILABLE);
     }
     Optional<Freeze> freeze = freeze(held, message);
     if (freeze.isPresent()) {
@@ -71,7 +74,8 @@ public record ModelAccounts(
     }
     ModelRoute route = held.routes().get(request.model());
     if (route == null) {
-      return new ModelAnswer.Failed(422, "there is no route of models named " + request.model());
+      return new ModelAnswer.Failed(422, "there is no route of models named " + request.model())
+          .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     Load load = new Load(EstimateSettings.size(request), !request.tools().isEmpty(), false);
     return routing.travel(
@@ -109,7 +113,8 @@ public record ModelAccounts(
     Optional<Outcome.Failed> no = accounts.reserve(bill, clock.instant().plus(longest));
     if (no.isPresent()) {
       Outcome.Failed why = no.get();
-      return new ModelAnswer.Failed(why.status(), why.detail(), why.retryAfter(), why.limited());
+      return new ModelAnswer.Failed(why.status(), why.detail(), why.retryAfter(), why.limited())
+          .withCode(why.errorCode());
     }
     return settled(bill, model);
   }

@@ -3,6 +3,7 @@ package io.signalbox.agents.session;
 import io.signalbox.agents.model.Model;
 import io.signalbox.agents.model.ModelRequest;
 import io.signalbox.protocol.Backoff;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -74,11 +75,14 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
             : failure;
     if (cause instanceof Refusing no) {
       return new ModelAnswer.Failed(
-          no.refusal() instanceof Refusal.NotAllowed ? 403 : 503, no.refusal().detail());
+              no.refusal() instanceof Refusal.NotAllowed ? 403 : 503, no.refusal().detail())
+          .withCode(no.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));
     }
     return cause instanceof TimeoutException
         ? new ModelAnswer.Failed(504, "no answer from the model within " + settings.modelTimeout())
-        : new ModelAnswer.Failed(500, "asking the model went wrong: " + cause);
+            .withCode(ErrorCode.TIMEOUT)
+        : new ModelAnswer.Failed(500, "asking the model went wrong: " + cause)
+            .withCode(ErrorCode.INTERNAL_ERROR);
   }
 
   /** How long to wait where a budget or a freeze says that the call waits for its turn. */

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.Brief;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -35,7 +36,9 @@ record SessionLoop(int maxQueue) {
     }
     if (state.erased()) {
       String why = "session " + state.id().session() + " was erased; use another one";
-      Outcome gone = new Outcome.Failed("runtime", 409, why, Optional.empty());
+      Outcome gone =
+          new Outcome.Failed("runtime", 409, why, Optional.empty())
+              .withCode(ErrorCode.CONTENT_ERASED);
       return say(new SessionEffect.Answer(message.run(), message.key(), message.attempt(), gone));
     }
     if (!state.isOpenTo(message.origin())) {
@@ -44,7 +47,9 @@ record SessionLoop(int maxQueue) {
               .formatted(
                   state.id().session(),
                   state.home().map(it -> "the namespace " + it.getFirst()).orElse("somebody"));
-      Outcome not = new Outcome.Failed("authorization", 403, why, Optional.empty());
+      Outcome not =
+          new Outcome.Failed("authorization", 403, why, Optional.empty())
+              .withCode(ErrorCode.NOT_ALLOWED);
       return say(new SessionEffect.Answer(message.run(), message.key(), message.attempt(), not));
     }
     Optional<Brief.Hop> hop = message.brief().flatMap(Brief::hop);
@@ -64,15 +69,17 @@ record SessionLoop(int maxQueue) {
               message.run(),
               message.key(),
               message.attempt(),
-              Steps.failed("runtime", 409, "the agent is at work on another message")));
+              Steps.failed("runtime", 409, "the agent is at work on another message")
+                  .withCode(ErrorCode.SESSION_BUSY)));
     }
     if (state.open().size() > maxQueue) {
       Outcome full =
           new Outcome.Failed(
-              "communication",
-              503,
-              maxQueue + " messages already wait in session " + state.id().session(),
-              Optional.of(Duration.ofSeconds(5)));
+                  "communication",
+                  503,
+                  maxQueue + " messages already wait in session " + state.id().session(),
+                  Optional.of(Duration.ofSeconds(5)))
+              .withCode(ErrorCode.SESSION_BUSY);
       return say(new SessionEffect.Answer(message.run(), message.key(), message.attempt(), full));
     }
     return goOn(

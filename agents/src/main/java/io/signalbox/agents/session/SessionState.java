@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.Abilities;
@@ -222,7 +223,8 @@ record SessionState(
       case SessionFact.Abandoned abandoned ->
           noted.ending(
               abandoned.key(),
-              new Outcome.Failed("runtime", 409, "the run gave this up", Optional.empty()));
+              new Outcome.Failed("runtime", 409, "the run gave this up", Optional.empty())
+                  .withCode(ErrorCode.RUN_CANCELLED));
       case SessionFact.SessionErased _ ->
           new SessionState(
               id,

@@ -3,6 +3,7 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.session.OutputCheck.Verdict;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Brief;
@@ -64,12 +65,13 @@ record Steps(SessionState state, Exchange exchange) {
           case ModelAnswer.Failed it ->
               fail(
                   new Outcome.Failed(
-                      kind(it.status()),
-                      it.status(),
-                      it.detail(),
-                      it.retryAfter(),
-                      Optional.empty(),
-                      it.limited()));
+                          kind(it.status()),
+                          it.status(),
+                          it.detail(),
+                          it.retryAfter(),
+                          Optional.empty(),
+                          it.limited())
+                      .withCode(it.errorCode()));
           case ModelAnswer.Text text -> conclude(text);
         });
   }
@@ -132,9 +134,10 @@ record Steps(SessionState state, Exchange exchange) {
         .map(
             it ->
                 failed(
-                    "runtime",
-                    500,
-                    "no final reply within " + it + ", the agent's limit for a message"));
+                        "runtime",
+                        500,
+                        "no final reply within " + it + ", the agent's limit for a message")
+                    .withCode(ErrorCode.LIMIT_EXCEEDED));
   }
 
   private SessionFact conclude(ModelAnswer.Text text) {
@@ -143,7 +146,8 @@ record Steps(SessionState state, Exchange exchange) {
       return fail(withheld.get());
     }
     if (text.declined()) {
-      return fail(failed("validation", 422, GuardedTalk.declined(text)));
+      return fail(
+          failed("validation", 422, GuardedTalk.declined(text)).withCode(ErrorCode.MODEL_REFUSED));
     }
     return switch (OutputCheck.check(agent().outputSchema(), text.content())) {
       case Verdict.Fits fits -> reply(result(text.content(), fits.data(), text.metadata()));
@@ -153,10 +157,11 @@ record Steps(SessionState state, Exchange exchange) {
       case Verdict.Faulty faulty ->
           fail(
               failed(
-                  "validation",
-                  422,
-                  "the agent's reply does not satisfy its output schema: "
-                      + String.join("; ", faulty.faults())));
+                      "validation",
+                      422,
+                      "the agent's reply does not satisfy its output schema: "
+                          + String.join("; ", faulty.faults()))
+                  .withCode(ErrorCode.RESULT_INVALID));
     };
   }
 
@@ -216,7 +221,7 @@ record Steps(SessionState state, Exchange exchange) {
         : new SessionFact.Replied(exchange.key(), why);
   }
 
-  static Outcome failed(String kind, int status, String detail) {
+  static Outcome.Failed failed(String kind, int status, String detail) {
     return new Outcome.Failed(kind, status, detail, Optional.empty());
   }
 

@@ -8,6 +8,7 @@ import io.signalbox.bench.partitions.History.Effect;
 import io.signalbox.bench.partitions.History.Entity;
 import io.signalbox.bench.partitions.History.Row;
 import io.signalbox.bench.partitions.History.Told;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.runtime.view.ChainCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -200,7 +201,8 @@ final class Checker {
 
   /** The journal says that the attempt before never left the gateway; then it took no effect. */
   private static boolean wasNotSentBefore(JsonNode dispatched) {
-    return dispatched.path("why").asText().startsWith("nothing was sent");
+    return LegacyErrorPhrases.isLeaseExpiry(
+        Optional.ofNullable(dispatched.path("code").textValue()), dispatched.path("why").asText());
   }
 
   /** A person looked and found nothing; what was under way then may have come too late for that. */

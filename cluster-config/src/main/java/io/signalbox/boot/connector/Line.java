@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connector.ConnectorId;
 import io.signalbox.protocol.connector.Frame;
@@ -171,10 +172,11 @@ final class Line implements WebSocket.Listener {
       settle(
           it,
           new Outcome.Failed(
-              "communication",
-              503,
-              "nothing was sent: " + places + " calls are under way at the connector",
-              Optional.of(Duration.ofSeconds(1))));
+                  "communication",
+                  503,
+                  "nothing was sent: " + places + " calls are under way at the connector",
+                  Optional.of(Duration.ofSeconds(1)))
+              .withCode(ErrorCode.OVERLOADED));
       return;
     }
     CompletableFuture<Void> noted = new CompletableFuture<>();

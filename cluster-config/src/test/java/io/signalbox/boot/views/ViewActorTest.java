@@ -5,6 +5,7 @@ import static io.signalbox.boot.views.Journal.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
@@ -222,9 +223,13 @@ class ViewActorTest {
   void anUnknownRunIsNotFound() {
     RunId nobody = new RunId("t", "nobody");
     assertThat(views().ask(to -> new ViewQuery.History(nobody, 0, 10, to)))
-        .isEqualTo(new Reply.Refused(new Refusal.NotFound("there is no run nobody")));
+        .isEqualTo(
+            new Reply.Refused(
+                new Refusal.NotFound("there is no run nobody").withCode(ErrorCode.RUN_NOT_FOUND)));
     assertThat(views().ask(to -> new ViewQuery.Trace(nobody, to)))
-        .isEqualTo(new Reply.Refused(new Refusal.NotFound("there is no run nobody")));
+        .isEqualTo(
+            new Reply.Refused(
+                new Refusal.NotFound("there is no run nobody").withCode(ErrorCode.RUN_NOT_FOUND)));
   }
 
   @Test

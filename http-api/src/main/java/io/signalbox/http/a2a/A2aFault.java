@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.mcp.Rpc;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.ErrorCode;
 
 /** An error of Agent2Agent (sections 5.4 and 9.5). */
 final class A2aFault extends RuntimeException {
@@ -26,6 +27,17 @@ final class A2aFault extends RuntimeException {
       this.code = code;
     }
 
+    ErrorCode errorCode() {
+      return switch (this) {
+        case TASK_NOT_FOUND -> ErrorCode.RUN_NOT_FOUND;
+        case TASK_NOT_CANCELABLE -> ErrorCode.RUN_STATE_CONFLICT;
+        case CONTENT_TYPE_NOT_SUPPORTED -> ErrorCode.UNSUPPORTED_MEDIA_TYPE;
+        case UNSUPPORTED_OPERATION, VERSION_NOT_SUPPORTED -> ErrorCode.UNSUPPORTED_PROTOCOL;
+        case JSON_PARSE, INVALID_REQUEST, METHOD_NOT_FOUND, INVALID_PARAMS, INTERNAL ->
+            Rpc.generalCode(code);
+      };
+    }
+
     A2aFault because(String why) {
       return new A2aFault(this, why);
     }
@@ -45,17 +57,24 @@ final class A2aFault extends RuntimeException {
   static ObjectNode message(JsonNode id, RuntimeException failure) {
     if (!(failure instanceof A2aFault fault)) {
       Problem problem = Problems.of(failure);
-      return message(
-          id,
-          (problem.status() < 500 ? Kind.INVALID_PARAMS : Kind.INTERNAL).because(problem.detail()));
+      ObjectNode response =
+          message(
+              id,
+              (problem.status() < 500 ? Kind.INVALID_PARAMS : Kind.INTERNAL)
+                  .because(problem.detail()));
+      response.withObject("/error/data/0/metadata").put("code", problem.errorCodeId());
+      return response;
     }
     ObjectNode message = Rpc.error(id, fault.kind.code, String.valueOf(fault.getMessage()));
     message
-        .withArray("/error/data")
+        .withObjectProperty("error")
+        .putArray("data")
         .addObject()
         .put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
         .put("reason", fault.kind.name())
-        .put("domain", "a2a-protocol.org");
+        .put("domain", "a2a-protocol.org")
+        .putObject("metadata")
+        .put("code", fault.kind.errorCode().id());
     return message;
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.http.admission;
 
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -137,7 +138,7 @@ public final class Admission {
 
   static Problem turnedAway(String why, Duration later) {
     TURNED_AWAY.withoutTags().increment();
-    return Problem.notReady(why, later);
+    return Problem.notReady(why, later).withCode(ErrorCode.OVERLOADED);
   }
 
   private void waited(long nanos) {

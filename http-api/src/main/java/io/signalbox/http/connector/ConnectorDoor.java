@@ -5,6 +5,7 @@ import io.signalbox.http.homes.Homes;
 import io.signalbox.http.tls.LiveTls;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Responses;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.audit.Trail;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.connector.ConnectorId;
@@ -162,7 +163,8 @@ public final class ConnectorDoor {
 
   private HttpResponse admitted(HttpRequest request, Blobs there) {
     if (!request.getUri().path().equals(Frame.PATH)) {
-      throw Problem.notFound("connectors call at " + Frame.PATH + "; there is nothing else here");
+      throw Problem.notFound("connectors call at " + Frame.PATH + "; there is nothing else here")
+          .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
     }
     String address =
         request
@@ -186,7 +188,8 @@ public final class ConnectorDoor {
             Flow.fromMaterializer((_, _) -> conversation(guest, chain, there)), Frame.PROTOCOL);
       }
     }
-    throw Problem.malformed("this gateway speaks " + Frame.PROTOCOL);
+    throw Problem.malformed("this gateway speaks " + Frame.PROTOCOL)
+        .withCode(ErrorCode.UNSUPPORTED_PROTOCOL);
   }
 
   private static X509Certificate[] chain(HttpRequest request) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Locale;
@@ -100,11 +101,12 @@ public final class Passage {
     if (request.getHeader(PASSED).isPresent()) {
       count(home, "loop");
       throw Problem.of(
-          508,
-          "home-unclear",
-          "Sent in a circle",
-          "the clusters do not agree on where this tenant is at home: give all of them the same"
-              + " signalbox.http.homes.all");
+              508,
+              "home-unclear",
+              "Sent in a circle",
+              "the clusters do not agree on where this tenant is at home: give all of them the same"
+                  + " signalbox.http.homes.all")
+          .withCode(ErrorCode.WRONG_CLUSTER);
     }
     if (!home.forward()) {
       count(home, "refused");
@@ -113,6 +115,7 @@ public final class Passage {
               "home-elsewhere",
               "At home elsewhere",
               "this tenant's data may not pass through here: ask " + home.url())
+          .withCode(ErrorCode.WRONG_CLUSTER)
           .with("home", TextNode.valueOf(home.url()));
     }
     return Http.get(system)

@@ -9,6 +9,7 @@ import io.signalbox.http.wire.Door;
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Hashes;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
@@ -95,7 +96,9 @@ public final class HookRoutes {
         };
     return sent.isEmpty() || Signatures.recent(sent, now)
         ? Problem.of(401, "bad-signature", "The signature is wrong", expected(hook))
-        : Problem.of(401, "stale-signature", "The request is too old", expected(hook));
+            .withCode(ErrorCode.SIGNATURE_INVALID)
+        : Problem.of(401, "stale-signature", "The request is too old", expected(hook))
+            .withCode(ErrorCode.SIGNATURE_EXPIRED);
   }
 
   private static String header(Call call, String name) {

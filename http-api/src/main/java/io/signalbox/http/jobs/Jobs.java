@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.RunId;
@@ -84,7 +85,8 @@ public record Jobs(Rooms rooms, Starter starter) {
       }
       RunView job = own(call);
       if (job.status().ended()) {
-        throw Problem.conflict("this job has ended; a new one needs a new name");
+        throw Problem.conflict("this job has ended; a new one needs a new name")
+            .withCode(ErrorCode.JOB_ENDED);
       }
       return job;
     }
@@ -95,7 +97,7 @@ public record Jobs(Rooms rooms, Starter starter) {
     RunView job = Patiently.get(rooms.runs().get(run(call)));
     if (!job.workflow().namespace().equals(Origin.DIRECT)
         || !job.input().path("owner").asText().equals(call.by().id())) {
-      throw Problem.conflict("somebody else has a job of this name");
+      throw Problem.conflict("somebody else has a job of this name").withCode(ErrorCode.JOB_IN_USE);
     }
     return job;
   }

@@ -107,8 +107,11 @@ final class HeldCall {
     return switch (outcome) {
       case Outcome.Succeeded it ->
           raw && it.result().has("content") ? it.result() : McpResults.told(it.result());
-      case Outcome.Failed it -> McpResults.failure("Error: " + it.detail());
-      case Outcome.Unknown it -> McpResults.failure("It may have taken effect: " + it.detail());
+      case Outcome.Failed it ->
+          McpResults.failureWithCode("Error: " + it.detail(), it.errorCode().id());
+      case Outcome.Unknown it ->
+          McpResults.failureWithCode(
+              "It may have taken effect: " + it.detail(), it.errorCode().id());
       case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
     };
   }

@@ -1,9 +1,11 @@
 package io.signalbox.http.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.wire.Answer;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Responses;
+import io.signalbox.protocol.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -50,7 +52,11 @@ record McpAnswers(HttpResponse response) {
   }
 
   static CompletionStage<Answer> error(int status, JsonNode id, int code, String detail) {
-    return CompletableFuture.completedStage(json(status, Rpc.error(id, code, detail)).done());
+    ObjectNode message = Rpc.error(id, code, detail);
+    if (status > 400) {
+      message.withObject("/error/data").put("code", ErrorCode.forStatus(status).id());
+    }
+    return CompletableFuture.completedStage(json(status, message).done());
   }
 
   static Answer accepted() {

@@ -467,7 +467,8 @@ final class McpCalls {
       case FAULTED, CANCELLED -> {
         Problem problem = OneTask.failed(view);
         yield method.equals("tools/call")
-            ? Rpc.result(it.id(), McpResults.failure(problem.detail()))
+            ? Rpc.result(
+                it.id(), McpResults.failureWithCode(problem.detail(), problem.errorCodeId()))
             : McpFault.of(problem).message(it.id());
       }
     };

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.ErrorCode;
 import java.util.concurrent.CompletionException;
 
 /** Why a request of an MCP client is answered with an error. */
@@ -12,25 +13,29 @@ final class McpFault extends RuntimeException {
 
   private final int code;
   private final String uri;
+  private final String errorCodeId;
 
   McpFault(int code, String detail) {
-    this(code, detail, "");
+    this(code, detail, "", Rpc.generalCode(code).id());
   }
 
-  private McpFault(int code, String detail, String uri) {
+  private McpFault(int code, String detail, String uri, String errorCodeId) {
     super(detail, null, false, false);
     this.code = code;
     this.uri = uri;
+    this.errorCodeId = errorCodeId;
   }
 
   static McpFault noResource(String uri) {
-    return new McpFault(Rpc.RESOURCE_NOT_FOUND, "there is no resource " + uri, uri);
+    return new McpFault(
+        Rpc.RESOURCE_NOT_FOUND, "there is no resource " + uri, uri, ErrorCode.NOT_FOUND.id());
   }
 
   ObjectNode message(JsonNode id) {
     ObjectNode message = Rpc.error(id, code, String.valueOf(getMessage()));
+    ObjectNode data = message.withObject("/error/data").put("code", errorCodeId);
     if (!uri.isEmpty()) {
-      message.withObjectProperty("error").putObject("data").put("uri", uri);
+      data.put("uri", uri);
     }
     return message;
   }
@@ -54,6 +59,8 @@ final class McpFault extends RuntimeException {
     Problem problem = Problems.of(cause);
     return new McpFault(
         problem.status() == 404 || problem.status() == 422 ? Rpc.INVALID_PARAMS : Rpc.INTERNAL,
-        problem.detail());
+        problem.detail(),
+        "",
+        problem.errorCodeId());
   }
 }

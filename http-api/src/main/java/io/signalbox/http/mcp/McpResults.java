@@ -44,6 +44,13 @@ final class McpResults {
     return told(view.output().orElseGet(Json::object));
   }
 
+  /** Returns a failed tool result that carries the id of an error code in its metadata. */
+  static ObjectNode failureWithCode(String detail, String errorCodeId) {
+    ObjectNode result = failure(detail);
+    result.putObject("_meta").put("io.signalbox/code", errorCodeId);
+    return result;
+  }
+
   static JsonNode told(JsonNode output) {
     ObjectNode result = Json.object();
     result

@@ -84,7 +84,10 @@ public final class Modern {
   public static ObjectNode missingTasks(JsonNode id) {
     ObjectNode no =
         Rpc.error(id, MISSING_CAPABILITY, "the client has not declared the extension " + TASKS);
-    offerTasks(no.withObjectProperty("error").putObject("data").putObject("requiredCapabilities"));
+    offerTasks(
+        no.withObjectProperty("error")
+            .withObjectProperty("data")
+            .putObject("requiredCapabilities"));
     return no;
   }
 
@@ -117,7 +120,7 @@ public final class Modern {
     }
     if (!is(said)) {
       ObjectNode no = Rpc.error(id, UNSUPPORTED_VERSION, "Unsupported protocol version");
-      ObjectNode data = no.withObjectProperty("error").putObject("data");
+      ObjectNode data = no.withObjectProperty("error").withObjectProperty("data");
       data.set("supported", Json.tree(versions()));
       data.put("requested", said);
       return refused(no);
@@ -253,7 +256,7 @@ public final class Modern {
         Rpc.error(
             id, MISSING_CAPABILITY, "the client has not declared the capability " + capability);
     no.withObjectProperty("error")
-        .putObject("data")
+        .withObjectProperty("data")
         .putObject("requiredCapabilities")
         .putObject(capability);
     return no;

@@ -3,6 +3,7 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import java.util.List;
 
@@ -47,10 +48,27 @@ public final class Rpc {
     return message;
   }
 
+  /** Returns the general code of the gateway for a JSON-RPC error number. */
+  public static ErrorCode generalCode(int number) {
+    return switch (number) {
+      case PARSE_ERROR, INVALID_REQUEST -> ErrorCode.MALFORMED_REQUEST;
+      case METHOD_NOT_FOUND -> ErrorCode.METHOD_NOT_ALLOWED;
+      case INVALID_PARAMS -> ErrorCode.INVALID_REQUEST;
+      case INTERNAL -> ErrorCode.INTERNAL_ERROR;
+      case RESOURCE_NOT_FOUND -> ErrorCode.NOT_FOUND;
+      default -> ErrorCode.UNSUPPORTED_PROTOCOL;
+    };
+  }
+
   public static ObjectNode error(JsonNode id, int code, String detail) {
     ObjectNode message = message();
     message.set("id", id.isMissingNode() ? NullNode.getInstance() : id);
-    message.putObject("error").put("code", code).put("message", detail);
+    message
+        .putObject("error")
+        .put("code", code)
+        .put("message", detail)
+        .putObject("data")
+        .put("code", generalCode(code).id());
     return message;
   }
 

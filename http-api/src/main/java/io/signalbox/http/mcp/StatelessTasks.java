@@ -82,10 +82,15 @@ final class StatelessTasks {
       case COMPLETED -> task.set("result", McpResults.of(run).apply(run));
       case FAULTED -> {
         String why = OneTask.failed(run).detail();
+        String errorCodeId = OneTask.failed(run).errorCodeId();
         if (broken(run)) {
-          task.putObject("error").put("code", Rpc.INTERNAL).put("message", why);
+          task.putObject("error")
+              .put("code", Rpc.INTERNAL)
+              .put("message", why)
+              .putObject("data")
+              .put("code", errorCodeId);
         } else {
-          task.set("result", McpResults.failure(why));
+          task.set("result", McpResults.failureWithCode(why, errorCodeId));
         }
       }
       case CANCELLED, PENDING, RUNNING, WAITING, SUSPENDED -> {}

@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Answer;
 import io.signalbox.http.wire.Events;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.RunId;
@@ -118,10 +119,11 @@ final class Exchange {
         done.map(it -> Chat.text(it.at(Chat.MESSAGE).path("content"))).orElseGet(heard::toString);
     if (!all.startsWith(heard.substring(0, told))) {
       throw Problem.of(
-          502,
-          "stream-broken",
-          "No reply",
-          "the model broke off after these words, and the reply was begun anew; ask again");
+              502,
+              "stream-broken",
+              "No reply",
+              "the model broke off after these words, and the reply was begun anew; ask again")
+          .withCode(ErrorCode.STREAM_INTERRUPTED);
     }
     String words = all.length() > told ? telling.words(all.substring(told)) : "";
     return done.map(it -> words + telling.end(it))
@@ -163,6 +165,7 @@ final class Exchange {
               "Not yet",
               "this waits for %s %s: %s; send the same request again"
                   .formatted(by.kind(), by.id().orElse(""), by.what()))
+          .withCode(ErrorCode.APPROVAL_PENDING)
           .retryAfter(LATER);
     }
     Patiently.get(runs.cancel(run, "system:models", "its caller cannot wait for: " + by.what()));
@@ -172,6 +175,7 @@ final class Exchange {
                 "not-allowed",
                 "Not permitted",
                 "a person would have to decide, which only a job can wait for: " + by.what())
+            .withCode(ErrorCode.APPROVAL_REQUIRED)
             .with("rule", TextNode.valueOf("guardrail"))
         : Problem.notReady("held by a " + by.kind() + " of " + by.what(), LATER);
   }

@@ -2,7 +2,6 @@ package io.signalbox.http.openai;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.jobs.Jobs;
 import io.signalbox.http.jobs.Transcript;
 import io.signalbox.http.runs.Rooms;
@@ -10,6 +9,7 @@ import io.signalbox.http.runs.Starter;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Hashes;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.RunId;
@@ -128,7 +128,7 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
     Problem missing =
         OpenAiErrors.wrong(
                 "previous_response_id", "or an item's id names nothing that you were told here")
-            .with("code", TextNode.valueOf("previous_response_not_found"));
+            .withCode(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND);
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
       throw missing;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.wire.Answer;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Responses;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
@@ -57,6 +58,9 @@ public final class OpenAiErrors {
           case 504 -> "timeout";
           default -> problem.path("type").asText().replaceFirst(".*:", "").replace('-', '_');
         };
+    // OpenAI's clients expect OpenAI's values in "code", so the gateway's code has its own field.
+    String gatewayCode = problem.path("code").asText(ErrorCode.forStatus(answer.status()).id());
+    boolean sharedCode = gatewayCode.equals(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND.id());
     ObjectNode error =
         Json.object()
             .put("message", detail)
@@ -66,7 +70,8 @@ public final class OpenAiErrors {
                     ? "server_error"
                     : answer.status() == 429 ? code : "invalid_request_error")
             .put("param", problem.path("param").textValue())
-            .put("code", problem.path("code").asText(code));
+            .put("code", sharedCode ? gatewayCode : code)
+            .put("signalbox_code", gatewayCode);
     Stream.of("rule", "run").filter(problem::has).forEach(it -> error.set(it, problem.get(it)));
     return Json.object().set("error", error);
   }
@@ -77,14 +82,16 @@ public final class OpenAiErrors {
 
   static Problem of(Outcome outcome) {
     if (!(outcome instanceof Outcome.Failed it)) {
-      return Problem.conflict("the job has ended before the model answered");
+      return Problem.conflict("the job has ended before the model answered")
+          .withCode(ErrorCode.JOB_ENDED);
     }
     Problem plain =
         Problem.of(
-            it.status(),
-            it.status() == 404 ? "model-not-found" : "model-failed",
-            "No reply",
-            it.detail());
+                it.status(),
+                it.status() == 404 ? "model-not-found" : "model-failed",
+                "No reply",
+                it.detail())
+            .withCode(it.errorCode());
     Problem ruled =
         it.error()
             .flatMap(WorkflowError::rule)

@@ -13,6 +13,7 @@ import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.Abilities;
@@ -205,7 +206,8 @@ final class AgentRoutes {
         .thenApply(
             view -> {
               if (view.transcript().isEmpty() && view.status().equals("idle")) {
-                throw Problem.notFound("nothing was ever said in this session");
+                throw Problem.notFound("nothing was ever said in this session")
+                    .withCode(ErrorCode.SESSION_NOT_FOUND);
               }
               return Answer.ok(view);
             });

@@ -11,6 +11,7 @@ import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.SessionId;
@@ -96,7 +97,8 @@ record AgentSessionRoutes(
     long after = Pages.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
     List<SessionTurn> turns = journals.after(id(call), after);
     if (turns.isEmpty() && after == 0) {
-      throw Problem.notFound("nothing was ever said in this session");
+      throw Problem.notFound("nothing was ever said in this session")
+          .withCode(ErrorCode.SESSION_NOT_FOUND);
     }
     return Pages.page(
         turns.stream()

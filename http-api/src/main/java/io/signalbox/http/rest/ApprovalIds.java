@@ -1,6 +1,7 @@
 package io.signalbox.http.rest;
 
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +16,8 @@ final class ApprovalIds {
   static RunId run(String tenant, String id) {
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
-      throw Problem.notFound("there is no approval of that id");
+      throw Problem.notFound("there is no approval of that id")
+          .withCode(ErrorCode.APPROVAL_NOT_FOUND);
     }
     return new RunId(tenant, parts.group(1));
   }

@@ -12,6 +12,7 @@ import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
@@ -110,7 +111,10 @@ final class ApprovalRoutes {
                 page.items().stream()
                     .findFirst()
                     .<Answer>map(Answer::ok)
-                    .orElseThrow(() -> Problem.notFound("there is no approval " + id)));
+                    .orElseThrow(
+                        () ->
+                            Problem.notFound("there is no approval " + id)
+                                .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
   }
 
   private CompletionStage<Answer> decide(Call call) {

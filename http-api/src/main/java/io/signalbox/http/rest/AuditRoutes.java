@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.audit.Erasure;
@@ -74,7 +75,8 @@ final class AuditRoutes {
             failure -> {
               Throwable cause = failure.getCause() == null ? failure : failure.getCause();
               if (cause instanceof IllegalArgumentException) {
-                throw Problem.invalid("query parameter cursor is not one of this list");
+                throw Problem.invalid("query parameter cursor is not one of this list")
+                    .withCode(ErrorCode.INVALID_CURSOR);
               }
               throw new java.util.concurrent.CompletionException(cause);
             });

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.wire.Bodies;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
@@ -66,7 +67,8 @@ final class CloudEvents {
       throw Problem.invalid("a batch is a JSON array of events");
     }
     if (body.size() > MOST) {
-      throw Problem.invalid("a batch may hold at most " + MOST + " events");
+      throw Problem.invalid("a batch may hold at most " + MOST + " events")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     List<CloudEvent> events = new ArrayList<>();
     for (int i = 0; i < body.size(); i++) {

@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.run.RunCommand;
@@ -71,7 +72,8 @@ final class ControlRoutes {
             hold -> {
               hold.ifPresent(
                   name -> {
-                    throw Problem.conflict("the legal hold " + name + " keeps this run");
+                    throw Problem.conflict("the legal hold " + name + " keeps this run")
+                        .withCode(ErrorCode.LEGAL_HOLD);
                   });
               return rooms
                   .runs()

@@ -10,6 +10,7 @@ import io.signalbox.http.wire.Fields;
 import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.conversation.ConversationId;
@@ -41,7 +42,8 @@ record ConversationRoutes(Rooms rooms, Conversations conversations, Following fo
 
   private Following.Look look(ConversationId id, String place, int limit) {
     if (!place.matches("\\d{1,15}")) {
-      throw Problem.invalid("the place must be a position in the conversation");
+      throw Problem.invalid("the place must be a position in the conversation")
+          .withCode(ErrorCode.INVALID_CURSOR);
     }
     boolean ended = ended(id); // first: all that was said before the end is then found
     List<Following.Event> events =
@@ -71,7 +73,8 @@ record ConversationRoutes(Rooms rooms, Conversations conversations, Following fo
     Optional<String> to = fields.matching("to", Names.FORM, Names.RULE);
     fields.check();
     if (ended(id)) {
-      throw Problem.conflict("the run has ended, and nobody would hear it");
+      throw Problem.conflict("the run has ended, and nobody would hear it")
+          .withCode(ErrorCode.RUN_STATE_CONFLICT);
     }
     if (conversations.end(id) == 0) {
       throw Problem.notFound("the run has no conversation of that name");

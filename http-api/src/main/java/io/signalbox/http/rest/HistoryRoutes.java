@@ -8,6 +8,7 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.view.ViewQuery;
@@ -58,7 +59,8 @@ final class HistoryRoutes {
               try {
                 return Math.max(0, Long.parseLong(id.strip()));
               } catch (NumberFormatException _) {
-                throw Problem.invalid("Last-Event-ID must be the id of an event of this stream");
+                throw Problem.invalid("Last-Event-ID must be the id of an event of this stream")
+                    .withCode(ErrorCode.INVALID_CURSOR);
               }
             })
         .orElseGet(() -> Pages.number(call, "after", 0, 0, Long.MAX_VALUE));

@@ -1,6 +1,7 @@
 package io.signalbox.http.rest;
 
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import java.time.Duration;
@@ -23,7 +24,8 @@ record Quotas(ActorSystem<?> system, Duration patience) {
                 return wanted.cast(reply);
               }
               throw Problem.notReady(
-                  "the keeper of quotas has too much to do", Duration.ofSeconds(2));
+                      "the keeper of quotas has too much to do", Duration.ofSeconds(2))
+                  .withCode(ErrorCode.OVERLOADED);
             });
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.http.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionFact;
@@ -29,7 +30,8 @@ final class SessionEvents {
       return;
     }
     if (!PLACE.matcher(place).matches()) {
-      throw Problem.invalid("the place must be the id of an event of this session");
+      throw Problem.invalid("the place must be the id of an event of this session")
+          .withCode(ErrorCode.INVALID_CURSOR);
     }
     String[] parts = place.split("-", -1);
     rows = Long.parseLong(parts[0]);

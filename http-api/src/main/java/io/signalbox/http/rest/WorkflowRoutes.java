@@ -12,6 +12,7 @@ import io.signalbox.http.wire.Endpoint;
 import io.signalbox.http.wire.Names;
 import io.signalbox.http.wire.Pages;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -117,7 +118,8 @@ final class WorkflowRoutes {
         .thenApply(
             page -> {
               if (page.items().isEmpty() && Pages.cursor(call).isEmpty()) {
-                throw Problem.notFound("there is no workflow of that name");
+                throw Problem.notFound("there is no workflow of that name")
+                    .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
               }
               return listed(call, page);
             });

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.wire.Answer;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
@@ -61,8 +63,11 @@ public final class OneTask {
   public static Problem failed(RunView run) {
     Problem problem =
         run.error()
-            .map(OneTask::problem)
-            .orElseGet(() -> Problem.conflict("the call was cancelled before it was done"));
+            .map(error -> problem(error).withCode(error.errorCode()))
+            .orElseGet(
+                () ->
+                    Problem.conflict("the call was cancelled before it was done")
+                        .withCode(ErrorCode.RUN_CANCELLED));
     return problem.with("run", TextNode.valueOf(run.id()));
   }
 
@@ -77,7 +82,9 @@ public final class OneTask {
       return Problem.of(429, "limited", "Limited", detail)
           .retryAfter(error.retryAfter().orElse(LIMITED));
     }
-    if (error.status() == 403 && error.title().equals("Not allowed")) {
+    if (error.status() == 403
+        && (error.rule().isPresent()
+            || LegacyErrorPhrases.isRefusal(error.code(), error.title()))) {
       return Problem.of(403, "not-allowed", "Not permitted", detail)
           .with("rule", TextNode.valueOf(error.rule().orElse("tool-approvers")));
     }

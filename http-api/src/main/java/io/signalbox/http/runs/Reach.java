@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.signalbox.http.wire.Call;
 import io.signalbox.http.wire.Endpoint.Access;
 import io.signalbox.http.wire.Problem;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Rights;
@@ -85,7 +86,7 @@ public final class Reach {
     }
     if (pattern.startsWith("/v1/workflows/{namespace}")) {
       if (!rights.within(call.path("namespace"), permission)) {
-        throw Problem.notFound("there is no such workflow");
+        throw Problem.notFound("there is no such workflow").withCode(ErrorCode.WORKFLOW_NOT_FOUND);
       }
       return completedStage(null);
     }
@@ -107,7 +108,7 @@ public final class Reach {
         .thenAccept(
             run -> {
               if (!rights.within(run.workflow().namespace(), permission)) {
-                throw Problem.notFound("there is no run " + id);
+                throw Problem.notFound("there is no run " + id).withCode(ErrorCode.RUN_NOT_FOUND);
               }
             });
   }
@@ -137,7 +138,8 @@ public final class Reach {
   public static void starts(Call call, String namespace, Optional<String> what) {
     if (!call.by().rights().within(namespace, "run:start")) {
       throw Problem.notFound(
-          "there is no workflow " + namespace + what.map(it -> "/" + it).orElse(""));
+              "there is no workflow " + namespace + what.map(it -> "/" + it).orElse(""))
+          .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
   }
 }

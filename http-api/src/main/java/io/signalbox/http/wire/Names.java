@@ -1,5 +1,6 @@
 package io.signalbox.http.wire;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,7 +16,8 @@ public final class Names {
   /** The name in a path that is only read: what cannot exist is not found. */
   public static String seek(String what, String name) {
     if (!FORM.matcher(name).matches()) {
-      throw Problem.notFound("there is no " + what + " of that name");
+      throw Problem.notFound("there is no " + what + " of that name")
+          .withCode(ErrorCode.forMissing(what));
     }
     return name;
   }

@@ -3,6 +3,7 @@ package io.signalbox.http.wire;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionException;
  */
 public final class Problem extends RuntimeException {
   private static final String TYPE = "urn:signalbox:problem:";
+  private static final String CODE_MEMBER = "code";
 
   private final int status;
   private final String code;
@@ -68,7 +70,8 @@ public final class Problem extends RuntimeException {
   /** Names what is missing, and nothing of what is there. */
   public static Problem notPermitted(String permission) {
     return of(403, "not-allowed", "Not permitted", "this needs the permission " + permission)
-        .with("rule", TextNode.valueOf("permission:" + permission));
+        .with("rule", TextNode.valueOf("permission:" + permission))
+        .withCode(ErrorCode.PERMISSION_DENIED);
   }
 
   /** What concerns all tenants together. */
@@ -78,7 +81,8 @@ public final class Problem extends RuntimeException {
             "not-allowed",
             "Not permitted",
             "this is for those who run the gateway: it needs the role " + Role.OPERATOR)
-        .with("rule", TextNode.valueOf("role:" + Role.OPERATOR));
+        .with("rule", TextNode.valueOf("role:" + Role.OPERATOR))
+        .withCode(ErrorCode.PERMISSION_DENIED);
   }
 
   public static Problem tooLarge(long limit) {
@@ -126,6 +130,17 @@ public final class Problem extends RuntimeException {
     return new Problem(status, code, title, detail(), faults, headers, all);
   }
 
+  /** Returns a copy with a more specific code than the general code of its status. */
+  public Problem withCode(ErrorCode specific) {
+    return with(CODE_MEMBER, TextNode.valueOf(specific.id()));
+  }
+
+  /** Returns the id of the problem's {@link ErrorCode}. */
+  public String errorCodeId() {
+    JsonNode specific = more.get(CODE_MEMBER);
+    return specific == null ? ErrorCode.forStatus(status).id() : specific.asText();
+  }
+
   public int status() {
     return status;
   }
@@ -138,7 +153,7 @@ public final class Problem extends RuntimeException {
   public Answer.Document answer(String instance) {
     ObjectNode body = Json.object();
     body.put("type", TYPE + code).put("title", title).put("status", status);
-    body.put("detail", detail()).put("instance", instance);
+    body.put("detail", detail()).put("instance", instance).put(CODE_MEMBER, errorCodeId());
     if (!faults.isEmpty()) {
       body.set("errors", Json.tree(faults));
     }

@@ -1,6 +1,7 @@
 package io.signalbox.http.wire;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Refusing;
@@ -20,6 +21,11 @@ public final class Problems {
   private Problems() {}
 
   public static Problem of(Refusal refusal) {
+    Problem problem = withGeneralCode(refusal);
+    return refusal.code().flatMap(ErrorCode::parse).map(problem::withCode).orElse(problem);
+  }
+
+  private static Problem withGeneralCode(Refusal refusal) {
     return switch (refusal) {
       case Refusal.NotFound it -> Problem.notFound(it.detail());
       case Refusal.Conflict it when it.faults().isEmpty() -> Problem.conflict(it.detail());
@@ -41,7 +47,8 @@ public final class Problems {
       case EntityStreamException _ -> Problem.malformed("the body ended before it was complete");
       case IllegalUriException uri -> Problem.malformed("illegal request target: " + uri.info());
       case TimeoutException _ ->
-          Problem.notReady("no answer in time; the request may or may not have acted", SOON);
+          Problem.notReady("no answer in time; the request may or may not have acted", SOON)
+              .withCode(ErrorCode.REQUEST_TIMEOUT);
       default -> {
         LOG.error("a request failed", failure);
         yield Problem.of(

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.quota.Limited;
 import io.signalbox.protocol.run.Usage;
@@ -96,10 +98,21 @@ public sealed interface ModelAnswer extends Sent {
       @Content String detail,
       Optional<Duration> retryAfter,
       Optional<Limited> limited,
-      Optional<Usage> drew)
+      Optional<Usage> drew,
+      Optional<String> code)
       implements ModelAnswer {
     @JsonCreator
     public Failed {}
+
+    /** Creates a failure with the code of its limit, or else the general code of its status. */
+    public Failed(
+        int status,
+        String detail,
+        Optional<Duration> retryAfter,
+        Optional<Limited> limited,
+        Optional<Usage> drew) {
+      this(status, detail, retryAfter, limited, drew, impliedCode(status, limited).asField());
+    }
 
     public Failed(
         int status, String detail, Optional<Duration> retryAfter, Optional<Limited> limited) {
@@ -132,7 +145,34 @@ public sealed interface ModelAnswer extends Sent {
 
     @Override
     public Failed costing(Usage other) {
-      return new Failed(status, detail, retryAfter, limited, drew.map(_ -> other));
+      return new Failed(status, detail, retryAfter, limited, drew.map(_ -> other), code);
+    }
+
+    /** Returns a copy with a more specific code. */
+    public Failed withCode(ErrorCode specific) {
+      return new Failed(status, detail, retryAfter, limited, drew, specific.asField());
+    }
+
+    /**
+     * Returns the code, or derives one if the failure predates codes or has a code of a newer
+     * version.
+     */
+    public ErrorCode errorCode() {
+      return LegacyErrorPhrases.resolve(code, status, detail)
+          .orElseGet(() -> impliedCode(status, limited));
+    }
+
+    private static ErrorCode impliedCode(int status, Optional<Limited> limited) {
+      if (limited.isPresent()) {
+        return ErrorCode.forRule(limited.get().rule());
+      }
+      return switch (status) {
+        case 401 -> ErrorCode.AUTHENTICATION_FAILED;
+        case 404 -> ErrorCode.MODEL_NOT_FOUND;
+        case 408, 504 -> ErrorCode.TIMEOUT;
+        case 429 -> ErrorCode.RATE_LIMITED;
+        default -> ErrorCode.MODEL_FAILED;
+      };
     }
   }
 

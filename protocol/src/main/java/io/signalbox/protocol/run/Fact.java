@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
@@ -464,8 +466,44 @@ public sealed interface Fact {
       Instant leaseUntil,
       @Content.Inside Optional<String> why,
       Optional<Risk> risk,
-      Optional<String> cleared)
+      Optional<String> cleared,
+      Optional<String> code)
       implements Fact {
+    @JsonCreator
+    public CallDispatched {}
+
+    /** Creates the event without a code. Only an attempt that follows an expired lease has one. */
+    public CallDispatched(
+        long id,
+        String task,
+        String key,
+        int attempt,
+        CallKind kind,
+        String target,
+        JsonNode arguments,
+        Optional<ToolDefinition> tool,
+        OnUnknownOutcome onUnknownOutcome,
+        Instant leaseUntil,
+        Optional<String> why,
+        Optional<Risk> risk,
+        Optional<String> cleared) {
+      this(
+          id,
+          task,
+          key,
+          attempt,
+          kind,
+          target,
+          arguments,
+          tool,
+          onUnknownOutcome,
+          leaseUntil,
+          why,
+          risk,
+          cleared,
+          Optional.empty());
+    }
+
     /** A call that no guardrail has held. */
     public CallDispatched(
         long id,
@@ -498,8 +536,30 @@ public sealed interface Fact {
   }
 
   /** Nobody knows whether the call took effect. {@code policy} says what happens next. */
-  record CallUnknown(long id, String task, String key, OnUnknownOutcome policy, @Content String why)
-      implements Fact {}
+  record CallUnknown(
+      long id,
+      String task,
+      String key,
+      OnUnknownOutcome policy,
+      @Content String why,
+      Optional<String> code)
+      implements Fact {
+    @JsonCreator
+    public CallUnknown {}
+
+    /** Creates the event with the general code. */
+    public CallUnknown(long id, String task, String key, OnUnknownOutcome policy, String why) {
+      this(id, task, key, policy, why, ErrorCode.OUTCOME_UNKNOWN.asField());
+    }
+
+    /**
+     * Returns the code, or derives one if the event predates codes or has a code of a newer
+     * version.
+     */
+    public ErrorCode errorCode() {
+      return LegacyErrorPhrases.resolveUnknownOutcome(code, why);
+    }
+  }
 
   /** Somebody is asked to look whether the call took effect. */
   record CallProbed(long id, String task, String key, int attempt, Instant leaseUntil)

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.quota.Limited;
 import io.signalbox.protocol.seal.Content;
@@ -28,7 +30,10 @@ public sealed interface Outcome extends Sent {
       case Failed it -> it.inWords(change);
       case Unknown it ->
           new Unknown(
-              change.apply(it.detail()), it.answer().map(a -> a.inWords(change)), it.repeats());
+              change.apply(it.detail()),
+              it.answer().map(a -> a.inWords(change)),
+              it.repeats(),
+              it.code());
       case Absent it -> it;
     };
   }
@@ -65,10 +70,32 @@ public sealed interface Outcome extends Sent {
       @Content String detail,
       Optional<Duration> retryAfter,
       Optional<WorkflowError> error,
-      Optional<Limited> limited)
+      Optional<Limited> limited,
+      Optional<String> code)
       implements Outcome {
     @JsonCreator
     public Failed {}
+
+    /**
+     * Creates a failure with the code of its limit or its error, or else the general code of its
+     * kind.
+     */
+    public Failed(
+        String kind,
+        int status,
+        String detail,
+        Optional<Duration> retryAfter,
+        Optional<WorkflowError> error,
+        Optional<Limited> limited) {
+      this(
+          kind,
+          status,
+          detail,
+          retryAfter,
+          error,
+          limited,
+          impliedCode(kind, status, error, limited).asField());
+    }
 
     /** A failure that no limit is the reason of. */
     public Failed(
@@ -87,7 +114,29 @@ public sealed interface Outcome extends Sent {
 
     @Override
     public Failed inWords(UnaryOperator<String> change) {
-      return new Failed(kind, status, change.apply(detail), retryAfter, error, limited);
+      return new Failed(kind, status, change.apply(detail), retryAfter, error, limited, code);
+    }
+
+    /** Returns a copy with a more specific code. */
+    public Failed withCode(ErrorCode specific) {
+      return new Failed(kind, status, detail, retryAfter, error, limited, specific.asField());
+    }
+
+    /**
+     * Returns the code, or derives one if the failure predates codes or has a code of a newer
+     * version.
+     */
+    public ErrorCode errorCode() {
+      return LegacyErrorPhrases.resolve(code, status, detail)
+          .orElseGet(() -> impliedCode(kind, status, error, limited));
+    }
+
+    private static ErrorCode impliedCode(
+        String kind, int status, Optional<WorkflowError> error, Optional<Limited> limited) {
+      return limited
+          .map(it -> ErrorCode.forRule(it.rule()))
+          .or(() -> error.map(WorkflowError::errorCode))
+          .orElseGet(() -> ErrorCode.forKind(kind, status));
     }
   }
 
@@ -100,14 +149,33 @@ public sealed interface Outcome extends Sent {
   record Unknown(
       @Content String detail,
       Optional<Failed> answer,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean repeats)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean repeats,
+      Optional<String> code)
       implements Outcome {
     @JsonCreator
     public Unknown {}
 
+    /** Creates an unknown outcome with the general code. */
+    public Unknown(String detail, Optional<Failed> answer, boolean repeats) {
+      this(detail, answer, repeats, ErrorCode.OUTCOME_UNKNOWN.asField());
+    }
+
     /** One of which the other side said nothing. */
     public Unknown(String detail) {
       this(detail, Optional.empty(), false);
+    }
+
+    /** Returns a copy with a more specific code. */
+    public Unknown withCode(ErrorCode specific) {
+      return new Unknown(detail, answer, repeats, specific.asField());
+    }
+
+    /**
+     * Returns the code, or derives one if the outcome predates codes or has a code of a newer
+     * version.
+     */
+    public ErrorCode errorCode() {
+      return LegacyErrorPhrases.resolveUnknownOutcome(code, detail);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.seal.Content;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,19 +21,44 @@ public record WorkflowError(
     @Content.Inside Optional<String> detail,
     String instance,
     Optional<Duration> retryAfter,
-    Optional<String> rule) {
+    Optional<String> rule,
+    Optional<String> code) {
   @JsonCreator
   public WorkflowError {}
 
   /** An error of which nobody said when to try again, and that no rule is behind. */
   public WorkflowError(
       String type, int status, String title, Optional<String> detail, String instance) {
-    this(type, status, title, detail, instance, Optional.empty(), Optional.empty());
+    this(
+        type,
+        status,
+        title,
+        detail,
+        instance,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** The same, worth trying again after this time. */
   public WorkflowError after(Optional<Duration> pause) {
-    return new WorkflowError(type, status, title, detail, instance, pause, rule);
+    return new WorkflowError(type, status, title, detail, instance, pause, rule, code);
+  }
+
+  /** Returns a copy with a more specific code. */
+  public WorkflowError withCode(ErrorCode specific) {
+    return new WorkflowError(
+        type, status, title, detail, instance, retryAfter, rule, specific.asField());
+  }
+
+  /**
+   * Returns the code, or derives one if the error predates codes or has a code of a newer version.
+   */
+  public ErrorCode errorCode() {
+    return code.flatMap(ErrorCode::parse)
+        .or(() -> rule.map(ErrorCode::forRule))
+        .or(() -> LegacyErrorPhrases.resolve(code, status, detail.orElse("")))
+        .orElseGet(() -> ErrorCode.forKind(type.substring(type.lastIndexOf('/') + 1), status));
   }
 
   private static final String BASE = "https://serverlessworkflow.io/spec/1.0.0/errors/";
@@ -39,12 +66,20 @@ public record WorkflowError(
   /** A refusal, and the rule that led to it. */
   public WorkflowError by(String because) {
     return new WorkflowError(
-        type, status, title, detail, instance, retryAfter, Optional.of(because));
+        type,
+        status,
+        title,
+        detail,
+        instance,
+        retryAfter,
+        Optional.of(because),
+        ErrorCode.forRule(because).asField());
   }
 
   /** One of the DSL's standard error types: communication, timeout, expression and so on. */
   public static WorkflowError standard(
       String kind, int status, String title, String detail, String instance) {
-    return new WorkflowError(BASE + kind, status, title, Optional.of(detail), instance);
+    return new WorkflowError(BASE + kind, status, title, Optional.of(detail), instance)
+        .withCode(ErrorCode.forKind(kind, status));
   }
 }

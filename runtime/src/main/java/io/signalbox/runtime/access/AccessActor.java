@@ -1,5 +1,6 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessCommand;
@@ -340,7 +341,8 @@ public final class AccessActor {
           if (old.get().roles().contains(Role.OPERATOR) && !it.operator()) {
             return new Reply.Refused(
                 new Refusal.NotAllowed(
-                    "the key of who runs the gateway is replaced by them alone", Role.OPERATOR));
+                        "the key of who runs the gateway is replaced by them alone", Role.OPERATOR)
+                    .withCode(ErrorCode.PERMISSION_DENIED));
           }
           AccessCommand.Key key =
               new AccessCommand.Key(

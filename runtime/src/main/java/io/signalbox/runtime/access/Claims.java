@@ -2,6 +2,7 @@ package io.signalbox.runtime.access;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -106,8 +107,9 @@ final class Claims {
           String message = "was used for another request; use a new key for each request";
           return new Reply.Refused(
               new Refusal.Invalid(
-                  "the Idempotency-Key " + message,
-                  List.of(new Fault("/headers/Idempotency-Key", message))));
+                      "the Idempotency-Key " + message,
+                      List.of(new Fault("/headers/Idempotency-Key", message)))
+                  .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID));
         }
         int status = row.getInt(2);
         return row.wasNull() ? underWay() : new Reply.Replay(status, json(row.getString(3)));
@@ -117,7 +119,8 @@ final class Claims {
 
   private static Reply underWay() {
     return new Reply.Refused(
-        new Refusal.Conflict("a request with this Idempotency-Key is under way; ask again later"));
+        new Refusal.Conflict("a request with this Idempotency-Key is under way; ask again later")
+            .withCode(ErrorCode.REQUEST_IN_PROGRESS));
   }
 
   private static JsonNode json(String text) throws SQLException {

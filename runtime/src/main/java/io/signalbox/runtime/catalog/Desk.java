@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Rights;
@@ -63,7 +64,10 @@ record Desk(
       case CatalogCommand.ListWorkflows it -> list(it);
       case CatalogCommand.DeleteWorkflow it ->
           it.namespace().equals(BuiltIn.NAMESPACE)
-              ? done(new Refused(new Refusal.Conflict("built-in workflows stay")))
+              ? done(
+                  new Refused(
+                      new Refusal.Conflict("built-in workflows stay")
+                          .withCode(ErrorCode.RESOURCE_IN_USE)))
               : change(
                   it.tenant(),
                   c ->
@@ -122,7 +126,10 @@ record Desk(
               c -> pages.versions(c, it.tenant(), it.kind(), it.name(), it.limit(), it.cursor()));
       case CatalogCommand.Delete it ->
           it.kind().equals("tool") && builtinTools.contains(it.name())
-              ? done(new Refused(new Refusal.Conflict("built-in tools stay")))
+              ? done(
+                  new Refused(
+                      new Refusal.Conflict("built-in tools stay")
+                          .withCode(ErrorCode.RESOURCE_IN_USE)))
               : change(it.tenant(), c -> Shelf.delete(c, it.tenant(), it.kind(), it.name()));
     };
   }
@@ -192,9 +199,9 @@ record Desk(
         it.kind().equals("tool") ? pages.builtinTool(it.name()) : Optional.empty();
     String missing = "there is no " + it.kind() + " '" + it.name() + "'";
     return builtin.isPresent()
-        ? done(found(builtin, missing))
+        ? done(found(builtin, missing, it.kind()))
         : database.call(
-            c -> found(Shelf.newest(c, it.tenant(), it.kind(), "", it.name()), missing));
+            c -> found(Shelf.newest(c, it.tenant(), it.kind(), "", it.name()), missing, it.kind()));
   }
 
   private CompletionStage<CatalogReply> list(CatalogCommand.ListWorkflows it) {
@@ -241,11 +248,14 @@ record Desk(
     return known
         .resource()
         .<CatalogReply>map(it -> new Found(it, Optional.of(known.version())))
-        .orElseGet(() -> Shelf.missing("there is no workflow " + asked));
+        .orElseGet(() -> Shelf.missing("there is no workflow " + asked, "workflow"));
   }
 
-  private static CatalogReply found(Optional<Resource> resource, String missing) {
-    return resource.<CatalogReply>map(Found::new).orElseGet(() -> Shelf.missing(missing));
+  private static CatalogReply found(
+      Optional<Resource> resource, String missing, String resourceKind) {
+    return resource
+        .<CatalogReply>map(Found::new)
+        .orElseGet(() -> Shelf.missing(missing, resourceKind));
   }
 
   private static CatalogReply invalid(String detail, List<Fault> faults) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -104,7 +105,7 @@ final class Pages {
             .append(" where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.name = ?");
     List<Row> rows = rows(c, sql, List.of(tenant, kind, before.get(), name), limit);
     return rows.isEmpty() && cursor.isEmpty()
-        ? Shelf.missing("there is no " + kind + " '" + name + "'")
+        ? Shelf.missing("there is no " + kind + " '" + name + "'", kind)
         : page(rows, size(limit));
   }
 
@@ -151,8 +152,9 @@ final class Pages {
   private static CatalogReply wrong(Optional<String> cursor) {
     return new Refused(
         new Refusal.Invalid(
-            "the cursor is not one that a list gave",
-            List.of(new Fault("/cursor", "unknown cursor '" + cursor.orElse("") + "'"))));
+                "the cursor is not one that a list gave",
+                List.of(new Fault("/cursor", "unknown cursor '" + cursor.orElse("") + "'")))
+            .withCode(ErrorCode.INVALID_CURSOR));
   }
 
   private static Resource resource(ToolDefinition tool) {

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -35,8 +36,9 @@ final class Shelf {
               newest(c, tenant, "workflow", ref.namespace(), ref.name()).map(Resource::version))
           : new Refused(
               new Refusal.Conflict(
-                  "version %s of %s/%s is there with other content; give it a new version"
-                      .formatted(ref.version(), ref.namespace(), ref.name())));
+                      "version %s of %s/%s is there with other content; give it a new version"
+                          .formatted(ref.version(), ref.namespace(), ref.name()))
+                  .withCode(ErrorCode.VERSION_CONFLICT));
     }
     Resource kept =
         insert(
@@ -92,13 +94,15 @@ final class Shelf {
     lock(c, tenant, "workflow", namespace, name);
     Optional<Resource> there = version(c, tenant, namespace, name, version);
     if (there.isEmpty()) {
-      return missing("there is no version %s of %s/%s".formatted(version, namespace, name));
+      return missing(
+          "there is no version %s of %s/%s".formatted(version, namespace, name), "workflow");
     }
     if (inUse(c, tenant, namespace, name, there.get().digest())) {
       return new Refused(
           new Refusal.Conflict(
-              "a run of version %s of %s/%s has not ended; wait for it or cancel it"
-                  .formatted(version, namespace, name)));
+                  "a run of version %s of %s/%s has not ended; wait for it or cancel it"
+                      .formatted(version, namespace, name))
+              .withCode(ErrorCode.RESOURCE_IN_USE));
     }
     Rows.change(
         c,
@@ -125,7 +129,7 @@ final class Shelf {
             kind,
             name);
     if (deleted == 0) {
-      return missing("there is no " + kind + " '" + name + "'");
+      return missing("there is no " + kind + " '" + name + "'", kind);
     }
     changed(c, tenant);
     return new Gone();
@@ -164,6 +168,11 @@ final class Shelf {
 
   static CatalogReply missing(String what) {
     return new Refused(new Refusal.NotFound(what));
+  }
+
+  /** Returns the same refusal with the code for a missing resource of this kind. */
+  static CatalogReply missing(String what, String resourceKind) {
+    return new Refused(new Refusal.NotFound(what).withCode(ErrorCode.forMissing(resourceKind)));
   }
 
   private record Kind(String kind, String namespace, String name, String version) {}

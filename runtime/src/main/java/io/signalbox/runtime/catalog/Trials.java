@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.Refusal;
@@ -52,7 +53,9 @@ final class Trials {
       case IN_LINE -> {} // begun by the one before
       case NONE ->
           answer.complete(
-              new CatalogReply.Refused(new Refusal.TooBusy("too much is being tried", SOON)));
+              new CatalogReply.Refused(
+                  new Refusal.TooBusy("too much is being tried", SOON)
+                      .withCode(ErrorCode.OVERLOADED)));
     }
     return answer;
   }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.conversation;
 
 import com.google.common.hash.Hashing;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.Refusing;
@@ -45,7 +46,8 @@ public record ConversationDesk(ClusterSharding sharding, Database database, Cont
   @Override
   public Placed append(ConversationId id, Remark remark, String grounds) {
     if (Json.tree(remark).toString().getBytes(StandardCharsets.UTF_8).length > MOST_BYTES) {
-      throw Refusing.invalid("a remark in a conversation may have " + MOST_BYTES + " bytes");
+      throw Refusing.invalid("a remark in a conversation may have " + MOST_BYTES + " bytes")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     var said = new ConversationTurn.Said(remark, print(remark, grounds));
     Appended it = ask(id, said, Optional.empty());

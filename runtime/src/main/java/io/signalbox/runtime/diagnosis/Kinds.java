@@ -1,5 +1,6 @@
 package io.signalbox.runtime.diagnosis;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
@@ -7,13 +8,11 @@ import io.signalbox.protocol.view.Diagnosis.Kind;
 
 /** Tells from an error, and from what was going on, of which kind it is. */
 final class Kinds {
-  private static final String STOPPED = "the gateway stopped";
-
   private Kinds() {}
 
   static Kind of(Doing doing, WorkflowError error) {
     String rule = error.rule().orElse("");
-    String detail = error.detail().orElse("");
+    ErrorCode code = error.errorCode();
     if (rule.startsWith("guardrail")) {
       return Kind.GUARDRAIL;
     }
@@ -29,8 +28,8 @@ final class Kinds {
     if (doing.calls(CallKind.WORKFLOW)) {
       return Kind.CHILD_RUN;
     }
-    return said(detail)
-        ? spoken(detail)
+    return said(code)
+        ? spoken(code)
         : doing.outcome().orElse(null) instanceof Outcome.Unknown it && it.answer().isEmpty()
             ? doubted(doing)
             : standard(doing, error);
@@ -50,35 +49,29 @@ final class Kinds {
 
   /** Nobody knows what became of the call: because a node was lost, or no answer came. */
   static Kind doubted(Doing doing) {
-    return doing.doubts.stream().anyMatch(it -> it.fact().why().contains(STOPPED))
+    return doing.doubts.stream().anyMatch(it -> it.fact().errorCode() == ErrorCode.NODE_LOST)
         ? Kind.LOST_NODE
         : Kind.UNKNOWN_OUTCOME;
   }
 
-  private static boolean said(String detail) {
-    return spoken(detail) != Kind.OTHER;
+  private static boolean said(ErrorCode code) {
+    return spoken(code) != Kind.OTHER;
   }
 
   /** What the gateway says in its own words, which are the same for any status. */
-  private static Kind spoken(String detail) {
-    if (detail.contains("egress: nothing was sent")) {
-      return Kind.EGRESS;
-    }
-    if (detail.contains("the model declined: ")) {
-      return Kind.MODEL_REFUSAL;
-    }
-    if (detail.contains("the secret '") && detail.contains("is not configured")) {
-      return Kind.MISSING_SECRET;
-    }
-    if (detail.contains("the result does not fit") || detail.contains("the output does not fit")) {
-      return Kind.RESULT;
-    }
-    return Kind.OTHER;
+  private static Kind spoken(ErrorCode code) {
+    return switch (code) {
+      case EGRESS_DENIED -> Kind.EGRESS;
+      case MODEL_REFUSED -> Kind.MODEL_REFUSAL;
+      case SECRET_MISSING -> Kind.MISSING_SECRET;
+      case RESULT_INVALID -> Kind.RESULT;
+      default -> Kind.OTHER;
+    };
   }
 
   private static Kind standard(Doing doing, WorkflowError error) {
     String type = error.type().substring(error.type().lastIndexOf('/') + 1);
-    boolean away = error.status() == 503 && error.detail().orElse("").startsWith("datasource ");
+    boolean away = error.errorCode() == ErrorCode.DATASOURCE_UNAVAILABLE;
     if (type.equals("expression")) {
       return Kind.EXPRESSION;
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.event;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.blob.Blobs;
@@ -177,7 +178,9 @@ public final class EventRouter {
         && publications.held() > 0) {
       p.replyTo()
           .tell(
-              new Reply.Refused(new Refusal.TooBusy("too many events are being published", LATER)));
+              new Reply.Refused(
+                  new Refusal.TooBusy("too many events are being published", LATER)
+                      .withCode(ErrorCode.OVERLOADED)));
       return;
     }
     publications.add(p);
@@ -230,7 +233,8 @@ public final class EventRouter {
                 "the database cannot keep this: " + EventTables.reason(failure),
                 List.of(new Fault("", EventTables.reason(failure)))))
         : new Reply.Refused(
-            new Refusal.TooBusy("the database does not take events now", LATER.multipliedBy(2)));
+            new Refusal.TooBusy("the database does not take events now", LATER.multipliedBy(2))
+                .withCode(ErrorCode.DATABASE_UNAVAILABLE));
   }
 
   // -- subscriptions -----------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.event;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.event.EventCommand;
@@ -159,7 +160,8 @@ final class EventTables {
       return CompletableFuture.completedStage(
           new Reply.Refused(
               new Refusal.Invalid(
-                  "the cursor is not one of this list", List.of(new Fault("", "cursor")))));
+                      "the cursor is not one of this list", List.of(new Fault("", "cursor")))
+                  .withCode(ErrorCode.INVALID_CURSOR)));
     }
     return database.call(c -> DeadLetters.page(c, l.tenant(), l.limit(), before));
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.memory.Knowledge;
@@ -153,7 +154,8 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] content = in.readNBytes(Knowledge.MOST_BYTES + 1);
       if (content.length > Knowledge.MOST_BYTES) {
-        throw Refusing.invalid("it has more than " + (Knowledge.MOST_BYTES >> 20) + " MiB");
+        throw Refusing.invalid("it has more than " + (Knowledge.MOST_BYTES >> 20) + " MiB")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       return content;
     } catch (IOException _) {

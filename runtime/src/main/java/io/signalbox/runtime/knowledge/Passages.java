@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusing;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,8 @@ final class Passages {
     text.delete(0, end);
     if (!piece.isEmpty()) {
       if (all.size() == MOST) {
-        throw Refusing.invalid("it has more than " + MOST + " passages; split it");
+        throw Refusing.invalid("it has more than " + MOST + " passages; split it")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       all.add(new Passage(String.join(" > ", headings.values()), Math.max(1, page), piece));
     }

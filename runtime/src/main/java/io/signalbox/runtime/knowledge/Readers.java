@@ -2,6 +2,7 @@ package io.signalbox.runtime.knowledge;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.runtime.memory.MemorySettings;
@@ -33,7 +34,7 @@ final class Readers {
     }
     try {
       if (!free.tryAcquire(settings.readerTime().toMillis(), TimeUnit.MILLISECONDS)) {
-        throw Refusing.busy("too many documents are being read");
+        throw Refusing.busy("too many documents are being read").withCode(ErrorCode.OVERLOADED);
       }
       try {
         Result result = apart(name, content);

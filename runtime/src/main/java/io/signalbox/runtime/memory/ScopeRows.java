@@ -1,6 +1,7 @@
 package io.signalbox.runtime.memory;
 
 import com.google.common.hash.Hashing;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.memory.Memories;
@@ -129,7 +130,8 @@ record ScopeRows(
             > most
         && more > 0) {
       throw Refusing.conflict(
-          "the scope " + name + " is full (signalbox.runtime.memories.scope-size)");
+              "the scope " + name + " is full (signalbox.runtime.memories.scope-size)")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     return ids;
   }

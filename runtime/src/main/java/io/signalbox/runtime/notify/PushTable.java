@@ -1,5 +1,6 @@
 package io.signalbox.runtime.notify;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.RunId;
@@ -48,7 +49,8 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
     String id = push.config().path("id").asText();
     if (of(task).stream().filter(it -> !it.config().path("id").asText().equals(id)).count()
         >= MOST) {
-      throw Refusing.invalid("a task has at most " + MOST + " receivers");
+      throw Refusing.invalid("a task has at most " + MOST + " receivers")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     update(
         "insert into a2a_push (tenant, task, id, push) values (?, ?, ?, ?) on conflict (tenant, task, id) do update set push = excluded.push",

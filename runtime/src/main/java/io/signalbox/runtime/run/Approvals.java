@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.run.ApprovalView;
@@ -25,8 +26,9 @@ public final class Approvals {
     if (claim.isPresent()) {
       return Optional.of(
           new Refusal.Conflict(
-              "%s looks after %s until %s"
-                  .formatted(claim.get().by(), approval.id(), claim.get().until())));
+                  "%s looks after %s until %s"
+                      .formatted(claim.get().by(), approval.id(), claim.get().until()))
+              .withCode(ErrorCode.APPROVAL_CONFLICT));
     }
     return voted(approval, by);
   }

@@ -211,6 +211,11 @@ final class Calls {
 
   /** Sends the same call once more, under its key. */
   void send(Activation a, Work.Calling call, String why) {
+    send(a, call, why, Optional.empty());
+  }
+
+  /** Sends the call again, and records the code of the reason. */
+  void send(Activation a, Work.Calling call, String why, Optional<String> code) {
     turn.record(
         new Fact.CallDispatched(
             a.id(),
@@ -225,7 +230,8 @@ final class Calls {
             Leases.until(turn, call.kind(), call.tool()),
             Optional.of(why),
             call.tool().map(ToolDefinition::risk),
-            call.cleared()));
+            call.cleared(),
+            code));
   }
 
   private void fail(Activation a, String kind, int status, Verdict.Refused no) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Fact;
@@ -46,12 +47,14 @@ public final class Children {
     if (depth >= turn.bounds.nesting()) {
       turn.faults.raise(
           a,
-          turn.faults.runtime(
-              "runs stand "
-                  + depth
-                  + " deep below one another, and more are not allowed"
-                  + " (signalbox.runtime.runs.nesting)",
-              a.task()),
+          turn.faults
+              .runtime(
+                  "runs stand "
+                      + depth
+                      + " deep below one another, and more are not allowed"
+                      + " (signalbox.runtime.runs.nesting)",
+                  a.task())
+              .withCode(ErrorCode.LIMIT_EXCEEDED),
           Optional.empty());
       return;
     }
@@ -86,10 +89,11 @@ public final class Children {
                       a,
                       call,
                       new Outcome.Failed(
-                          "configuration",
-                          400,
-                          "there is no workflow " + call.target(),
-                          Optional.empty())));
+                              "configuration",
+                              400,
+                              "there is no workflow " + call.target(),
+                              Optional.empty())
+                          .withCode(ErrorCode.WORKFLOW_NOT_FOUND)));
     }
     return turn.drive();
   }
@@ -142,7 +146,8 @@ public final class Children {
         error.detail(),
         task,
         error.retryAfter(),
-        error.rule());
+        error.rule(),
+        error.code());
   }
 
   /** What the end of a run is to the task that waited for it; empty while it has not ended. */
@@ -160,7 +165,8 @@ public final class Children {
       case CANCELLED ->
           Optional.of(
               new Outcome.Failed(
-                  "runtime", 500, "run " + run.id() + " was cancelled", Optional.empty()));
+                      "runtime", 500, "run " + run.id() + " was cancelled", Optional.empty())
+                  .withCode(ErrorCode.RUN_CANCELLED));
       case PENDING, RUNNING, WAITING, SUSPENDED -> Optional.empty();
     };
   }

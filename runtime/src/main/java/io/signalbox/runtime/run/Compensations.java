@@ -2,6 +2,7 @@ package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.Step;
 import io.signalbox.protocol.run.Fact;
@@ -181,15 +182,16 @@ final class Compensations {
       turn.record(
           new Fact.RunFaulted(
               WorkflowError.standard(
-                  "runtime",
-                  500,
-                  "Compensation failed",
-                  "%s cancelled the run, but %d of its compensations failed; the first: %s"
-                      .formatted(
-                          cause.by().orElse("unknown"),
-                          saga.failures().size(),
-                          first.error().detail().orElse(first.error().title())),
-                  first.task())));
+                      "runtime",
+                      500,
+                      "Compensation failed",
+                      "%s cancelled the run, but %d of its compensations failed; the first: %s"
+                          .formatted(
+                              cause.by().orElse("unknown"),
+                              saga.failures().size(),
+                              first.error().detail().orElse(first.error().title())),
+                      first.task())
+                  .withCode(ErrorCode.COMPENSATION_FAILED)));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.RunCommand.Verb;
@@ -28,18 +29,20 @@ final class Controls {
     if (!allowed) {
       return Decision.no(
           new Refusal.Conflict(
-              "a run that is "
-                  + Summaries.status(turn.state()).text()
-                  + " cannot be asked to "
-                  + c.verb().name().toLowerCase(Locale.ROOT)));
+                  "a run that is "
+                      + Summaries.status(turn.state()).text()
+                      + " cannot be asked to "
+                      + c.verb().name().toLowerCase(Locale.ROOT))
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (c.verb() == Verb.RETRY && c.task().isPresent() && !open(turn.state(), c.task().get())) {
       return Decision.no(
-          new Refusal.Conflict("task " + c.task().get() + " is not where the run failed"));
+          new Refusal.Conflict("task " + c.task().get() + " is not where the run failed")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<String> undone = undone(turn.state(), c.verb());
     if (undone.isPresent()) {
-      return Decision.no(new Refusal.Conflict(undone.get()));
+      return Decision.no(new Refusal.Conflict(undone.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     switch (c.verb()) {
       case SUSPEND -> turn.record(new Fact.RunSuspended(c.by(), c.reason()));

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Weight;
 import io.signalbox.protocol.definition.Definition;
@@ -217,7 +218,7 @@ final class Deciding {
               a,
               u.answer()
                   .map(said -> error(a, said))
-                  .orElseGet(() -> faults.runtime(u.detail(), a.task())),
+                  .orElseGet(() -> faults.runtime(u.detail(), a.task()).withCode(u.errorCode())),
               u.answer().flatMap(Outcome.Failed::retryAfter));
       case Outcome.Absent _ ->
           faults.raise(a, faults.runtime("nothing was sent", a.task()), Optional.empty());
@@ -227,6 +228,7 @@ final class Deciding {
   WorkflowError error(Activation a, Outcome.Failed said) {
     return WorkflowError.standard(
             said.kind(), said.status(), title(said.kind()), said.detail(), a.task())
+        .withCode(said.errorCode())
         .after(said.limited().flatMap(_ -> said.retryAfter()));
   }
 
@@ -401,7 +403,9 @@ final class Deciding {
         .fault(pointer, place, value)
         .ifPresent(
             why -> {
-              throw new IllegalArgumentException(why);
+              throw place.equals("output")
+                  ? new OutputSchemaException(why)
+                  : new IllegalArgumentException(why);
             });
   }
 
@@ -476,8 +480,14 @@ final class Deciding {
       case ExpressionFailed _ ->
           WorkflowError.standard("expression", 400, "Expression error", detail, task);
       case Secrets.Missing _ ->
-          WorkflowError.standard("authorization", 403, "Authorization error", detail, task);
-      default -> WorkflowError.standard("validation", 400, "Validation error", detail, task);
+          WorkflowError.standard("authorization", 403, "Authorization error", detail, task)
+              .withCode(ErrorCode.SECRET_MISSING);
+      default ->
+          WorkflowError.standard("validation", 400, "Validation error", detail, task)
+              .withCode(
+                  e instanceof OutputSchemaException
+                      ? ErrorCode.RESULT_INVALID
+                      : ErrorCode.VALIDATION_FAILED);
     };
   }
 }

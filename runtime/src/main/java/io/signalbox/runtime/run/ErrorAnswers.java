@@ -22,11 +22,15 @@ final class ErrorAnswers {
       tell(a, call, unknown);
       String why = "the outcome is unknown: " + unknown.detail();
       turn.calls.settle(
-          a, call, new Outcome.Unknown(why, unknown.answer(), unknown.repeats()), "policy");
+          a,
+          call,
+          new Outcome.Unknown(why, unknown.answer(), unknown.repeats())
+              .withCode(unknown.errorCode()),
+          "policy");
     } else if (unknown.repeats() && policy == OnUnknownOutcome.IDEMPOTENT) {
-      turn.unknowns.ask(a, call.key(), unknown.detail());
+      turn.unknowns.ask(a, call.key(), unknown.detail(), unknown.errorCode());
     } else if (unknown.repeats() || unknown.answer().isEmpty()) {
-      turn.unknowns.lost(a, call, unknown.detail());
+      turn.unknowns.lost(a, call, unknown.detail(), unknown.errorCode());
     } else if (declaresNothing(a, call)) {
       tell(a, call, unknown);
       Outcome.Failed said = unknown.answer().get();
@@ -34,14 +38,19 @@ final class ErrorAnswers {
     } else if (call.doubts() > 0 && policy == OnUnknownOutcome.IDEMPOTENT) {
       turn.unknowns.later(a, call, unknown.answer().get());
     } else {
-      turn.unknowns.lost(a, call, unknown.detail());
+      turn.unknowns.lost(a, call, unknown.detail(), unknown.errorCode());
     }
   }
 
   private void tell(Activation a, Work.Calling call, Outcome.Unknown unknown) {
     turn.record(
         new Fact.CallUnknown(
-            a.id(), a.task(), call.key(), OnUnknownOutcome.FAIL, unknown.detail()));
+            a.id(),
+            a.task(),
+            call.key(),
+            OnUnknownOutcome.FAIL,
+            unknown.detail(),
+            unknown.errorCode().asField()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.Catch;
 import io.signalbox.protocol.definition.Retry;
@@ -113,9 +114,10 @@ final class Faults {
           };
       faultRun(
           runtime(
-              "the run's data take about %d MiB of memory, %s"
-                  .formatted(Math.max(1, it.bytes() >> 20), bound),
-              ""));
+                  "the run's data take about %d MiB of memory, %s"
+                      .formatted(Math.max(1, it.bytes() >> 20), bound),
+                  "")
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return turn.drive();
   }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
@@ -36,7 +37,8 @@ final class Forks {
   Decision forked(Stimulus.Forked f) {
     Optional<String> objection = objection(turn.state());
     if (objection.isPresent()) {
-      return Decision.no(new Refusal.Conflict(objection.get()));
+      return Decision.no(
+          new Refusal.Conflict(objection.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<JsonNode> value = Optional.empty();
     try {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.Consumption;
 import io.signalbox.protocol.definition.Consumption.Mode;
@@ -61,7 +62,8 @@ final class Hearing {
           if (w.queue().size() >= turn.bounds.eventsQueued()) {
             return Decision.no(
                 new Refusal.TooBusy(
-                    a.task() + " has too many events to process", Duration.ofSeconds(1)));
+                        a.task() + " has too many events to process", Duration.ofSeconds(1))
+                    .withCode(ErrorCode.OVERLOADED));
           }
           receive(a, w, d.event());
         }
@@ -94,7 +96,10 @@ final class Hearing {
       Optional<Heard> heard = heard(w, event, whole, variables);
       if (heard.isPresent()) {
         if (w.seen().size() >= turn.bounds.eventsPerListen()) {
-          turn.faults.raise(a, turn.faults.runtime(tooMany(), a.task()), Optional.empty());
+          turn.faults.raise(
+              a,
+              turn.faults.runtime(tooMany(), a.task()).withCode(ErrorCode.LIMIT_EXCEEDED),
+              Optional.empty());
           return;
         }
         turn.record(new Fact.EventReceived(a.id(), a.task(), event, heard));

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.Definition;
@@ -171,7 +172,9 @@ public final class Interpreter {
 
   private static Decision start(Deciding turn, StartRun order, String tag) {
     if (!(turn.state().phase() instanceof Phase.Unstarted)) {
-      return Decision.no(new Refusal.Conflict("a run with this id was started before"));
+      return Decision.no(
+          new Refusal.Conflict("a run with this id was started before")
+              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     turn.begin(order, tag);
     Freezing.look(turn);

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.Origin;
@@ -69,7 +70,8 @@ final class Jobs {
     if (calls.isSecond(it.process().orElse(""))) {
       return Decision.no(
           new Refusal.Conflict(
-              "another process works in this job, and was there first: stop this one, or give it a job of its own"));
+                  "another process works in this job, and was there first: stop this one, or give it a job of its own")
+              .withCode(ErrorCode.JOB_IN_USE));
     }
     return switch (it.wish()) {
       case JobWish.End _ -> {
@@ -104,14 +106,18 @@ final class Jobs {
   private Optional<Refusal> objection(Stimulus.Driven it) {
     RunState state = turn.state();
     if (state.phase() instanceof Phase.Unstarted) {
-      return Optional.of(new Refusal.NotFound("there is no such job"));
+      return Optional.of(
+          new Refusal.NotFound("there is no such job").withCode(ErrorCode.JOB_NOT_FOUND));
     }
     if (!turn.asking.requester().equals(it.by())) {
       return Optional.of(
-          new Refusal.NotAllowed("somebody else has a job of this name", "job-owner"));
+          new Refusal.NotAllowed("somebody else has a job of this name", "job-owner")
+              .withCode(ErrorCode.JOB_IN_USE));
     }
     if (Summaries.status(state).ended()) {
-      return Optional.of(new Refusal.Conflict("this job has ended; a new one needs a new name"));
+      return Optional.of(
+          new Refusal.Conflict("this job has ended; a new one needs a new name")
+              .withCode(ErrorCode.JOB_ENDED));
     }
     if (!turn.definition.ref().namespace().equals(Origin.DIRECT)
         || !turn.definition.ref().name().equals(JobWish.JOB)) {
@@ -124,7 +130,8 @@ final class Jobs {
         state.phase() instanceof Phase.Frozen f
             ? f.scope() + " is frozen: " + f.reason()
             : "the job stands still";
-    return Optional.of(new Refusal.TooBusy(why, Duration.ofSeconds(2)));
+    return Optional.of(
+        new Refusal.TooBusy(why, Duration.ofSeconds(2)).withCode(ErrorCode.JOB_SUSPENDED));
   }
 
   private Decision answer(
@@ -141,7 +148,8 @@ final class Jobs {
       anew.run();
     } else {
       return Decision.no(
-          new Refusal.Conflict("a job has at most " + MOST_CALLS + " calls; go on in another one"));
+          new Refusal.Conflict("a job has at most " + MOST_CALLS + " calls; go on in another one")
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return turn.drive();
   }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.Flow;
 import io.signalbox.protocol.definition.Task;
 import io.signalbox.protocol.run.Fact;
@@ -64,11 +65,12 @@ final class Leaves {
     turn.faults.raise(
         a,
         new WorkflowError(
-            e.path("type").asText("about:blank"),
-            e.path("status").asInt(500),
-            e.path("title").asText("Error"),
-            detail,
-            e.path("instance").asText(a.task())),
+                e.path("type").asText("about:blank"),
+                e.path("status").asInt(500),
+                e.path("title").asText("Error"),
+                detail,
+                e.path("instance").asText(a.task()))
+            .withCode(ErrorCode.ERROR_RAISED),
         Optional.empty());
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Fact;
@@ -55,7 +56,7 @@ public final class Timers {
       case Work.Calling w when w.kind() == CallKind.JOB && past(w.leaseUntil()) ->
           turn.jobs.end(a, "idle");
       case Work.Calling w when !w.kind().durable() && past(w.leaseUntil()) ->
-          turn.unknowns.doubt(a, w, "no answer came in time");
+          turn.unknowns.doubt(a, w, "no answer came in time", ErrorCode.OUTCOME_UNKNOWN);
       case Work.Approving w when w.approval().status().equals("open") -> approval(a, w.approval());
       case Work.Held _ -> {} // tried again once all moments are looked at
       case Work.Waiting _, Work.Trying _, Work.Calling _, Work.Approving _, Work.Fresh _ -> {}

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -41,23 +42,24 @@ final class UnknownOutcomes {
 
   /** Nobody knows whether the call took effect: its declared policy decides. */
   void unknown(Activation a, Work.Calling call, String why) {
-    unknown(a, call, why, Duration.ZERO);
+    unknown(a, call, why, ErrorCode.OUTCOME_UNKNOWN, Duration.ZERO);
   }
 
   /**
    * No answer came that says anything, though one could: a service that does so often is spared.
    */
-  void lost(Activation a, Work.Calling call, String why) {
+  void lost(Activation a, Work.Calling call, String why, ErrorCode code) {
     boolean often = call.doubts() > 0 && keyMatters(call);
-    unknown(a, call, why, often ? pause(call, Optional.empty()) : Duration.ZERO);
+    unknown(a, call, why, code, often ? pause(call, Optional.empty()) : Duration.ZERO);
   }
 
-  private void unknown(Activation a, Work.Calling call, String why, Duration pause) {
+  private void unknown(
+      Activation a, Work.Calling call, String why, ErrorCode code, Duration pause) {
     // attempts that met a service that was away did nothing, and do not count
     int spent = keyMatters(call) ? call.doubts() + 1 : call.attempt();
     OnUnknownOutcome policy =
         spent < turn.bounds.attempts() ? call.onUnknownOutcome() : OnUnknownOutcome.ASK;
-    turn.record(new Fact.CallUnknown(a.id(), a.task(), call.key(), policy, why));
+    turn.record(new Fact.CallUnknown(a.id(), a.task(), call.key(), policy, why, code.asField()));
     switch (policy) {
       case IDEMPOTENT -> {
         if (pause.isZero()) {
@@ -70,25 +72,43 @@ final class UnknownOutcomes {
       case ASK -> {}
       case FAIL ->
           turn.calls.settle(
-              a, call, new Outcome.Unknown("the outcome is unknown: " + why), "policy");
+              a,
+              call,
+              new Outcome.Unknown("the outcome is unknown: " + why).withCode(code),
+              "policy");
     }
   }
 
   /** Looking cannot tell: a person has to. */
   void ask(Activation a, String key, String why) {
-    turn.record(new Fact.CallUnknown(a.id(), a.task(), key, OnUnknownOutcome.ASK, why));
+    ask(a, key, why, ErrorCode.OUTCOME_UNKNOWN);
+  }
+
+  /** Asks a person in the same way, and records a more specific code. */
+  void ask(Activation a, String key, String why, ErrorCode code) {
+    turn.record(
+        new Fact.CallUnknown(a.id(), a.task(), key, OnUnknownOutcome.ASK, why, code.asField()));
   }
 
   /** Its lease was over before it was sent: nothing happened, whatever its policy. */
   void late(Activation a, Work.Calling call) {
     if (call.attempt() < turn.bounds.attempts()) {
-      again(a, call, "nothing was sent: its lease was over too soon");
+      turn.calls.send(
+          a,
+          call,
+          "nothing was sent: its lease was over too soon",
+          ErrorCode.LEASE_EXPIRED.asField());
     } else {
       String detail =
           "nothing was sent: the lease was over before each of "
               + call.attempt()
               + " attempts; the node is overloaded, or its clock is wrong";
-      failed(a, call, new Outcome.Failed("timeout", 503, detail, Optional.empty()), "policy");
+      failed(
+          a,
+          call,
+          new Outcome.Failed("timeout", 503, detail, Optional.empty())
+              .withCode(ErrorCode.LEASE_EXPIRED),
+          "policy");
     }
   }
 
@@ -109,7 +129,7 @@ final class UnknownOutcomes {
     }
     if (call.doubts() == 0) {
       if (proxysWord(failed)) {
-        lost(a, call, failed.detail());
+        lost(a, call, failed.detail(), ErrorCode.OUTCOME_UNKNOWN);
       } else {
         turn.calls.settle(a, call, failed, by);
       }
@@ -218,7 +238,7 @@ final class UnknownOutcomes {
       if (a.work() instanceof Work.Calling call
           && !call.kind().durable()
           && !underWay.contains(call.key())) {
-        doubt(a, call, "the gateway stopped while the call was in flight");
+        doubt(a, call, "the gateway stopped while the call was in flight", ErrorCode.NODE_LOST);
       }
     }
     turn.readyAll();
@@ -226,10 +246,10 @@ final class UnknownOutcomes {
   }
 
   /** The time for an answer is over, or whoever waited for it is gone. */
-  void doubt(Activation a, Work.Calling call, String why) {
+  void doubt(Activation a, Work.Calling call, String why, ErrorCode code) {
     switch (call.stage()) {
-      case SENT -> unknown(a, call, why);
-      case PROBING -> unknown(a, call, "no answer to the probe: " + why);
+      case SENT -> unknown(a, call, why, code, Duration.ZERO);
+      case PROBING -> unknown(a, call, "no answer to the probe: " + why, code, Duration.ZERO);
       case ASKING, TOLD -> {}
     }
   }
@@ -240,7 +260,8 @@ final class UnknownOutcomes {
     Optional<Activation> found =
         r.call().or(() -> only).flatMap(key -> Optional.ofNullable(asked.get(key)));
     if (found.isEmpty()) {
-      return Decision.no(new Refusal.Conflict(notAsked(r, asked.keySet())));
+      return Decision.no(
+          new Refusal.Conflict(notAsked(r, asked.keySet())).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Activation a = found.get();
     Work.Calling call = (Work.Calling) a.work();

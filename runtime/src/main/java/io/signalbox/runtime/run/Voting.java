@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.ApprovalView;
@@ -67,7 +68,9 @@ final class Voting {
       return Decision.no(
           asked(approvalId)
               ? new Refusal.Conflict("approval " + approvalId + " is decided already")
-              : new Refusal.NotFound("there is no approval " + approvalId));
+                  .withCode(ErrorCode.APPROVAL_CONFLICT)
+              : new Refusal.NotFound("there is no approval " + approvalId)
+                  .withCode(ErrorCode.APPROVAL_NOT_FOUND));
     }
     ApprovalView approval = found.get().approval();
     if (!approval.status().equals("open")) {
@@ -107,9 +110,10 @@ final class Voting {
         ? Optional.empty()
         : Optional.of(
             new Refusal.Conflict(
-                "the arguments have been changed since this decision was asked for; look at "
-                    + approval.id()
-                    + " again"));
+                    "the arguments have been changed since this decision was asked for; look at "
+                        + approval.id()
+                        + " again")
+                .withCode(ErrorCode.APPROVAL_CONFLICT));
   }
 
   private static Optional<Refusal> wordless(ApprovalView approval, Stimulus.Decided d) {
@@ -134,12 +138,15 @@ final class Voting {
     String name = open.approval().tool().get();
     ToolDefinition tool = turn.rules.tool(name).orElse(null);
     if (tool == null) {
-      return Optional.of(new Refusal.Conflict("there is no tool " + name + " any more"));
+      return Optional.of(
+          new Refusal.Conflict("there is no tool " + name + " any more")
+              .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
     List<Fault> faults = ArgumentFit.faults(tool.parameters(), d.arguments().get(), "/arguments");
     if (!faults.isEmpty()) {
       return Optional.of(
-          new Refusal.Invalid("the changed arguments do not fit the tool " + name, faults));
+          new Refusal.Invalid("the changed arguments do not fit the tool " + name, faults)
+              .withCode(ErrorCode.ARGUMENTS_INVALID));
     }
     // whose questions the changed arguments raise beyond these, are asked once this one is settled
     return turn.judging.again(open.a(), name, d.arguments().get(), Set.of())
@@ -236,12 +243,14 @@ final class Voting {
         .or(
             () ->
                 approval.delegated().size() >= turn.bounds.limits().delegations()
-                    ? Optional.of(new Refusal.Conflict("the question has been handed on too often"))
+                    ? Optional.of(
+                        new Refusal.Conflict("the question has been handed on too often")
+                            .withCode(ErrorCode.LIMIT_EXCEEDED))
                     : Optional.empty());
   }
 
   private static Decision conflict(String why) {
-    return Decision.no(new Refusal.Conflict(why));
+    return Decision.no(new Refusal.Conflict(why).withCode(ErrorCode.APPROVAL_CONFLICT));
   }
 
   private static Refusal invalid(String why, String pointer, String message) {

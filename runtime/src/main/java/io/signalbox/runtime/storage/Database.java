@@ -1,5 +1,6 @@
 package io.signalbox.runtime.storage;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusing;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,7 +56,7 @@ public record Database(DataSource pool, Executor threads) {
       return now(work);
     } catch (SQLException e) {
       LoggerFactory.getLogger(Database.class).warn("the database failed: {}", e.toString());
-      throw Refusing.busy("the database is out of reach");
+      throw Refusing.busy("the database is out of reach").withCode(ErrorCode.DATABASE_UNAVAILABLE);
     }
   }
 }

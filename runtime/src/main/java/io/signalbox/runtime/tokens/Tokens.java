@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import java.io.IOException;
@@ -118,7 +119,8 @@ public final class Tokens {
     }
     log.warn("signing in at an issuer failed: {}", String.valueOf(cause));
     return new Reply.Refused(
-        new Refusal.TooBusy("the issuer does not take part in signing in just now", SOON));
+        new Refusal.TooBusy("the issuer does not take part in signing in just now", SOON)
+            .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
   }
 
   /** Whether it may be a token at all; keys of the gateway have no dots. */
@@ -144,7 +146,8 @@ public final class Tokens {
     } catch (KeySourceException e) {
       log.warn("tokens cannot be checked now: {}", e.getMessage());
       return new Reply.Refused(
-          new Refusal.TooBusy("the keys of the token's issuer are out of reach now", SOON));
+          new Refusal.TooBusy("the keys of the token's issuer are out of reach now", SOON)
+              .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
     }
   }
 

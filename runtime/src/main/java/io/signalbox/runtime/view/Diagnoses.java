@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Weight;
@@ -83,7 +84,8 @@ final class Diagnoses {
           || held > MOST_HELD) { // a part of it would tell of another run
         return Optional.of(
             new Reply.Refused(
-                new Refusal.Conflict("the run's history is too long for a diagnosis")));
+                new Refusal.Conflict("the run's history is too long for a diagnosis")
+                    .withCode(ErrorCode.LIMIT_EXCEEDED)));
       }
       if (row == 1 && next.getFirst().firstSeq() > 1) {
         return Optional.empty(); // deleted, or in an archive that was taken out

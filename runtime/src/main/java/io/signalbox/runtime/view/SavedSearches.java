@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -24,7 +25,8 @@ record SavedSearches(Connection connection, Principal by) {
   Reply save(Search search) throws SQLException {
     if (all().items().stream().filter(it -> !it.id().equals(search.id())).count() >= MOST) {
       return new Reply.Refused(
-          new Refusal.Conflict("one person keeps at most " + MOST + " searches; forget one first"));
+          new Refusal.Conflict("one person keeps at most " + MOST + " searches; forget one first")
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     searches(
         """

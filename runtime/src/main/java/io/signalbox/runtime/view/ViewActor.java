@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -143,7 +144,8 @@ public final class ViewActor {
   }
 
   private static Reply unknown(RunId run) {
-    return new Reply.Refused(new Refusal.NotFound("there is no run " + run.id()));
+    return new Reply.Refused(
+        new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
   }
 
   private Reply history(Connection connection, ViewQuery.History query) throws SQLException {

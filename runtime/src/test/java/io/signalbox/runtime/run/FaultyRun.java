@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
@@ -238,7 +239,10 @@ final class FaultyRun {
       case TIMEOUT -> failed("timeout", 408, "no answer within PT10S");
       case RESULT ->
           failed(
-              "runtime", 502, "the result does not fit what the tool declares: /total is required");
+                  "runtime",
+                  502,
+                  "the result does not fit what the tool declares: /total is required")
+              .withCode(ErrorCode.RESULT_INVALID);
       case BUDGET ->
           new Outcome.Failed(
               "communication",
@@ -247,10 +251,16 @@ final class FaultyRun {
               Optional.of(Duration.ofSeconds(20)),
               Optional.empty(),
               Optional.of(new Limited("budget:b", OnLimit.FAIL)));
-      case MODEL_REFUSAL -> failed("validation", 422, "the model declined: I will not");
-      case LOST_DATABASE -> failed("communication", 503, "datasource main: connection refused");
+      case MODEL_REFUSAL ->
+          failed("validation", 422, "the model declined: I will not")
+              .withCode(ErrorCode.MODEL_REFUSED);
+      case LOST_DATABASE ->
+          failed("communication", 503, "datasource main: connection refused")
+              .withCode(ErrorCode.DATASOURCE_UNAVAILABLE);
       case RATE_LIMIT -> failed("communication", 429, "broken answered 429: slow down");
-      case EGRESS -> failed("authorization", 403, "egress: nothing was sent: host.test: is inside");
+      case EGRESS ->
+          failed("authorization", 403, "egress: nothing was sent: host.test: is inside")
+              .withCode(ErrorCode.EGRESS_DENIED);
       case GUARDRAIL ->
           new Outcome.Failed(
               "authorization",
@@ -272,7 +282,7 @@ final class FaultyRun {
     };
   }
 
-  private static Outcome failed(String kind, int status, String detail) {
+  private static Outcome.Failed failed(String kind, int status, String detail) {
     return new Outcome.Failed(kind, status, detail, Optional.empty());
   }
 

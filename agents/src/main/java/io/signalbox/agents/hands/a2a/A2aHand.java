@@ -11,6 +11,7 @@ import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.web.Bodies;
 import io.signalbox.agents.hands.web.Credential;
 import io.signalbox.protocol.Backoff;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.a2a.A2a;
@@ -76,7 +77,10 @@ public record A2aHand(Hand http, Map<String, Credential> credentials, InstantSou
     if (config.has("credential")) {
       Credential credential =
           Optional.ofNullable(credentials.get(config.get("credential").asText()))
-              .orElseThrow(() -> Setback.invalid("/config/credential is not configured"));
+              .orElseThrow(
+                  () ->
+                      Setback.invalid("/config/credential is not configured")
+                          .withCode(ErrorCode.CONFIGURATION_INVALID));
       with.putObject("headers")
           .put(credential.header(), credential.valueFor(Bodies.uri(card, Json.object())));
     }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.hands.connector;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.connector.ConnectorCommand;
 import io.signalbox.protocol.connector.ConnectorId;
@@ -196,7 +197,8 @@ final class Handover extends AbstractBehavior<Handover.Event> {
         ? this
         : end(
             new Outcome.Failed(
-                "communication", 503, "nothing was sent: " + why, Optional.of(COME_BACK)));
+                    "communication", 503, "nothing was sent: " + why, Optional.of(COME_BACK))
+                .withCode(ErrorCode.CONNECTOR_UNAVAILABLE));
   }
 
   /**

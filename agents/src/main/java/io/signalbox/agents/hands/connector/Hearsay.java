@@ -1,6 +1,8 @@
 package io.signalbox.agents.hands.connector;
 
 import io.signalbox.agents.hands.kit.Done;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,6 +24,24 @@ final class Hearsay {
           "validation",
           "configuration",
           "runtime");
+
+  /** The codes that a connector may report. The gateway's own decisions are not among them. */
+  private static final Set<ErrorCode> CONNECTOR_CODES =
+      Set.of(
+          ErrorCode.ARGUMENTS_INVALID,
+          ErrorCode.CIRCUIT_OPEN,
+          ErrorCode.CONFIGURATION_INVALID,
+          ErrorCode.DATASOURCE_UNAVAILABLE,
+          ErrorCode.EGRESS_DENIED,
+          ErrorCode.OVERLOADED,
+          ErrorCode.PROCESS_FAILED,
+          ErrorCode.RESULT_INVALID,
+          ErrorCode.SECRET_INVALID,
+          ErrorCode.SECRET_MISSING,
+          ErrorCode.SERVICE_UNREACHABLE,
+          ErrorCode.TOOL_CHANGED,
+          ErrorCode.TOOL_NOT_FOUND);
+
   private static final Duration LONGEST = Duration.ofDays(1);
   private static final int WORDS = 4_000;
 
@@ -35,17 +55,27 @@ final class Hearsay {
       case Outcome.Failed no -> believed(no);
       case Outcome.Unknown unknown ->
           new Outcome.Unknown(
-              cut(unknown.detail()), unknown.answer().map(Hearsay::believed), unknown.repeats());
+                  cut(unknown.detail()), unknown.answer().map(Hearsay::believed), unknown.repeats())
+              .withCode(
+                  acceptedCode(unknown.code(), 0, unknown.detail())
+                      .orElse(ErrorCode.OUTCOME_UNKNOWN));
       case Outcome.Absent absent -> absent;
     };
   }
 
   private static Outcome.Failed believed(Outcome.Failed no) {
-    return new Outcome.Failed(
-        no.kind() != null && KINDS.contains(no.kind()) ? no.kind() : "runtime",
-        no.status() >= 300 && no.status() < 600 ? no.status() : 502,
-        cut(no.detail()),
-        no.retryAfter().flatMap(Hearsay::bearable));
+    Outcome.Failed failure =
+        new Outcome.Failed(
+            no.kind() != null && KINDS.contains(no.kind()) ? no.kind() : "runtime",
+            no.status() >= 300 && no.status() < 600 ? no.status() : 502,
+            cut(no.detail()),
+            no.retryAfter().flatMap(Hearsay::bearable));
+    return acceptedCode(no.code(), no.status(), no.detail()).map(failure::withCode).orElse(failure);
+  }
+
+  private static Optional<ErrorCode> acceptedCode(
+      Optional<String> code, int status, String detail) {
+    return LegacyErrorPhrases.resolve(code, status, cut(detail)).filter(CONNECTOR_CODES::contains);
   }
 
   private static Optional<Duration> bearable(Duration pause) {

@@ -1,6 +1,7 @@
 package io.signalbox.agents.hands.egress;
 
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -54,9 +55,10 @@ public final class Egress {
     } catch (UnknownHostException e) {
       GuardedNames.release(name);
       if (e instanceof GuardedNames.Inside inside) {
-        throw Setback.failed("authorization", 403, inside.why());
+        throw Setback.failed("authorization", 403, inside.why()).withCode(ErrorCode.EGRESS_DENIED);
       }
-      throw Setback.failed("communication", 503, host + " is not reachable: it does not resolve");
+      throw Setback.failed("communication", 503, host + " is not reachable: it does not resolve")
+          .withCode(ErrorCode.SERVICE_UNREACHABLE);
     } catch (Setback e) {
       GuardedNames.release(name);
       throw e;
@@ -64,11 +66,21 @@ public final class Egress {
     return () -> GuardedNames.release(name);
   }
 
+  /** Returns whether a connection failed because its host resolved to a forbidden address. */
+  public static boolean isDenial(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof GuardedNames.Inside) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static String bare(String host) {
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
   private static Setback refused(String why) {
-    return Setback.failed("authorization", 403, REFUSED + why);
+    return Setback.failed("authorization", 403, REFUSED + why).withCode(ErrorCode.EGRESS_DENIED);
   }
 }

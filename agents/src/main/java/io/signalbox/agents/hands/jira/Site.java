@@ -4,6 +4,7 @@ import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.web.Credentials;
 import io.signalbox.agents.hands.web.Rest;
 import io.signalbox.agents.hands.web.Wire;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Perform;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,10 +21,11 @@ record Site(JiraSettings settings, Wire wire) {
             .orElseThrow(
                 () ->
                     Setback.failed(
-                        "communication",
-                        501,
-                        "Jira is not set up: set JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN, or"
-                            + " signalbox.agents.hands.jira"));
+                            "communication",
+                            501,
+                            "Jira is not set up: set JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN, or"
+                                + " signalbox.agents.hands.jira")
+                        .withCode(ErrorCode.CONFIGURATION_INVALID));
     var headers = new HashMap<String, String>();
     headers.put("Accept", "application/json");
     settings

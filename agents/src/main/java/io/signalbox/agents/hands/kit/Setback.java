@@ -1,5 +1,6 @@
 package io.signalbox.agents.hands.kit;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,15 @@ public final class Setback extends Exception {
 
   public Outcome outcome() {
     return outcome;
+  }
+
+  /** Returns a copy whose failed or unknown outcome has a more specific code. */
+  public Setback withCode(ErrorCode code) {
+    return switch (outcome) {
+      case Outcome.Failed it -> new Setback(it.withCode(code));
+      case Outcome.Unknown it -> new Setback(it.withCode(code));
+      case Outcome.Succeeded _, Outcome.Absent _ -> this;
+    };
   }
 
   /** An error in itself; what it means for the call is for its stake to say. */

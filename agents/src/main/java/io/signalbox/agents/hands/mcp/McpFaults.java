@@ -9,6 +9,7 @@ import io.signalbox.agents.hands.mcp.stdio.ProcessEnd;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
 import io.signalbox.agents.hands.outcome.Statuses;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.net.ConnectException;
@@ -42,10 +43,11 @@ final class McpFaults {
     }
     String why = error(e).map(ServerWords::ofError).orElseGet(() -> why(e));
     return Setback.failed(
-        "communication",
-        503,
-        "the server '%s' cannot be reached: %s%s"
-            .formatted(link.server(), why, words.isEmpty() ? "" : "; it said: " + words));
+            "communication",
+            503,
+            "the server '%s' cannot be reached: %s%s"
+                .formatted(link.server(), why, words.isEmpty() ? "" : "; it said: " + words))
+        .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 
   /** What the run is told of a call that ended so. */

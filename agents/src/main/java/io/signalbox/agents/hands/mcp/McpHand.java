@@ -7,6 +7,7 @@ import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpReach;
 import io.signalbox.protocol.run.Outcome;
@@ -133,11 +134,12 @@ public final class McpHand implements Hand {
   private static Setback changed(String item, JsonNode config) {
     String server = config.path("server").asText();
     return Setback.failed(
-        "authorization",
-        403,
-        ("mcp-pin: the server '%s' offers '%s' otherwise than it was accepted;"
-                + " see /v1/mcp-servers/%s and accept it there")
-            .formatted(server, item, server));
+            "authorization",
+            403,
+            ("mcp-pin: the server '%s' offers '%s' otherwise than it was accepted;"
+                    + " see /v1/mcp-servers/%s and accept it there")
+                .formatted(server, item, server))
+        .withCode(ErrorCode.TOOL_CHANGED);
   }
 
   private static McpReach reach(JsonNode config) throws Setback {

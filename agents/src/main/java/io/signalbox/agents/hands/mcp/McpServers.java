@@ -11,6 +11,7 @@ import io.signalbox.agents.hands.mcp.stdio.ProcessEnd;
 import io.signalbox.agents.hands.secrets.SecretsSettings;
 import io.signalbox.agents.hands.secrets.Veil;
 import io.signalbox.agents.hands.web.WebSettings;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpReach;
 import io.signalbox.protocol.run.Outcome;
@@ -206,7 +207,8 @@ public final class McpServers implements AutoCloseable {
     try {
       synchronized (places) {
         if (closed) {
-          throw Setback.failed("communication", 503, "this node is stopping");
+          throw Setback.failed("communication", 503, "this node is stopping")
+              .withCode(ErrorCode.UNAVAILABLE);
         }
         Place place = places.computeIfAbsent(link, _ -> new Place());
         tidy(link, gone);
@@ -241,10 +243,11 @@ public final class McpServers implements AutoCloseable {
     if (full) {
       places.remove(kept);
       throw Setback.failed(
-          "communication",
-          503,
-          "too many connections to servers of the Model Context Protocol at this node",
-          Optional.of(Duration.ofSeconds(2)));
+              "communication",
+              503,
+              "too many connections to servers of the Model Context Protocol at this node",
+              Optional.of(Duration.ofSeconds(2)))
+          .withCode(ErrorCode.OVERLOADED);
     }
   }
 

@@ -22,6 +22,7 @@ import io.signalbox.agents.hands.web.Ask;
 import io.signalbox.agents.hands.web.Authorization;
 import io.signalbox.agents.hands.web.WebSettings;
 import io.signalbox.agents.hands.web.Wire;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpReach;
 import java.io.IOException;
@@ -193,7 +194,8 @@ final class Transports implements AutoCloseable {
     String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
     if (value == null) {
       throw Setback.failed(
-          "configuration", 400, "the secret '%s' has no such value".formatted(reference));
+              "configuration", 400, "the secret '%s' has no such value".formatted(reference))
+          .withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -68,11 +69,12 @@ public final class Request {
     request.takeBody();
     if (!request.faults.isEmpty()) {
       throw Setback.failed(
-          "validation",
-          400,
-          hide.apply(
-              "the operation '%s' cannot be called so: %s"
-                  .formatted(operation.id(), String.join("; ", request.faults))));
+              "validation",
+              400,
+              hide.apply(
+                  "the operation '%s' cannot be called so: %s"
+                      .formatted(operation.id(), String.join("; ", request.faults))))
+          .withCode(ErrorCode.ARGUMENTS_INVALID);
     }
     return request;
   }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.hands.outcome;
 
 import io.signalbox.agents.hands.kit.Done;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Outcome.Failed;
 import io.signalbox.protocol.run.Perform;
@@ -83,6 +84,13 @@ public enum Stake {
 
   private static Outcome unknown(
       String known, Failed error, Optional<Failed> answer, boolean repeats) {
-    return new Outcome.Unknown(known + error.detail(), answer, repeats);
+    // A cause that an operator must fix is more useful than the general code.
+    ErrorCode cause = error.errorCode();
+    boolean actionable =
+        cause == ErrorCode.RESULT_INVALID
+            || cause == ErrorCode.EGRESS_DENIED
+            || cause == ErrorCode.SECRET_MISSING;
+    return new Outcome.Unknown(known + error.detail(), answer, repeats)
+        .withCode(actionable ? cause : ErrorCode.OUTCOME_UNKNOWN);
   }
 }

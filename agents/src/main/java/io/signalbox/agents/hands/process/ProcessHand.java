@@ -8,6 +8,7 @@ import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -52,10 +53,11 @@ public final class ProcessHand implements Hand {
     Launch launch = Launches.of(settings, order.key(), order.arguments());
     if (!free.tryAcquire()) {
       throw Setback.failed(
-          "communication",
-          503,
-          "too many processes at this node (signalbox.agents.hands.processes.limits.at-once)",
-          Optional.of(COME_BACK));
+              "communication",
+              503,
+              "too many processes at this node (signalbox.agents.hands.processes.limits.at-once)",
+              Optional.of(COME_BACK))
+          .withCode(ErrorCode.OVERLOADED);
     }
     try (Workplace place = Workplace.open(settings.folder(), launch.files(), settings.user())) {
       Duration time = Duration.between(clock.instant(), order.leaseUntil()).minus(SLACK);
@@ -67,7 +69,8 @@ public final class ProcessHand implements Hand {
       }
       return told(order, Run.of(settings, launch, place, time), time);
     } catch (IOException e) {
-      throw Setback.failed("runtime", 500, "the process cannot be started: " + e.getMessage());
+      throw Setback.failed("runtime", 500, "the process cannot be started: " + e.getMessage())
+          .withCode(ErrorCode.PROCESS_FAILED);
     } finally {
       free.release();
     }
@@ -85,10 +88,11 @@ public final class ProcessHand implements Hand {
       Run.Ended ended = Run.of(settings, nothing, place, SLACK);
       if (ended.code() != 0) {
         throw Setback.failed(
-            "runtime",
-            500,
-            "processes cannot be bounded on this node (signalbox.agents.hands.processes): "
-                + tail(ended.stderr()));
+                "runtime",
+                500,
+                "processes cannot be bounded on this node (signalbox.agents.hands.processes): "
+                    + tail(ended.stderr()))
+            .withCode(ErrorCode.PROCESS_FAILED);
       }
       proven.set(true);
     }
@@ -109,7 +113,10 @@ public final class ProcessHand implements Hand {
     }
     if (ended.code() != 0 && !asked) {
       throw Setback.failed(
-          "runtime", 500, "the process ended with " + ended.code() + ": " + tail(ended.stderr()));
+              "runtime",
+              500,
+              "the process ended with " + ended.code() + ": " + tail(ended.stderr()))
+          .withCode(ErrorCode.PROCESS_FAILED);
     }
     return Done.with(
         switch (returns) {
@@ -127,7 +134,8 @@ public final class ProcessHand implements Hand {
 
   /** It ended in the middle of something, and nobody knows of what. */
   private static Setback killed(Perform order, String kind, int status, String how) {
-    var error = Setback.error(kind, status, "the process was " + how);
+    var error =
+        Setback.error(kind, status, "the process was " + how).withCode(ErrorCode.PROCESS_FAILED);
     return new Setback(Stake.of(true, order).outcome(new Ending.Broken(error)));
   }
 

@@ -2,6 +2,7 @@ package io.signalbox.agents.hands.quota;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Amounts;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.QuotaCommand;
@@ -144,10 +145,11 @@ public final class Accounts implements Expected {
 
   private static Outcome.Failed unreachable(String why) {
     return new Outcome.Failed(
-        "communication",
-        503,
-        "nothing was sent: the keeper of quotas is out of reach: " + why,
-        Optional.of(COME_BACK));
+            "communication",
+            503,
+            "nothing was sent: the keeper of quotas is out of reach: " + why,
+            Optional.of(COME_BACK))
+        .withCode(ErrorCode.UNAVAILABLE);
   }
 
   /** Tells how it ended, in the background; what cannot be told stays counted. */

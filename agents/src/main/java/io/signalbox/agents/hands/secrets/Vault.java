@@ -2,6 +2,7 @@ package io.signalbox.agents.hands.secrets;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.SecretMarker;
 import java.io.IOException;
@@ -92,12 +93,16 @@ public final class Vault {
     var found = all.getOrDefault(name, all.get(environmentName(name)));
     if (found == null) {
       throw Setback.failed(
-          "authorization",
-          403,
-          "the secret '%s' is not configured: set the environment variable %s%s, put it under"
-                  .formatted(name, settings.prefix(), environmentName(name))
-              + " signalbox.agents.hands.secrets.values"
-              + settings.folder().map(it -> ", or make the file " + it.resolve(name)).orElse(""));
+              "authorization",
+              403,
+              "the secret '%s' is not configured: set the environment variable %s%s, put it under"
+                      .formatted(name, settings.prefix(), environmentName(name))
+                  + " signalbox.agents.hands.secrets.values"
+                  + settings
+                      .folder()
+                      .map(it -> ", or make the file " + it.resolve(name))
+                      .orElse(""))
+          .withCode(ErrorCode.SECRET_MISSING);
     }
     for (var value : found.entrySet()) {
       if (value.getValue().length() < SHORTEST) {
@@ -196,6 +201,6 @@ public final class Vault {
   }
 
   private static Setback missing(String why) {
-    return Setback.failed("configuration", 400, why);
+    return Setback.failed("configuration", 400, why).withCode(ErrorCode.SECRET_INVALID);
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.hands.sql;
 
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
@@ -39,7 +40,9 @@ public final class Datasources implements AutoCloseable {
     var found = named.get(name);
     if (found == null) {
       throw Setback.invalid(
-          "datasource '%s' is not configured; configured are %s".formatted(name, named.keySet()));
+              "datasource '%s' is not configured; configured are %s"
+                  .formatted(name, named.keySet()))
+          .withCode(ErrorCode.CONFIGURATION_INVALID);
     }
     return found;
   }

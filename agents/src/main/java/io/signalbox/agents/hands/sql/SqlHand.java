@@ -3,6 +3,7 @@ package io.signalbox.agents.hands.sql;
 import io.signalbox.agents.hands.kit.Done;
 import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.kit.Setback;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -52,7 +53,8 @@ public final class SqlHand implements Hand {
       throw SqlFaults.tell(datasource.name(), e);
     } catch (IOException e) {
       throw Setback.failed(
-          "communication", 503, "init script of " + datasource.name() + ": " + e.getMessage());
+              "communication", 503, "init script of " + datasource.name() + ": " + e.getMessage())
+          .withCode(ErrorCode.DATASOURCE_UNAVAILABLE);
     }
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.kit.Marker;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -102,7 +103,8 @@ public final class HttpToolHand implements Hand {
     }
     var credential = credentials.get(name);
     if (credential == null) {
-      throw Setback.invalid("/config/credential: '%s' is not configured".formatted(name));
+      throw Setback.invalid("/config/credential: '%s' is not configured".formatted(name))
+          .withCode(ErrorCode.CONFIGURATION_INVALID);
     }
     headers.put(credential.header(), List.of(credential.valueFor(uri)));
     return Set.of(credential.header());

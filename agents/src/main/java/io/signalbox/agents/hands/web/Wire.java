@@ -5,6 +5,7 @@ import io.signalbox.agents.hands.egress.EgressSettings;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.outcome.Ending;
 import io.signalbox.agents.hands.outcome.Stake;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.trace.Traces;
 import java.net.ConnectException;
@@ -157,11 +158,13 @@ public final class Wire implements AutoCloseable {
   }
 
   private static Setback broken(Ask ask, Throwable cause) {
-    if (cause.getMessage() != null && cause.getMessage().startsWith(Egress.REFUSED)) {
-      return Setback.failed("authorization", 403, cause.getMessage());
+    if (cause.getMessage() != null && Egress.isDenial(cause)) {
+      return Setback.failed("authorization", 403, cause.getMessage())
+          .withCode(ErrorCode.EGRESS_DENIED);
     }
     if (neverLeft(cause)) {
-      return Setback.failed("communication", 503, where(ask) + " is not reachable: " + tell(cause));
+      return Setback.failed("communication", 503, where(ask) + " is not reachable: " + tell(cause))
+          .withCode(ErrorCode.SERVICE_UNREACHABLE);
     }
     return lost(ask, "communication", 502, "connection lost: " + tell(cause));
   }

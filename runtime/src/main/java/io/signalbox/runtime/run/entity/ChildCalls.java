@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -107,10 +108,11 @@ final class ChildCalls {
       return told(
           e,
           new Outcome.Failed(
-              "runtime",
-              409,
-              "the id " + child.id() + " belongs to another run",
-              Optional.empty()));
+                  "runtime",
+                  409,
+                  "the id " + child.id() + " belongs to another run",
+                  Optional.empty())
+              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     if (!wanted.map(Parent::awaited).orElse(false)) {
       return told(e, new Outcome.Succeeded(Json.object(), Usage.NONE));

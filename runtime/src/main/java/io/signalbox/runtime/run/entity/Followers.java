@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
@@ -63,7 +64,11 @@ final class Followers {
 
   private boolean tell(RunCommand.Follow it, RunState state) {
     if (state.begun().isEmpty()) {
-      it.replyTo().tell(new RunReply.Refused(new Refusal.NotFound("there is no run " + run.id())));
+      it.replyTo()
+          .tell(
+              new RunReply.Refused(
+                  new Refusal.NotFound("there is no run " + run.id())
+                      .withCode(ErrorCode.RUN_NOT_FOUND)));
       return true;
     }
     String words =

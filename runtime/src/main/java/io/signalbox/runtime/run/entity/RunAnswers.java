@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.Fact;
@@ -39,7 +40,8 @@ final class RunAnswers {
   /** The run as it is. */
   RunReply told(RunState state) {
     if (state.begun().isEmpty()) {
-      return new RunReply.Refused(new Refusal.NotFound("there is no run " + run.id()));
+      return new RunReply.Refused(
+          new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
     }
     return new RunReply.Is(doing.shown(Summaries.view(run, state, listed)));
   }
@@ -48,7 +50,10 @@ final class RunAnswers {
     return Summaries.approval(run, state, id)
         .<RunReply>map(RunReply.IsApproval::new)
         .orElseGet(
-            () -> new RunReply.Refused(new Refusal.NotFound("approval " + id + " is not open")));
+            () ->
+                new RunReply.Refused(
+                    new Refusal.NotFound("approval " + id + " is not open")
+                        .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
   }
 
   /** Answers what a turn has settled. */
@@ -76,7 +81,9 @@ final class RunAnswers {
       case Stimulus.Delivered d ->
           HearingFacts.had(d.subscription(), d.event(), before, facts)
               ? new RunReply.Done()
-              : new RunReply.Refused(new Refusal.Conflict("the run does not wait for this event"));
+              : new RunReply.Refused(
+                  new Refusal.Conflict("the run does not wait for this event")
+                      .withCode(ErrorCode.RUN_STATE_CONFLICT));
       case Stimulus.Decided d ->
           Summaries.decided(run, before, facts, d.approvalId())
               .<RunReply>map(RunReply.IsApproval::new)

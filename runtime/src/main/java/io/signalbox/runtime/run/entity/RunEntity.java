@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.Claim;
@@ -447,7 +448,8 @@ public final class RunEntity
           .get()
           .tell(
               new RunReply.Refused(
-                  new Refusal.TooBusy("the run has too much to decide", Duration.ofSeconds(1))));
+                  new Refusal.TooBusy("the run has too much to decide", Duration.ofSeconds(1))
+                      .withCode(ErrorCode.OVERLOADED)));
       return;
     }
     arrived.add(new Pending(stimulus, replyTo));
@@ -567,7 +569,10 @@ public final class RunEntity
     }
     Optional<String> digest = digest(kept.state());
     if (digest.isEmpty()) {
-      answerAll(new RunReply.Refused(new Refusal.NotFound("there is no run " + run.id())));
+      answerAll(
+          new RunReply.Refused(
+              new Refusal.NotFound("there is no run " + run.id())
+                  .withCode(ErrorCode.RUN_NOT_FOUND)));
       arrived.clear();
       return Effect().noReply();
     }
@@ -865,7 +870,8 @@ public final class RunEntity
   }
 
   private static Refusal used() {
-    return new Refusal.Conflict("a run with this id was started before");
+    return new Refusal.Conflict("a run with this id was started before")
+        .withCode(ErrorCode.RUN_ALREADY_EXISTS);
   }
 
   /** All rows, the copied ones and the fork's first own, are one write: there is no half a fork. */

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -38,16 +39,27 @@ final class RunMoves {
   /** What a migration needs of the run itself; absent when nothing stands against it. */
   static Optional<Refusal> objection(RunState state, RunId run) {
     if (state.begun().isEmpty()) {
-      return Optional.of(new Refusal.NotFound("there is no run " + run.id()));
+      return Optional.of(
+          new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
     }
     if (state.saga().cause().isPresent()) {
-      return Optional.of(new Refusal.Conflict("the run undoes what it did, or has"));
+      return Optional.of(
+          new Refusal.Conflict("the run undoes what it did, or has")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     return switch (state.phase()) {
-      case Phase.Deleted _ -> Optional.of(new Refusal.NotFound("there is no run " + run.id()));
-      case Phase.Erased _ -> Optional.of(new Refusal.Conflict("the run's content was erased"));
+      case Phase.Deleted _ ->
+          Optional.of(
+              new Refusal.NotFound("there is no run " + run.id())
+                  .withCode(ErrorCode.RUN_NOT_FOUND));
+      case Phase.Erased _ ->
+          Optional.of(
+              new Refusal.Conflict("the run's content was erased")
+                  .withCode(ErrorCode.CONTENT_ERASED));
       case Phase.Completed _, Phase.Cancelled _ ->
-          Optional.of(new Refusal.Conflict("the run has ended; fork it at an earlier turn"));
+          Optional.of(
+              new Refusal.Conflict("the run has ended; fork it at an earlier turn")
+                  .withCode(ErrorCode.RUN_STATE_CONFLICT));
       case Phase.Unstarted _, Phase.Running _, Phase.Suspended _, Phase.Frozen _, Phase.Faulted _ ->
           Optional.empty();
     };
@@ -85,9 +97,10 @@ final class RunMoves {
         .map(
             d ->
                 new Refusal.Conflict(
-                    "the run has gone another way than version %s would: at %s it was: %s; now: %s"
-                        .formatted(version, d.pointer(), d.was(), d.now()),
-                    List.of(new Fault(d.pointer(), "was: " + d.was() + "; now: " + d.now()))));
+                        "the run has gone another way than version %s would: at %s it was: %s; now: %s"
+                            .formatted(version, d.pointer(), d.was(), d.now()),
+                        List.of(new Fault(d.pointer(), "was: " + d.was() + "; now: " + d.now())))
+                    .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
   }
 
   static boolean tooOften(Own.Checked checked) {
@@ -163,20 +176,24 @@ final class RunMoves {
   private static Optional<Refusal> refusal(
       RunCommand.Fork order, List<Turn> prefix, int most, RunState state) {
     if (prefix.isEmpty()) {
-      return Optional.of(new Refusal.NotFound("there is no run " + order.order().from()));
+      return Optional.of(
+          new Refusal.NotFound("there is no run " + order.order().from())
+              .withCode(ErrorCode.RUN_NOT_FOUND));
     }
     if (state.begun().filter(begun -> Given.isErased(begun.input())).isPresent()) {
-      return Optional.of(new Refusal.Conflict("the run's content was erased"));
+      return Optional.of(
+          new Refusal.Conflict("the run's content was erased").withCode(ErrorCode.CONTENT_ERASED));
     }
     if (prefix.size() > most) {
       return Optional.of(
           new Refusal.Invalid(
-              "too much history to copy",
-              List.of(
-                  new Fault(
-                      "/atSeq",
-                      "more than %d turns come before it (signalbox.runtime.runs.fork-turns)"
-                          .formatted(most)))));
+                  "too much history to copy",
+                  List.of(
+                      new Fault(
+                          "/atSeq",
+                          "more than %d turns come before it (signalbox.runtime.runs.fork-turns)"
+                              .formatted(most))))
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return order.order().atSeq() < 1 || order.order().atSeq() >= state.nextSeq()
         ? Optional.of(
