@@ -24,6 +24,9 @@ import java.util.TreeMap;
 
 /** Calls that were sent and of which nobody knows whether they took effect. */
 final class UnknownOutcomes {
+  // Longer than 300 lines because the policies for an unknown outcome call each other and are read
+  // together.
+
   /** So many times more attempts where they did nothing. */
   private static final int PATIENCE = 10;
 

@@ -25,6 +25,8 @@ import java.util.SplittableRandom;
  * chance: steps before and after it, blocks, retries and handlers around it.
  */
 final class FaultyRun {
+  // Longer than 300 lines because it builds one failing run for every kind of cause.
+
   /** What can be made to go wrong; each has a step named {@code bad}, but for a bad input. */
   static final List<Kind> KINDS =
       List.of(
