@@ -3,6 +3,7 @@ package io.signalbox.agents.model;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.egress.EgressSettings;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Places;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.model.Chat;
@@ -84,9 +85,10 @@ public final class Models implements Model {
         Optional.ofNullable(providers.get(slash < 1 ? "" : name.substring(0, slash)));
     if (provider.isEmpty() || slash == name.length() - 1) {
       return new ModelAnswer.Failed(
-          422,
-          "'%s' names no model: write provider/model with a provider of %s"
-              .formatted(name, providers.keySet()));
+              422,
+              "'%s' names no model: write provider/model with a provider of %s"
+                  .formatted(name, providers.keySet()))
+          .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     long began = System.nanoTime();
     ModelAnswer answer = inTurn(request.tenant(), () -> provider.get().ask(request));
@@ -99,7 +101,8 @@ public final class Models implements Model {
 
   private ModelAnswer inTurn(String tenant, Supplier<ModelAnswer> call) {
     if (!enter(tenant)) {
-      return new ModelAnswer.Failed(429, "this node makes too many model calls already");
+      return new ModelAnswer.Failed(429, "this node makes too many model calls already")
+          .withCode(ErrorCode.OVERLOADED);
     }
     try {
       return call.get();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.hands.egress.Egress;
 import io.signalbox.agents.hands.kit.Setback;
 import io.signalbox.agents.hands.web.RetryAfter;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusing;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.model.Chat;
@@ -102,9 +103,10 @@ final class Provider implements Model {
   private ModelAnswer run(Errand it, Function<Reply, ModelAnswer> then) {
     if (supply.needsKey() && supply.at().apiKey().isEmpty()) {
       return new ModelAnswer.Failed(
-          422,
-          "%s has no key: set the environment variable %s or signalbox.agents.models.%s.api-key"
-              .formatted(name, supply.at().keyVariable(), name));
+              422,
+              "%s has no key: set the environment variable %s or signalbox.agents.models.%s.api-key"
+                  .formatted(name, supply.at().keyVariable(), name))
+          .withCode(ErrorCode.SECRET_MISSING);
     }
     try {
       HttpResponse<String> response = asked(it);
@@ -115,11 +117,12 @@ final class Provider implements Model {
       return new ModelAnswer.Failed(400, name + " cannot be asked so: " + e.getMessage());
     } catch (Setback e) {
       return e.outcome() instanceof Outcome.Failed no
-          ? new ModelAnswer.Failed(no.status(), name + ": " + no.detail())
+          ? new ModelAnswer.Failed(no.status(), name + ": " + no.detail()).withCode(no.errorCode())
           : it.broken(502, name + ": the stream ended before the answer did");
     } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException e) {
       return new ModelAnswer.Failed(
-          503, "%s cannot be reached at %s: %s".formatted(name, supply.at().baseUrl(), e));
+              503, "%s cannot be reached at %s: %s".formatted(name, supply.at().baseUrl(), e))
+          .withCode(ErrorCode.SERVICE_UNREACHABLE);
     } catch (HttpTimeoutException _) {
       boolean begun = it.live().filter(heard -> heard.length() > 0).isPresent();
       return it.broken(

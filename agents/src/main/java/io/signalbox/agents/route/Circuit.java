@@ -1,6 +1,7 @@
 package io.signalbox.agents.route;
 
 import io.signalbox.agents.resilience.CircuitBreaker;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.model.ModelRoute;
 import java.time.Duration;
@@ -29,12 +30,14 @@ final class Circuit {
     return switch (breaker.acquire(now, leg.maxInFlight().orElse(Integer.MAX_VALUE))) {
       case CircuitBreaker.Open(Instant closedAt) ->
           passedOver(
-              status,
-              "not asked: it is left alone until " + closedAt,
-              Duration.between(now, closedAt));
+                  status,
+                  "not asked: it is left alone until " + closedAt,
+                  Duration.between(now, closedAt))
+              .withCode(ErrorCode.CIRCUIT_OPEN);
       case CircuitBreaker.Saturated(int inFlight) ->
           passedOver(
-              429, "not asked: it has " + inFlight + " calls in flight", Duration.ofSeconds(1));
+                  429, "not asked: it has " + inFlight + " calls in flight", Duration.ofSeconds(1))
+              .withCode(ErrorCode.OVERLOADED);
       case CircuitBreaker.Permit permit -> {
         ModelAnswer answer;
         try {
@@ -49,7 +52,7 @@ final class Circuit {
     };
   }
 
-  private static ModelAnswer passedOver(int status, String why, Duration left) {
+  private static ModelAnswer.Failed passedOver(int status, String why, Duration left) {
     return new ModelAnswer.Failed(status, why, Optional.of(left));
   }
 

@@ -122,14 +122,15 @@ public final class Routing {
               it.content(), it.calls(), noted(it.metadata(), tried), all, it.attached());
       case ModelAnswer.Failed it ->
           new ModelAnswer.Failed(
-              it.status(),
-              tried.stream()
-                  .map(one -> one.model() + ": " + ((ModelAnswer.Failed) one.answer()).detail())
-                  .distinct()
-                  .collect(Collectors.joining("; ")),
-              it.retryAfter(),
-              it.limited(),
-              Optional.of(all));
+                  it.status(),
+                  tried.stream()
+                      .map(one -> one.model() + ": " + ((ModelAnswer.Failed) one.answer()).detail())
+                      .distinct()
+                      .collect(Collectors.joining("; ")),
+                  it.retryAfter(),
+                  it.limited(),
+                  Optional.of(all))
+              .withCode(it.errorCode());
     };
   }
 

@@ -22,11 +22,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+// Longer than 300 lines because the policies for an unknown outcome call each other and are read
+// together.
 /** Calls that were sent and of which nobody knows whether they took effect. */
 final class UnknownOutcomes {
-  // Longer than 300 lines because the policies for an unknown outcome call each other and are read
-  // together.
-
   /** So many times more attempts where they did nothing. */
   private static final int PATIENCE = 10;
 

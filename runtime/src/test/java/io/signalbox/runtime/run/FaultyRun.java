@@ -20,13 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
+// Longer than 300 lines because it builds one failing run for every kind of cause.
 /**
  * A run of the real engine in which one thing goes wrong, at a place and in surroundings drawn by
  * chance: steps before and after it, blocks, retries and handlers around it.
  */
 final class FaultyRun {
-  // Longer than 300 lines because it builds one failing run for every kind of cause.
-
   /** What can be made to go wrong; each has a step named {@code bad}, but for a bad input. */
   static final List<Kind> KINDS =
       List.of(

@@ -1,6 +1,7 @@
 package io.signalbox.agents.hands.fuse;
 
 import io.signalbox.agents.resilience.CircuitBreaker;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolHealth;
 import java.time.Duration;
@@ -125,7 +126,8 @@ final class Fuse {
   private Outcome refused(String why, String detail, Duration later) {
     REFUSED.withTags(tags.withTag("why", why)).increment();
     return new Outcome.Failed(
-        "communication", 503, "nothing was sent: " + detail, Optional.of(later));
+            "communication", 503, "nothing was sent: " + detail, Optional.of(later))
+        .withCode(why.equals("circuit") ? ErrorCode.CIRCUIT_OPEN : ErrorCode.OVERLOADED);
   }
 
   /** It did not work: no answer, none in time, or one that says that the other side is broken. */
