@@ -1,7 +1,7 @@
-# Beside compose.yaml: lets connectors call at port 7443 (docs/connector.md). The folder holds tls.crt, tls.key and ca.crt, which the
-# user 10001 must be able to read:
+# An overlay for compose.yaml that accepts connectors on port 7443 (docs/administration/connectors.md). The CONNECTORS
+# directory must contain tls.crt, tls.key and ca.crt, readable by user 10001:
 #   CONNECTORS=/etc/signalbox/connectors docker compose -f deploy/compose.yaml -f deploy/compose.connectors.yaml up
-# One node is enough for all: each finds every connector.
+# One listening node is enough, because every node can reach every connector through it.
 services:
   node1:
     environment:

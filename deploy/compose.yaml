@@ -1,9 +1,9 @@
-# Three nodes, one PostgreSQL, and what watches them, on one machine:
+# Runs three nodes, PostgreSQL and a monitoring stack on one machine:
 #   SIGNALBOX_ADMIN_KEY=$(openssl rand -hex 24) SIGNALBOX_DB_PASSWORD=$(openssl rand -hex 24) \
 #     docker compose -f deploy/compose.yaml up --build
-# Nodes answer on ports 8080, 8081 and 8082, Grafana on 3000 (admin, admin), Prometheus on 9090; the collector takes OTLP from
-# your own applications and agents on 4317 (gRPC) and 4318 (HTTP). All of them listen on loopback only. Add
-# "-f deploy/compose.connectors.yaml" to let connectors call.
+# The nodes listen on ports 8080, 8081 and 8082, Grafana on 3000 (admin, admin) and Prometheus on 9090. The collector
+# accepts OTLP from your applications and agents on 4317 (gRPC) and 4318 (HTTP). All ports are published on loopback
+# only. Add "-f deploy/compose.connectors.yaml" to accept connectors.
 name: signalbox
 
 x-node: &node
@@ -17,7 +17,7 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 45s
-  # the heap may take 70 % of it; without a limit each node would count on the whole machine
+  # The heap may use 70% of this limit. Without a limit, each node would size its heap for the whole machine.
   mem_limit: 2g
   depends_on:
     postgres: { condition: service_started }
@@ -28,7 +28,7 @@ x-environment: &environment
   SIGNALBOX_DATABASE_USER: signalbox
   SIGNALBOX_DATABASE_PASSWORD: ${SIGNALBOX_DB_PASSWORD:?choose a password for the database}
   SIGNALBOX_ADMIN_KEY: ${SIGNALBOX_ADMIN_KEY:?choose an admin key of at least 20 characters}
-  # nobody but this machine and the containers beside them can reach the nodes
+  # Metrics need no key, because only this machine and the other containers can reach the nodes.
   SIGNALBOX_HTTP_OPEN_METRICS: "true"
   OTEL_EXPORTER_OTLP_ENDPOINT: http://collector:4318
   SIGNALBOX_RUNTIME_ERASURE_KEY_FILE: /keys/content.key
@@ -51,7 +51,7 @@ services:
       timeout: 3s
       retries: 5
 
-  # Makes the master key of content once, which all nodes share. Keep a copy: without it no content can be read.
+  # Generates the master encryption key once. All nodes share it. Back it up: content is unreadable without it.
   keys:
     image: docker.io/library/postgres:18
     network_mode: none

@@ -1,4 +1,4 @@
-# An example of a connector (docs/connector.md), for a cluster in the network that the tools are in.
+# An example connector (docs/administration/connectors.md). Deploy it in the network that contains the tools.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -19,7 +19,7 @@ metadata:
   name: signalbox-connector
   labels: { app.kubernetes.io/name: signalbox-connector }
 spec:
-  # they share the calls and stand in for each other
+  # The replicas share the calls, and each takes over when the other fails.
   replicas: 2
   selector:
     matchLabels: { app.kubernetes.io/name: signalbox-connector }
@@ -29,7 +29,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # longer than calls under way may take to end
+      # Must be long enough for calls in flight to finish.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
@@ -41,7 +41,7 @@ spec:
         - name: connector
           image: signalbox:0.1.0-SNAPSHOT
           command: [/opt/signalbox/signalbox, connector, --config, /etc/signalbox/connector.conf]
-          # what the settings name as ${LEDGER_TOKEN}
+          # Provides variables that the configuration references, such as ${LEDGER_TOKEN}.
           envFrom:
             - secretRef: { name: signalbox-connector, optional: true }
           resources:
@@ -58,7 +58,7 @@ spec:
       volumes:
         - name: config
           configMap: { name: signalbox-connector }
-        # tls.crt, tls.key and ca.crt, as cert-manager writes them with privateKey.encoding: PKCS8
+        # Contains tls.crt, tls.key and ca.crt. With cert-manager, set privateKey.encoding: PKCS8.
         - name: tls
           secret: { secretName: signalbox-connector-tls, defaultMode: 0440 }
         - name: tmp

@@ -1,4 +1,4 @@
-# An example of the secret that the nodes read: fill it in by your own means, never commit it.
+# An example of the Secret that the nodes read. Fill in the values, and never commit the result.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -6,11 +6,12 @@ metadata:
   labels: { app.kubernetes.io/name: signalbox }
 type: Opaque
 stringData:
-  # at least 20 characters
+  # At least 20 characters.
   admin-key: ""
-  # at least 16 characters, known to the nodes alone
+  # At least 16 characters, known only to the nodes.
   cluster-secret: ""
-  # PostgreSQL 15 or newer; one cluster of nodes to a database. With an authority of your own: sslrootcert=FILE in place of sslfactory
+  # Requires PostgreSQL 15 or newer and one database per cluster. For a private CA, replace sslfactory with
+  # sslrootcert=FILE and mount that file.
   database-url: jdbc:postgresql://postgres.example.internal:5432/signalbox?sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory
   database-user: signalbox
   database-password: ""

@@ -1,6 +1,6 @@
 ---
 # Source: signalbox/templates/network.yaml
-# Nodes trust each other: nobody else may reach the ports between them.
+# Nodes trust each other, so only nodes may reach the cluster and discovery ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -29,7 +29,7 @@ spec:
               app.kubernetes.io/instance: signalbox
 ---
 # Source: signalbox/templates/nodes.yaml
-# Machines are drained one node at a time, so that the majority is never in doubt.
+# Evicts one node at a time, so that the cluster always keeps a majority.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -59,7 +59,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: signalbox/templates/access.yaml
-# The nodes find each other by asking for their pods, and a split is decided by who holds a lease.
+# Nodes discover each other by listing pods, and resolve a network partition by acquiring a lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -92,7 +92,7 @@ subjects:
   - { kind: ServiceAccount, name: signalbox, namespace: signalbox }
 ---
 # Source: signalbox/templates/services.yaml
-# What clients talk to: only nodes that are ready and serve the API.
+# The Service for clients. It selects only ready nodes that serve the API.
 apiVersion: v1
 kind: Service
 metadata:
@@ -112,7 +112,7 @@ spec:
     - { name: http, port: 80, targetPort: http }
 ---
 # Source: signalbox/templates/services.yaml
-# Every node by itself, also while it is not ready: for Prometheus.
+# A headless Service for Prometheus. It lists every node, including those that are not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -150,11 +150,11 @@ spec:
       app.kubernetes.io/name: signalbox
       app.kubernetes.io/instance: signalbox
       app.kubernetes.io/component: node
-  # a new node takes over before an old one leaves, one at a time
+  # Nodes are replaced one at a time, and each new node is ready before an old one leaves.
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
-  # a new node still compiles its code when it is ready; the next one leaves a little later
+  # A node that has just become ready is still warming up, so the rollout pauses before it continues.
   minReadySeconds: 20
   template:
     metadata:
@@ -169,7 +169,7 @@ spec:
         checksum/config: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
     spec:
       serviceAccountName: signalbox
-      # a service named signalbox would set SIGNALBOX_PORT and the like
+      # A Service named signalbox would otherwise inject variables such as SIGNALBOX_PORT.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -231,7 +231,7 @@ spec:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2
             failureThreshold: 60
-          # not by HTTP: a node that has all the clients it takes is not to be killed for it
+          # This probe avoids HTTP so that a node at its connection limit is not restarted.
           livenessProbe:
             tcpSocket: { port: discovery }
             periodSeconds: 10
@@ -244,7 +244,7 @@ spec:
             timeoutSeconds: 3
           lifecycle:
             preStop:
-              # until no load balancer sends new requests here; then the node leaves the cluster
+              # Lets load balancers stop sending requests before the node leaves the cluster.
               exec: { command: [sleep, "5"] }
           resources:
             limits:
@@ -260,7 +260,7 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
       volumes:
-        # logs only: runs live in the database
+        # This volume holds no run state, which is stored in the database.
         - name: data
           emptyDir: { sizeLimit: 1Gi }
         - name: tmp

@@ -1,4 +1,4 @@
-# All alerts can fire: promtool test rules deploy/monitoring/alerts.test.yaml
+# Checks that every alert can fire: promtool test rules deploy/monitoring/alerts.test.yaml
 rule_files: [alerts.yaml]
 evaluation_interval: 15s
 tests:
@@ -10,7 +10,7 @@ tests:
       - { series: 'signalbox_cluster_unreachable{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_cluster_members{job="signalbox",instance="a"}', values: '2x60' }
       - { series: 'signalbox_cluster_members{job="signalbox",instance="b"}', values: '1x60' }
-      # another cluster, which is well: its size is no matter of the first one's
+      # A second, healthy cluster. Its size must not affect the alerts of the first.
       - { series: 'signalbox_cluster_members{job="other signalbox",instance="c"}', values: '3x60' }
       - { series: 'signalbox_views_behind{job="signalbox",instance="a"}', values: '20000x60' }
       - { series: 'signalbox_http_requests_total{job="signalbox",status="503"}', values: '0+10x60' }

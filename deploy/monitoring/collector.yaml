@@ -1,11 +1,11 @@
-# The OpenTelemetry collector of compose.yaml: metrics go to Prometheus; name a back end of your own for traces.
+# The OpenTelemetry collector of compose.yaml. It forwards metrics to Prometheus. Add an exporter to store traces.
 receivers:
   otlp:
     protocols: { grpc: { endpoint: "0.0.0.0:4317" }, http: { endpoint: "0.0.0.0:4318" } }
 processors:
   memory_limiter: { check_interval: 1s, limit_mib: 256 }
   batch: {}
-  # Prometheus asks the nodes themselves, and would count them twice
+  # Drops the nodes' metrics, because Prometheus scrapes them directly and would count them twice.
   filter/nodes: { error_mode: ignore, metrics: { metric: ['resource.attributes["service.name"] == "signalbox"'] } }
 exporters:
   otlphttp/prometheus: { endpoint: "http://prometheus:9090/api/v1/otlp" }

@@ -1,4 +1,4 @@
-# Prometheus beside the nodes of compose.yaml.
+# The Prometheus configuration of compose.yaml.
 global: { scrape_interval: 15s, evaluation_interval: 15s }
 rule_files: [/etc/prometheus/alerts.yaml]
 scrape_configs:

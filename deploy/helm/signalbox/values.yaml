@@ -1,71 +1,73 @@
-# Every value, with its default; values.schema.json refuses anything else.
+# This file lists every value with its default. values.schema.json rejects any other value.
 
 image:
   repository: signalbox
-  # Empty: the chart's appVersion.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Secrets are made by your own means and named here; the chart never holds one.
+# The names of Secrets that you create yourself. The chart never contains a secret value.
 secrets:
-  # Entries admin-key (at least 20 characters), cluster-secret (at least 16, known to the nodes alone), database-url,
-  # database-user and database-password.
+  # A Secret with the entries admin-key (at least 20 characters), cluster-secret (at least 16 characters, known only to
+  # the nodes), database-url, database-user and database-password.
   name: signalbox
-  # A secret with tls.crt, tls.key and ca.crt, as cert-manager writes it: nodes prove to each other by it that they belong
-  # together, and encrypt what they say. Empty: the network policy alone keeps others out.
+  # A Secret with tls.crt, tls.key and ca.crt, in the format of cert-manager. It enables mutual TLS between nodes. If
+  # empty, only the network policy protects the cluster port.
   tls: ""
-  # A secret whose key audit.key is the Ed25519 key that checkpoints are signed with, in PEM and with its public key
-  # (docs/operations.md says how to make it); empty: every pod makes its own.
+  # A Secret whose entry audit.key holds the Ed25519 private and public key, in PEM, that signs audit checkpoints.
+  # docs/administration/audit.md shows how to create it. If empty, every pod generates its own key.
   audit: ""
-  # A secret whose key content.key is the master key of content, 64 hex digits: with it content is stored encrypted and can be
-  # erased. Keep a copy: without it no content can be read. Empty: content is stored as it is.
+  # A Secret whose entry content.key holds the master encryption key (64 hex digits). It enables encryption at rest and
+  # erasure. Back it up: content is unreadable without it. If empty, content is stored unencrypted.
   content: ""
-  # A secret with tls.crt, tls.key and ca.crt, for connectors: who the gateway is, and who vouches for them. Opens port 7443 and
-  # makes a service for it; "connectors" below says more. Of cert-manager, a key that is not RSA needs
-  # privateKey.encoding: PKCS8. Empty: no connector can call.
+  # A Secret with the gateway's certificate for connectors (tls.crt, tls.key) and the CAs that sign connector
+  # certificates (ca.crt). It opens port 7443 and creates a Service; see "connectors" below. With cert-manager, a
+  # non-RSA key needs privateKey.encoding: PKCS8. If empty, connectors are disabled.
   connectors: ""
-  # A secret whose entries are environment variables, such as OPENAI_API_KEY; empty: none.
+  # An optional Secret whose entries become environment variables, such as OPENAI_API_KEY.
   environment: ""
 
-# Settings in HOCON, as docs/configuration.md lists them. One to decide on at the beginning is the number of shards, 100 unless
-# set: about ten for each node that there may ever be. It can only change while no node runs.
+# Settings in HOCON; see docs/reference/configuration.md. Choose the number of shards before the first start, because it
+# can change only while all nodes are stopped. The default is 100. Plan about ten for each node of the largest cluster
+# that you expect.
 #   config: signalbox.cluster.shards = 1000
 config: ""
 
-# The workloads, each a Deployment. Without any there is one whose nodes do everything, which is enough until rooms are to
-# grow apart, such as
+# The workloads, each of which becomes a Deployment. By default there is one workload whose nodes have all roles. Define
+# several to scale the roles independently:
 #   nodes:
 #     api: { replicas: 3, roles: [api] }
 #     runtime: { replicas: 5, roles: [runtime] }
 #     agents: { replicas: 3, roles: [agents] }
-# What a workload does not say it takes from "defaults".
+# A workload inherits unset values from "defaults".
 nodes: {}
 
 defaults:
-  # A single node is a cluster of its own. Change the number here, not by "kubectl scale": nodes that are to be several wait for
-  # each other when they all start anew.
+  # One replica forms a single-node cluster. Change the number here instead of using "kubectl scale", because it also
+  # determines how many nodes wait for each other when the whole cluster starts.
   replicas: 3
-  # Of runtime, agents and api; empty: all of them.
+  # Any of runtime, agents and api. An empty list means all roles.
   roles: []
   resources:
     requests: { cpu: 500m, memory: 1Gi }
     limits: { memory: 2Gi }
   autoscaling:
-    # Switched on for a release that runs already, Kubernetes goes down to one pod for a moment: better from the beginning.
+    # Enable this at installation. Enabling it on a running release briefly scales the Deployment down to one pod.
     enabled: false
     minReplicas: 3
     maxReplicas: 10
-    # Percent of the requested processors, on average.
+    # The target average CPU utilization, as a percentage of the request.
     cpu: 70
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
 
-# More options of Java. Without an -Xmx among them the heap may take 70 % of the memory limit; the rest is for all that lies beside it.
+# Additional JVM options. Without -Xmx, the heap may use 70% of the memory limit, which leaves the rest for off-heap
+# memory.
 javaOptions: ""
 
-# Longer than the setting signalbox.stop-timeout and the pause before it.
+# Must exceed signalbox.stop-timeout plus the preStop delay.
 terminationGracePeriodSeconds: 60
 
 service:
@@ -73,23 +75,24 @@ service:
   port: 80
   annotations: {}
 
-# Where connectors call from other networks (docs/connector.md), once secrets.connectors is set. What stands before it must pass
-# TLS through.
+# The endpoint for connectors (docs/administration/connectors.md), enabled by secrets.connectors. A load balancer in
+# front of it must use TLS passthrough.
 connectors:
-  # A secret whose key revoked.crl holds the revocation lists of the authorities in ca.crt; empty: none are checked.
+  # A Secret whose entry revoked.crl holds the revocation lists of the CAs in ca.crt. If empty, revocation is not
+  # checked.
   revoked: ""
-  # Who may call: peers as in a NetworkPolicy; empty: everybody, and certificates decide.
+  # The NetworkPolicy peers that may connect. An empty list allows any peer; a client certificate is always required.
   clients: []
   service:
     type: LoadBalancer
     port: 7443
     annotations: {}
 
-# A role that lets the nodes find each other and hold the lease that decides splits.
+# Creates a Role that lets nodes discover each other and acquire the split-brain lease.
 rbac:
   create: true
 serviceAccount:
-  # Empty: the release's name.
+  # Defaults to the release name.
   name: ""
   annotations: {}
 
@@ -99,18 +102,18 @@ disruptionBudget:
 
 networkPolicy:
   enabled: true
-  # Who may call the API: peers as in a NetworkPolicy; empty: everybody. Prometheus is a client, too.
+  # The NetworkPolicy peers that may call the API. Include Prometheus. An empty list allows any peer.
   clients: []
-  # Where the nodes may connect to, beside each other and DNS: rules as in a NetworkPolicy; empty: everywhere. They need the database
-  # and Kubernetes' API server, by which they find each other and decide splits.
+  # NetworkPolicy egress rules in addition to other nodes and DNS. An empty list allows all egress. Nodes need the
+  # database, and the Kubernetes API server for discovery and split-brain resolution.
   egress: []
 
-# Custom resources of the Prometheus operator, and a dashboard for Grafana's sidecar.
+# Custom resources for the Prometheus Operator, and a dashboard for Grafana's sidecar.
 monitoring:
   serviceMonitor: false
-  # A secret whose entry "key" is an API key with the role gateway-operator and the scope metric:read.
+  # A Secret whose entry "key" is an API key with the role gateway-operator and the scope metric:read.
   secret: signalbox-monitoring
-  # For all releases that a Prometheus looks at: switch them on in one of them.
+  # The rules and the dashboard cover all releases that one Prometheus scrapes, so enable them in only one release.
   rules: false
   dashboard: false
   interval: 15s

@@ -14,12 +14,12 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Values.serviceAccount.name | default .Release.Name }}
 {{- end }}
 
-{{- /* The name of a workload: the release's own where none is named. */ -}}
+{{- /* The name of a workload. It is the release name when no workloads are configured. */ -}}
 {{- define "signalbox.workload" -}}
 {{- .root.Release.Name }}{{ if .root.Values.nodes }}-{{ .name }}{{ end }}
 {{- end }}
 
-{{- /* How many nodes must find each other before they begin a cluster: two, so that none begins one of its own, or the only one. */ -}}
+{{- /* The number of nodes required to form a cluster: two, so that no node forms its own, or one in a single-node release. */ -}}
 {{- define "signalbox.least" -}}
 {{- $count := 0 }}
 {{- range $own := .Values.nodes | default (dict "node" dict) }}
@@ -29,7 +29,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- min 2 $count }}
 {{- end }}
 
-{{- /* What each node is told. Settings are described in docs/configuration.md. */ -}}
+{{- /* The environment of each node. docs/reference/configuration.md describes the settings. */ -}}
 {{- define "signalbox.environment" -}}
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }

@@ -10,7 +10,7 @@ metadata:
   {{- end }}
 {{- if .Values.rbac.create }}
 ---
-# The nodes find each other by asking for their pods, and a split is decided by who holds a lease.
+# Nodes discover each other by listing pods, and resolve a network partition by acquiring a lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

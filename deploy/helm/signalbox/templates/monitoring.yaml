@@ -18,7 +18,7 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .Values.monitoring.interval }}
-      # alerts and dashboard tell releases apart by it
+      # The alerts and the dashboard use the job label to distinguish releases.
       relabelings: [{ targetLabel: job, replacement: signalbox/{{ .Release.Namespace }}/{{ .Release.Name }} }]
       authorization:
         credentials: { name: {{ .Values.monitoring.secret }}, key: key }

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-# Nodes trust each other: nobody else may reach the ports between them.
+# Nodes trust each other, so only nodes may reach the cluster and discovery ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

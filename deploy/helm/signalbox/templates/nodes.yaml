@@ -17,11 +17,11 @@ spec:
     matchLabels:
       {{- include "signalbox.selector" $ | nindent 6 }}
       app.kubernetes.io/component: {{ $name }}
-  # a new node takes over before an old one leaves, one at a time
+  # Nodes are replaced one at a time, and each new node is ready before an old one leaves.
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
-  # a new node still compiles its code when it is ready; the next one leaves a little later
+  # A node that has just become ready is still warming up, so the rollout pauses before it continues.
   minReadySeconds: 20
   template:
     metadata:
@@ -35,7 +35,7 @@ spec:
         checksum/config: {{ $.Values.config | sha256sum }}
     spec:
       serviceAccountName: {{ include "signalbox.account" $ }}
-      # a service named signalbox would set SIGNALBOX_PORT and the like
+      # A Service named signalbox would otherwise inject variables such as SIGNALBOX_PORT.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ $.Values.terminationGracePeriodSeconds }}
       {{- with $.Values.image.pullSecrets }}
@@ -103,7 +103,7 @@ spec:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2
             failureThreshold: 60
-          # not by HTTP: a node that has all the clients it takes is not to be killed for it
+          # This probe avoids HTTP so that a node at its connection limit is not restarted.
           livenessProbe:
             tcpSocket: { port: discovery }
             periodSeconds: 10
@@ -116,7 +116,7 @@ spec:
             timeoutSeconds: 3
           lifecycle:
             preStop:
-              # until no load balancer sends new requests here; then the node leaves the cluster
+              # Lets load balancers stop sending requests before the node leaves the cluster.
               exec: { command: [sleep, "5"] }
           resources:
             {{- toYaml $node.resources | nindent 12 }}
@@ -146,7 +146,7 @@ spec:
             - { name: revoked, mountPath: /etc/signalbox-revoked, readOnly: true }
             {{- end }}
       volumes:
-        # logs only: runs live in the database
+        # This volume holds no run state, which is stored in the database.
         - name: data
           emptyDir: { sizeLimit: 1Gi }
         - name: tmp
@@ -193,14 +193,14 @@ spec:
         name: cpu
         target: { type: Utilization, averageUtilization: {{ $node.autoscaling.cpu }} }
   behavior:
-    # shards move with every change: up quickly, down one at a time
+    # Every change rebalances shards, so scale up quickly but scale down one pod at a time.
     scaleDown:
       stabilizationWindowSeconds: 600
       policies: [{ type: Pods, value: 1, periodSeconds: 120 }]
 {{- end }}
 {{- if $.Values.disruptionBudget.enabled }}
 ---
-# Machines are drained one node at a time, so that the majority is never in doubt.
+# Evicts one node at a time, so that the cluster always keeps a majority.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# What clients talk to: only nodes that are ready and serve the API.
+# The Service for clients. It selects only ready nodes that serve the API.
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,7 +17,7 @@ spec:
   ports:
     - { name: http, port: {{ .Values.service.port }}, targetPort: http }
 ---
-# Every node by itself, also while it is not ready: for Prometheus.
+# A headless Service for Prometheus. It lists every node, including those that are not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -34,7 +34,7 @@ spec:
     - { name: http, port: 8080, targetPort: http }
 {{- if .Values.secrets.connectors }}
 ---
-# Where connectors call from other networks.
+# The Service that accepts connectors from other networks.
 apiVersion: v1
 kind: Service
 metadata:
