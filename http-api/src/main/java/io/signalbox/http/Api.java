@@ -6,6 +6,7 @@ import io.signalbox.http.jobs.Jobs;
 import io.signalbox.http.mcp.McpDoors;
 import io.signalbox.http.mcp.McpFront;
 import io.signalbox.http.openai.ModelDoor;
+import io.signalbox.http.rest.RequestTimeouts;
 import io.signalbox.http.rest.RestFront;
 import io.signalbox.http.runs.Decisions;
 import io.signalbox.http.runs.Rooms;
@@ -40,7 +41,7 @@ final class Api {
         new RestFront(
             system,
             clock,
-            new RestFront.Waits(
+            new RequestTimeouts(
                 settings.patience(),
                 settings.waitLimit(),
                 settings.callPatience(),

@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  * Something that grows, as a page or as Server-Sent Events. Each event's id says where to go on, at
  * any node.
  */
-record Following(ActorSystem<?> system, Lasting lasting, RestFront.Waits waits) {
+record Following(ActorSystem<?> system, Lasting lasting, RequestTimeouts waits) {
   record Event(String id, String type, ObjectNode data) {}
 
   /** {@code place} is where the next look begins. */

@@ -36,12 +36,12 @@ final class HistoryStream {
 
   private final ActorSystem<?> system;
   private final Rooms rooms;
-  private final RestFront.Waits waits;
+  private final RequestTimeouts waits;
 
   /** How far the stream has come. */
   private record Place(long after, Duration pause, boolean ended, int failures) {}
 
-  HistoryStream(ActorSystem<?> system, Rooms rooms, RestFront.Waits waits) {
+  HistoryStream(ActorSystem<?> system, Rooms rooms, RequestTimeouts waits) {
     this.system = system;
     this.rooms = rooms;
     this.waits = waits;

@@ -15,7 +15,6 @@ import io.signalbox.protocol.audit.Archive;
 import io.signalbox.protocol.blob.Blobs;
 import io.signalbox.protocol.guard.DetectorCatalog;
 import io.signalbox.protocol.tool.ToolHealth;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -26,31 +25,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record RestFront(
     ActorSystem<?> system,
     InstantSource clock,
-    Waits waits,
+    RequestTimeouts waits,
     Map<String, HookSettings> hooks,
     Blobs blobs,
     Commons commons,
     Archive audit,
     ToolHealth.Board tools,
     DetectorCatalog detectors) {
-
-  /**
-   * How long things take at most.
-   *
-   * @param patience how long another actor may take to answer
-   * @param limit the longest that a request may wait for a run
-   * @param call how long a call is waited for before it is told as still running
-   * @param heartbeat how often a quiet stream shows that it lives
-   * @param poll how soon a stream looks for more
-   * @param pollMost how far apart its looks grow while there is nothing
-   */
-  public record Waits(
-      Duration patience,
-      Duration limit,
-      Duration call,
-      Duration heartbeat,
-      Duration poll,
-      Duration pollMost) {}
 
   public RestFront {
     hooks = Map.copyOf(hooks);
