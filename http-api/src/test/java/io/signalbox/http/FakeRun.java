@@ -100,11 +100,12 @@ final class FakeRun {
             : Optional.empty(),
         status == RunStatus.FAULTED
             ? Optional.of(
-                WorkflowError.standard(
-                    error.path("kind").asText(),
+                new WorkflowError(
+                    "https://serverlessworkflow.io/spec/1.0.0/errors/"
+                        + error.path("kind").asText(),
                     error.path("status").asInt(),
                     error.path("title").asText(),
-                    "detail",
+                    Optional.of("detail"),
                     "/do/0/a"))
             : Optional.empty(),
         order.labels(),
