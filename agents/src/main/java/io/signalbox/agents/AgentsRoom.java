@@ -68,27 +68,31 @@ import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 
-/** Opens the room: agents' sessions, and the hands that carry out calls to the outside. */
+/** Starts the agents module: agent sessions and the executors that make outbound calls. */
 public final class AgentsRoom {
-  /** With a pause: what fails again at once would otherwise go on until the stack is used up. */
+  /**
+   * Restarts with a backoff, because an actor that fails again immediately would otherwise overflow
+   * the stack.
+   */
   private static final SupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2);
 
   private AgentsRoom() {}
 
   /**
-   * The ways into the room; sessions are found by sharding.
+   * The services that this module offers to other modules. Sessions are reached through cluster
+   * sharding.
    *
-   * @param atOnce carries out on the spot what takes but a moment
-   * @param expected has a call counted while its turn is being written
-   * @param hands carries out all other calls
-   * @param builtins tools that are there without being put
-   * @param mcp asks servers of the Model Context Protocol what changes nothing
-   * @param servers this node's connections to them
-   * @param processes kinds of process that the operator allows workflows to start
-   * @param tools how tools fare on this node
-   * @param places taken by the calls that are under way
-   * @param secrets whether there is a secret of this name
+   * @param atOnce executes trivial calls on the caller's thread
+   * @param expected reserves quota for a call while its event batch is being written
+   * @param hands executes all other calls
+   * @param builtins the tools that exist without being deployed
+   * @param mcp sends read-only requests to MCP servers
+   * @param servers this node's connections to MCP servers
+   * @param processes the kinds of process that the operator allows workflows to start
+   * @param tools the health of each tool on this node
+   * @param places the permits held by calls in flight
+   * @param secrets tests whether a secret with the given name exists
    */
   public record Doors(
       AtOnce atOnce,
@@ -108,7 +112,7 @@ public final class AgentsRoom {
     }
   }
 
-  /** Starts who brings messages to people from this node. */
+  /** Starts the actor that sends notifications to people from this node. */
   public static ActorRef<Errand> courier(ActorSystem<?> system, AgentsSettings settings) {
     InstantSource clock = InstantSource.system();
     return system.systemActorOf(
@@ -124,11 +128,11 @@ public final class AgentsRoom {
   }
 
   /**
-   * Starts the sharding of sessions and the hands on this node.
+   * Starts session sharding and the call dispatcher on this node.
    *
-   * @param blobs where large values are kept
-   * @param curbs what holds a tenant's model calls back
-   * @param pseudonyms what hidden values are kept under
+   * @param blobs the store for large values
+   * @param curbs the source of the tenant limits that apply to model calls
+   * @param pseudonyms provides the pseudonyms that replace masked values
    */
   public static Doors start(
       ActorSystem<?> system,
@@ -160,7 +164,8 @@ public final class AgentsRoom {
                 entity ->
                     SessionEntity.create(
                         SessionId.parse(entity.getEntityId()), parts, entity.getShard()))
-            // sessions leave memory by themselves: only they know whether a model call is under way
+            // Sessions passivate themselves, because only they know whether a model call is in
+            // flight.
             .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
             .withRole(Role.AGENTS.text()));
     McpServers servers = servers(settings.hands(), SessionDoor.sharded(system));
@@ -201,7 +206,7 @@ public final class AgentsRoom {
         watch.detectors());
   }
 
-  /** Looks after the servers of the Model Context Protocol that the catalog names, on one node. */
+  /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */
   public static void watch(
       ActorSystem<?> system,
       AgentsSettings settings,
@@ -229,7 +234,10 @@ public final class AgentsRoom {
     };
   }
 
-  /** Gets documents from where calls may go; waits, and throws {@link Refusing}. */
+  /**
+   * Returns a function that downloads documents, subject to the egress rules. The function blocks
+   * and throws {@link Refusing} on failure.
+   */
   public static Function<URI, byte[]> fetcher(AgentsSettings settings) {
     return address -> {
       try (Wire wire =
@@ -242,14 +250,16 @@ public final class AgentsRoom {
             .toArray();
       } catch (Setback e) {
         throw Refusing.invalid(
-            e.outcome() instanceof Outcome.Failed no ? no.detail() : "no answer came");
+            e.outcome() instanceof Outcome.Failed no
+                ? no.detail()
+                : "No response was received for the document.");
       }
     };
   }
 
   /**
-   * Tells receivers the states of A2A tasks, where calls may go; waits, and says whether it was
-   * taken.
+   * Returns a function that sends A2A push notifications, subject to the egress rules. The function
+   * blocks and returns whether the receiver accepted the notification.
    */
   public static BiPredicate<Pushes.Push, String> pusher(AgentsSettings settings) {
     return (push, state) -> {

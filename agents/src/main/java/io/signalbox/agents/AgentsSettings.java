@@ -14,7 +14,7 @@ import io.signalbox.agents.session.SessionSettings;
 import io.signalbox.protocol.memory.Meaning;
 import java.util.Optional;
 
-/** All that the room is told at boot; each part checks itself. */
+/** The settings of the agents module, read at startup. Each part validates itself. */
 public record AgentsSettings(
     SessionSettings sessions,
     ModelsSettings models,
@@ -25,7 +25,7 @@ public record AgentsSettings(
     GuardSettings guard,
     Meaning meaning) {
   /**
-   * Reads {@code signalbox.agents} of the whole configuration.
+   * Reads {@code signalbox.agents} from the root configuration.
    *
    * @param gateway the gateway's own database, for tools that may read it
    */

@@ -1,4 +1,4 @@
-/** Agents and every hand that reaches outside; {@link AgentsRoom} opens the room. */
+/** Agent sessions and the executors of all outbound calls. {@link AgentsRoom} starts the module. */
 @NullMarked
 package io.signalbox.agents;
 

@@ -4,18 +4,18 @@ import io.signalbox.bench.kit.Options;
 import java.io.IOException;
 import java.util.Set;
 
-/** One benchmark. */
+/** A benchmark that can be run from the command line. */
 public interface Bench {
-  /** Names of the options it takes beside {@code quick} and {@code json}. */
+  /** Returns the names of its options other than {@code quick} and {@code json}. */
   default Set<String> options() {
     return Set.of();
   }
 
-  /** Names of those it takes without a value. */
+  /** Returns the names of its options that take no value. */
   default Set<String> flags() {
     return Set.of();
   }
 
-  /** Measures, prints what it found and answers with the exit code. */
+  /** Runs the benchmark, prints the results and returns the exit code. */
   int run(Options options) throws IOException, InterruptedException;
 }

@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The benchmarks' entry: {@code NAME [--quick] [--json]}; exit 0, 2 for wrong usage, else 1. */
+/**
+ * The entry point of the benchmarks: {@code NAME [--quick] [--json]}. It exits with 0 on success, 2
+ * for a usage error and 1 for any other failure.
+ */
 public final class Main {
   private static final Map<String, Bench> BENCHES =
       new TreeMap<>(
@@ -52,7 +55,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws InterruptedException {
-    // the benchmark's own log; servers are processes of their own and have theirs
+    // This configures the benchmark's log only. The servers are separate processes.
     System.setProperty("logback.configurationFile", "bench-log.xml");
     System.exit(run(arguments));
   }
@@ -63,7 +66,7 @@ public final class Main {
       System.err.println(
           "signalbox: bench takes one of "
               + String.join(", ", BENCHES.keySet())
-              + ", then --quick, --json and options of its own");
+              + ", followed by --quick, --json and the benchmark's own options.");
       return 2;
     }
     try {
@@ -74,7 +77,7 @@ public final class Main {
       return 2;
     } catch (IOException e) {
       System.err.println(
-          "signalbox: bench " + Arrays.toString(arguments) + " broke off: " + e.getMessage());
+          "signalbox: bench " + Arrays.toString(arguments) + " failed: " + e.getMessage());
       e.printStackTrace(System.err);
       return 1;
     }

@@ -1,4 +1,4 @@
-/** Benchmarks: speed, memory and faults, measured from outside the server. */
+/** Benchmarks of speed, memory use and fault tolerance, measured from outside the server. */
 @NullMarked
 package io.signalbox.bench;
 

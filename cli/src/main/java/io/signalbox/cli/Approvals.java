@@ -7,24 +7,32 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists questions to people, or shows one with all that is asked. */
+/** The {@code approvals} command, which lists approval requests or shows one in full. */
 @CommandLine.Command(
     name = "approvals",
-    description = "List what waits for a person's decision, or show one with its arguments.")
+    description = "List approval requests, or show one with its arguments.")
 final class Approvals extends Command {
-  @Parameters(index = "0", arity = "0..1", paramLabel = "ID", description = "show this one")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The ID of the approval to show.")
   private Optional<String> id = Optional.empty();
 
   @Option(
       names = "--status",
       paramLabel = "STATUS",
-      description = "open (unless given), approved, rejected, expired, withdrawn, or all")
+      description =
+          "Filter by status: open (default), approved, rejected, expired, withdrawn or all.")
   private String status = "open";
 
-  @Option(names = "--limit", paramLabel = "N", description = "at most so many (50, at most 500)")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
   private Optional<String> limit = Optional.empty();
 
-  @Option(names = "--cursor", paramLabel = "TEXT", description = "the next page")
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
   private Optional<String> cursor = Optional.empty();
 
   @Override
@@ -46,7 +54,10 @@ final class Approvals extends Command {
       return 0;
     }
     if (page.path("items").isEmpty()) {
-      out.println(status.equals("open") ? "nothing waits for a decision" : "no approvals");
+      out.println(
+          status.equals("open")
+              ? "No approvals are waiting for a decision."
+              : "No approvals were found.");
       return 0;
     }
     Table table = new Table("APPROVAL", "STATUS", "ASKED", "EXPIRES", "ASKS", "TITLE");
@@ -63,7 +74,7 @@ final class Approvals extends Command {
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
-      out.println(Ink.DIM.on("more: --cursor " + page.path("nextCursor").asText()));
+      out.println(Ink.DIM.on("Next page: --cursor " + page.path("nextCursor").asText()));
     }
     return 0;
   }

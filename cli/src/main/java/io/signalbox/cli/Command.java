@@ -7,17 +7,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What every verb that talks to the server has: an address, a key, and a choice of output. */
+/**
+ * The base class of commands that call the server. It provides the connection options and the
+ * choice between text and JSON output.
+ */
 @CommandLine.Command(mixinStandardHelpOptions = true, version = Signalbox.VERSION)
 abstract class Command implements Callable<Integer> {
   @Mixin private Connection connection = new Connection();
 
-  @Option(names = "--json", description = "JSON for machines instead of text for people")
+  @Option(names = "--json", description = "Print JSON instead of text.")
   private boolean json;
 
   final PrintStream out = System.out;
 
-  /** Does the work; what it cannot do is a {@link Trouble}. */
+  /**
+   * Executes the command and returns the exit code. An expected failure is thrown as a {@link
+   * Trouble}.
+   */
   abstract int carryOut(Gateway gateway) throws Trouble;
 
   @Override

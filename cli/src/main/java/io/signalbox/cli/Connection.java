@@ -7,20 +7,23 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Where the server is and which key opens it: options, environment, or the local data folder. */
+/**
+ * Resolves the server URL and API key from the options, the environment or the local data
+ * directory, in that order.
+ */
 public final class Connection {
   private static final String USUAL = "http://127.0.0.1:7420";
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "the server; else SIGNALBOX_URL, else the local one")
+      description = "The server URL. Defaults to SIGNALBOX_URL, then to the local server.")
   private Optional<String> url = Optional.empty();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "data folder of the local server; else SIGNALBOX_DATA")
+      description = "The data directory of the local server. Defaults to SIGNALBOX_DATA.")
   private Optional<Path> data = Optional.empty();
 
   Gateway open() throws Trouble {
@@ -28,13 +31,13 @@ public final class Connection {
     try {
       URI uri = URI.create(address);
       if (uri.getHost() == null) {
-        throw new IllegalArgumentException("it has no host");
+        throw new IllegalArgumentException("The URL has no host.");
       }
       return new Gateway(uri, key());
     } catch (IllegalArgumentException e) {
       throw Trouble.here(
-          address + " is not the address of a server: " + e.getMessage(),
-          "give one such as " + USUAL);
+          "\"" + address + "\" is not a valid server URL: " + e.getMessage(),
+          "Use a URL such as " + USUAL + ".");
     }
   }
 
@@ -49,7 +52,7 @@ public final class Connection {
         .orElseGet(() -> home().resolve(".signalbox"));
   }
 
-  /** The folder of the launcher. */
+  /** Returns the directory that contains the launcher. */
   public static Path home() {
     return Path.of(System.getProperty("signalbox.home", "."));
   }

@@ -7,9 +7,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A person's yes or no. */
+/**
+ * The base class of the {@code approve} and {@code reject} commands, which submit a decision on an
+ * approval request.
+ */
 abstract class Decision extends Command {
-  @CommandLine.Command(name = "approve", description = "Say yes to what waits for a decision.")
+  @CommandLine.Command(name = "approve", description = "Approve a pending approval request.")
   static final class Approve extends Decision {
     @Override
     String word() {
@@ -17,7 +20,7 @@ abstract class Decision extends Command {
     }
   }
 
-  @CommandLine.Command(name = "reject", description = "Say no to what waits for a decision.")
+  @CommandLine.Command(name = "reject", description = "Reject a pending approval request.")
   static final class Reject extends Decision {
     @Override
     String word() {
@@ -25,10 +28,13 @@ abstract class Decision extends Command {
     }
   }
 
-  @Parameters(index = "0", paramLabel = "ID", description = "the approval's id")
+  @Parameters(index = "0", paramLabel = "ID", description = "The approval ID.")
   private String id = "";
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "why; is kept")
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "The reason for the decision, which is stored with it.")
   private Optional<String> reason = Optional.empty();
 
   abstract String word();

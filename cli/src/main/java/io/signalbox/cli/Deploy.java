@@ -9,12 +9,18 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
-/** Deploys definitions; which kind each file holds is seen from what is in it. */
+/**
+ * The {@code deploy} command, which deploys definition files. It infers the kind of each definition
+ * from the file's content.
+ */
 @CommandLine.Command(
     name = "deploy",
     description = "Deploy workflows (YAML or JSON), agents, crews, knowledge and tools (JSON).")
 final class Deploy extends Command {
-  @Parameters(arity = "1..*", paramLabel = "FILE", description = "definitions; - is standard input")
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "The definition files. Use - for standard input.")
   private List<String> files = List.of();
 
   @Override
@@ -44,7 +50,7 @@ final class Deploy extends Command {
     return first.isPresent() ? 1 : 0;
   }
 
-  /** Sends one definition to where it belongs. */
+  /** Sends one definition to the endpoint for its kind. */
   static JsonNode deploy(Gateway gateway, String text, String file) throws Trouble {
     if (!text.stripLeading().startsWith("{")) {
       return gateway.post("/v1/workflows", "application/yaml", text);
@@ -68,8 +74,9 @@ final class Deploy extends Command {
     }
     throw Trouble.here(
         file
-            + " is neither a workflow (document), an agent (model), a crew (members) nor a tool (kind)",
-        "see examples/ for one of each");
+            + " is neither a workflow (field \"document\"), an agent (\"model\"), a crew"
+            + " (\"members\"), a knowledge base (\"folders\" or \"urls\") nor a tool (\"kind\").",
+        "See the examples/ directory for sample definitions.");
   }
 
   private static String line(JsonNode kept) {
@@ -84,13 +91,16 @@ final class Deploy extends Command {
         + taken(it);
   }
 
-  /** Whoever deploys an older version once more might think that it is taken again. */
+  /**
+   * Names the version that runs use by default, because redeploying an older version does not make
+   * it the default again.
+   */
   private static String taken(JsonNode kept) {
     String latest = kept.path("latest").asText("");
     return latest.isEmpty()
         ? ""
         : latest.equals(kept.path("version").asText())
-            ? "  taken by runs that name no version"
-            : "  runs that name no version take " + latest;
+            ? "  used by runs that specify no version"
+            : "  runs that specify no version use " + latest;
   }
 }

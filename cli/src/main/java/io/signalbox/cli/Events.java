@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
-/** Publishes CloudEvents. */
+/** The {@code events} command, which publishes CloudEvents. */
 @CommandLine.Command(
     name = "events",
-    description = "Publish CloudEvents from a file: one (an object) or a batch (an array).")
+    description =
+        "Publish CloudEvents from a file that holds one event (an object) or a batch (an array).")
 final class Events extends Command {
-  @Parameters(index = "0", paramLabel = "FILE", description = "JSON; - is standard input")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The JSON file. Use - for standard input.")
   private String file = "";
 
   @Override
@@ -22,11 +26,11 @@ final class Events extends Command {
       show(answer);
     } else {
       out.println(
-          "accepted "
+          "Events accepted: "
               + answer.path("accepted").asText()
-              + ", of which "
+              + " ("
               + answer.path("fresh").asText()
-              + " not seen before");
+              + " new).");
     }
     return 0;
   }

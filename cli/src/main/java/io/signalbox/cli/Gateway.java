@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The server, asked over HTTP. Every question has a time limit; a refusal is a {@link Trouble}. */
+/**
+ * The HTTP client that the CLI uses to call the server. Every request except an event stream has a
+ * timeout, and an error response is thrown as a {@link Trouble}.
+ */
 public final class Gateway implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String JSON = "application/json";
@@ -39,7 +42,7 @@ public final class Gateway implements AutoCloseable {
     return post(path, JSON, body.toString());
   }
 
-  /** Sent with a fresh idempotency key. */
+  /** Sends a POST request with a new idempotency key. */
   public JsonNode post(String path, String type, String body) throws Trouble {
     return ask(
         request(path)
@@ -55,7 +58,7 @@ public final class Gateway implements AutoCloseable {
         "PUT " + path);
   }
 
-  /** The lines of a stream of Server-Sent Events after the given number, until it ends. */
+  /** Returns the lines of a Server-Sent Events stream, starting after the given sequence number. */
   Stream<String> stream(String path, long after) throws Trouble, IOException {
     HttpRequest request =
         request(path)
@@ -78,7 +81,7 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Whether the server says that it is ready. */
+  /** Returns whether the server's readiness check succeeds. */
   public boolean ready() {
     HttpRequest request =
         HttpRequest.newBuilder(base.resolve("/health/ready"))
@@ -113,14 +116,15 @@ public final class Gateway implements AutoCloseable {
       throw unreachable();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Trouble.here("interrupted while waiting for the server", "try again");
+      throw Trouble.here(
+          "The command was interrupted while it waited for the server.", "Try again.");
     }
   }
 
   Trouble unreachable() {
     return Trouble.here(
-        "no server answers at " + base,
-        "start one with `signalbox start`, or set SIGNALBOX_URL to where it is");
+        "No server is reachable at " + base + ".",
+        "Start a server with `signalbox start`, or set SIGNALBOX_URL to the URL of a running one.");
   }
 
   @Override

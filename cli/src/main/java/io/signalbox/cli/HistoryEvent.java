@@ -2,9 +2,9 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** One event of a run's history. */
+/** An event in a run's history, as the API returns it. */
 public record HistoryEvent(long seq, String time, String type, String task, JsonNode data) {
-  /** Reads the event from the API's JSON. */
+  /** Parses the event from the API's JSON. */
   public static HistoryEvent of(JsonNode node) {
     return new HistoryEvent(
         node.path("seq").asLong(),
@@ -14,7 +14,7 @@ public record HistoryEvent(long seq, String time, String type, String task, Json
         node.path("data"));
   }
 
-  /** Whether the run is over with this; a faulted one may be retried, but not by itself. */
+  /** Returns whether this event ends the run. A faulted run can be retried, but only on request. */
   public boolean ends() {
     return switch (type) {
       case "workflow.completed", "workflow.faulted", "workflow.cancelled" -> true;

@@ -3,13 +3,16 @@ package io.signalbox.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 
-/** A history event as one readable line. */
+/** Formats a history event as one line of text. */
 public final class HistoryLine {
   private static final int MOST = 120;
 
   private HistoryLine() {}
 
-  /** Whether people care: what is created starts in the same moment. */
+  /**
+   * Returns whether the event is shown in text output. Task creation is hidden because the task
+   * starts at the same moment.
+   */
   public static boolean worthShowing(HistoryEvent event) {
     return !event.type().equals("task.created");
   }
@@ -36,7 +39,7 @@ public final class HistoryLine {
     };
   }
 
-  /** What an event says beyond its type and task. */
+  /** Returns the event's details other than its type and task. */
   public static String said(HistoryEvent event) {
     JsonNode data = event.data();
     String said =
@@ -44,7 +47,7 @@ public final class HistoryLine {
           case "workflow.started" -> "by " + data.path("startedBy").asText();
           case "workflow.faulted", "task.faulted", "error.caught" -> error(data.path("error"));
           case "retry.scheduled" ->
-              "try again at "
+              "retry at "
                   + Words.clock(data.path("at").asText())
                   + ": "
                   + error(data.path("error"));
@@ -53,16 +56,16 @@ public final class HistoryLine {
               data.path("tool").asText() + ", allowed by " + data.path("rule").asText();
           case "tool.refused" -> data.path("tool").asText() + ": " + data.path("why").asText();
           case "tool.unknown" -> data.has("outcome") ? settled(data) : doubted(data);
-          case "tool.probed" -> "looking for our marker, key " + key(data);
+          case "tool.probed" -> "checking whether the call took effect, key " + key(data);
           case "tool.returned", "tool.failed" -> settled(data);
           case "tool.resolved" -> data.path("outcome").asText() + " by " + data.path("by").asText();
           case "approval.requested" ->
               data.path("title").asText()
-                  + " (asks "
+                  + " (approvers: "
                   + String.join(", ", Words.texts(data.path("approvers")))
                   + ")";
           case "approval.escalated" ->
-              "now also " + String.join(", ", Words.texts(data.path("to")));
+              "escalated to " + String.join(", ", Words.texts(data.path("to")));
           case "approval.decided" -> vote(data.path("vote"));
           case "wait.started" -> "until " + Words.clock(data.path("until").asText());
           case "event.received", "event.emitted" -> data.at("/event/type").asText();
@@ -79,7 +82,10 @@ public final class HistoryLine {
         + key(data);
   }
 
-  /** A key is the run's id and a number; the run is known. */
+  /**
+   * Shortens an idempotency key to its number. The rest of the key is the run ID, which the reader
+   * already knows.
+   */
   private static String key(JsonNode data) {
     String key = data.path("key").asText();
     return "…" + key.substring(Math.max(0, key.lastIndexOf('-')));

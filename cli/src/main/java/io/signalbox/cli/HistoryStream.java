@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A run's history from its beginning to its end; goes on where it was after the server was away.
+ * Streams a run's history from start to end. After a lost connection it reconnects and resumes
+ * after the last event received.
  */
 public final class HistoryStream {
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -19,14 +20,17 @@ public final class HistoryStream {
   private long last;
   private boolean ended;
 
-  /** {@code patience}: how long the server may be away at a time. */
+  /**
+   * Creates a reader. {@code patience} is the longest time for which the server may be continuously
+   * unreachable.
+   */
   public HistoryStream(Gateway gateway, String run, Duration patience) {
     this.gateway = gateway;
     this.run = run;
     this.patience = patience;
   }
 
-  /** Hands over every event once, in order, and returns when the run has ended. */
+  /** Passes every event to the consumer once, in order, and returns when the run has ended. */
   public void follow(Consumer<HistoryEvent> reader) throws Trouble {
     long lost = System.nanoTime();
     while (!ended) {
@@ -51,7 +55,7 @@ public final class HistoryStream {
     }
   }
 
-  /** A stream that was closed in good order: has the run ended, or only the server stopped? */
+  /** Checks the run's status, because a stream also closes normally when the server shuts down. */
   private boolean over() throws Trouble {
     return switch (gateway.get("/v1/runs/" + run).path("status").asText()) {
       case "completed", "faulted", "cancelled" -> true;

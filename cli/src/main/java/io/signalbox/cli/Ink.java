@@ -1,6 +1,6 @@
 package io.signalbox.cli;
 
-/** Colours, on a terminal that wants them; elsewhere the plain text. */
+/** ANSI text styles. They apply only on a terminal and only if {@code NO_COLOR} is not set. */
 public enum Ink {
   BOLD("1"),
   DIM("2"),
@@ -25,7 +25,7 @@ public enum Ink {
     return ON && !text.isEmpty() ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
   }
 
-  /** The colour of a run's or an approval's status. */
+  /** Returns the color for the status of a run or an approval. */
   static Ink ofStatus(String status) {
     return switch (status) {
       case "completed", "approved", "up" -> GREEN;

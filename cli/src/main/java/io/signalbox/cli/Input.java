@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** What a person gives to read: a file, standard input ({@code -}), or JSON on the spot. */
+/** Reads command input from a file, from standard input ({@code -}) or from inline JSON. */
 final class Input {
   private Input() {}
 
@@ -17,20 +17,22 @@ final class Input {
           ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
           : Files.readString(Path.of(name));
     } catch (NoSuchFileException e) {
-      throw Trouble.here("there is no file " + name, "check the path");
+      throw Trouble.here("File \"" + name + "\" does not exist.", "Check the path.");
     } catch (IOException e) {
-      throw Trouble.here("cannot read " + name + ": " + e.getMessage(), "check the file");
+      throw Trouble.here(
+          "Cannot read \"" + name + "\": " + e.getMessage(),
+          "Check that the file is readable UTF-8 text.");
     }
   }
 
-  /** JSON itself, {@code @FILE}, or {@code -}. */
+  /** Parses an argument that is inline JSON, {@code @FILE} or {@code -}. */
   static JsonNode json(String given) throws Trouble {
     if (given.equals("-")) {
-      return Json.parse(file("-"), "standard input");
+      return Json.parse(file("-"), "Standard input");
     }
     if (given.startsWith("@")) {
       return Json.parse(file(given.substring(1)), given.substring(1));
     }
-    return Json.parse(given, "the input");
+    return Json.parse(given, "The input");
   }
 }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 
-/** Reading and writing JSON with one mapper. */
+/** Reads and writes JSON for the CLI with one shared mapper. */
 public final class Json {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -24,7 +24,7 @@ public final class Json {
     return MAPPER.createObjectNode();
   }
 
-  /** The value, or a missing node where the text is not JSON. */
+  /** Parses the text, or returns a missing node if it is not JSON. */
   public static JsonNode lenient(String text) {
     try {
       return text.isBlank() ? MissingNode.getInstance() : MAPPER.readTree(text);
@@ -33,7 +33,7 @@ public final class Json {
     }
   }
 
-  /** The value; {@code source} says in an error where the text came from. */
+  /** Parses the text. {@code source} names the origin of the text in the error message. */
   public static JsonNode parse(String text, String source) throws Trouble {
     try {
       return MAPPER.readTree(text);
@@ -42,7 +42,8 @@ public final class Json {
       String place =
           at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
       throw Trouble.here(
-          source + " is not JSON" + place + ": " + e.getOriginalMessage(), "mend it and try again");
+          source + " is not JSON" + place + ": " + e.getOriginalMessage(),
+          "Fix the JSON and try again.");
     }
   }
 

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** The command line's entry: exit 0 on success, 2 for wrong usage, 1 otherwise. */
+/** The CLI's entry point. The exit code is 0 on success, 2 for a usage error and 1 otherwise. */
 public final class Main {
   private Main() {}
 
@@ -14,18 +14,19 @@ public final class Main {
 
   static int run(String... args) {
     return new CommandLine(new Signalbox())
-        .setExpandAtFiles(false) // @FILE is a run's input, read as it is
+        .setExpandAtFiles(
+            false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
         .setExecutionExceptionHandler((failure, _, _) -> told(failure))
         .execute(args);
   }
 
-  /** Says on standard error what went wrong, where, and what to do. */
+  /** Prints the error, its locations and the remedy to standard error. */
   static void tell(Trouble trouble) {
     PrintStream err = System.err;
     err.println(Ink.RED.on("signalbox: ") + trouble.what());
     trouble.places().forEach(place -> err.println("  at " + place));
-    err.println("  what to do: " + trouble.advice());
+    err.println("  hint: " + trouble.advice());
   }
 
   private static int told(Exception failure) {
@@ -33,7 +34,8 @@ public final class Main {
     if (failure instanceof Trouble trouble) {
       tell(trouble);
     } else {
-      err.println(Ink.RED.on("signalbox: ") + "a bug in the command line: " + failure);
+      err.println(
+          Ink.RED.on("signalbox: ") + "The CLI failed unexpectedly. This is a bug: " + failure);
       failure.printStackTrace(err);
     }
     return 1;

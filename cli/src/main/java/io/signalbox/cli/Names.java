@@ -3,11 +3,11 @@ package io.signalbox.cli;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Names given by people, on their way into an address. */
+/** Encodes user-supplied names for use in URL paths. */
 final class Names {
   private Names() {}
 
-  /** As one segment of a path. */
+  /** Encodes the name as one path segment. */
   static String segment(String name) {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }

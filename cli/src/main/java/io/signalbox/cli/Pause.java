@@ -3,11 +3,11 @@ package io.signalbox.cli;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A rest between two looks at something outside this process. */
+/** Waits between two polls of an external process. */
 public final class Pause {
   private Pause() {}
 
-  /** Returns early when the thread is interrupted. */
+  /** Sleeps for the duration. Returns early if the thread is interrupted. */
   public static void of(Duration time) {
     long until = System.nanoTime() + time.toNanos();
     long left = time.toNanos();

@@ -4,7 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** The query of an address, built up part by part. */
+/** An immutable URL query string that is built one parameter at a time. */
 record Query(String text) {
   static Query none() {
     return new Query("");

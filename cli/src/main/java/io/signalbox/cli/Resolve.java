@@ -9,27 +9,39 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says what became of a call whose outcome nobody knows. */
+/** The {@code resolve} command, which reports the result of a call whose outcome is unknown. */
 @CommandLine.Command(
     name = "resolve",
-    description = "Say what became of a call of unknown outcome, so that its run goes on.")
+    description = "Resolve a call with an unknown outcome so that its run can continue.")
 final class Resolve extends Command {
-  @Parameters(index = "0", paramLabel = "RUN", description = "the run that waits for it")
+  @Parameters(index = "0", paramLabel = "RUN", description = "The ID of the waiting run.")
   private String run = "";
 
   @Parameters(
       index = "1",
       paramLabel = "OUTCOME",
-      description = "succeeded, failed, or retry: it did not happen and is to be sent again")
+      description =
+          "One of succeeded, failed or retry. Use retry if the call had no effect and must be sent"
+              + " again.")
   private String outcome = "";
 
-  @Option(names = "--reason", required = true, paramLabel = "TEXT", description = "how you know")
+  @Option(
+      names = "--reason",
+      required = true,
+      paramLabel = "TEXT",
+      description = "How you determined the outcome.")
   private String reason = "";
 
-  @Option(names = "--call", paramLabel = "KEY", description = "which call, where several wait")
+  @Option(
+      names = "--call",
+      paramLabel = "KEY",
+      description = "The call to resolve, if the run is waiting for several.")
   private Optional<String> call = Optional.empty();
 
-  @Option(names = "--result", paramLabel = "JSON", description = "what it gave; JSON, @FILE or -")
+  @Option(
+      names = "--result",
+      paramLabel = "JSON",
+      description = "The call's result, as JSON, @FILE or - for standard input.")
   private Optional<String> result = Optional.empty();
 
   @Override
@@ -65,9 +77,12 @@ final class Resolve extends Command {
     }
     throw Trouble.here(
         unknown.isEmpty()
-            ? "the run waits for no such outcome"
-            : "the run waits for the outcome of several calls: "
-                + String.join(", ", unknown.stream().map(it -> it.path("id").asText()).toList()),
-        unknown.isEmpty() ? "look at it with `signalbox runs " + run + "`" : "name one by --call");
+            ? "The run is not waiting for the outcome of a matching call."
+            : "The run is waiting for the outcome of several calls: "
+                + String.join(", ", unknown.stream().map(it -> it.path("id").asText()).toList())
+                + ".",
+        unknown.isEmpty()
+            ? "Inspect the run with `signalbox runs " + run + "`."
+            : "Select one with --call.");
   }
 }

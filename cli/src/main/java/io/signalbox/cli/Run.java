@@ -8,22 +8,33 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Starts a run. */
+/** The {@code run} command, which starts a workflow run. */
 @CommandLine.Command(name = "run", description = "Start a run of a workflow.")
 final class Run extends Command {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "[NAMESPACE/]NAME[:VERSION]; the namespace is `default` where not given")
+      description =
+          "The workflow, as [NAMESPACE/]NAME[:VERSION]. The namespace defaults to `default`.")
   private String name = "";
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "INPUT", description = "JSON, @FILE or -")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "INPUT",
+      description = "The input, as JSON, @FILE or - for standard input.")
   private Optional<String> input = Optional.empty();
 
-  @Option(names = "--id", paramLabel = "ID", description = "the run's id; used before: refused")
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "The run ID. An ID that is already in use is rejected.")
   private Optional<String> id = Optional.empty();
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "a label; may be repeated")
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "A label for the run. This option may be repeated.")
   private Map<String, String> labels = Map.of();
 
   @Option(
@@ -31,10 +42,10 @@ final class Run extends Command {
       arity = "0..1",
       paramLabel = "PT30S",
       fallbackValue = "PT30S",
-      description = "wait until it ends or waits on something outside")
+      description = "Wait up to this long for the run to end or to block on an external event.")
   private Optional<String> wait = Optional.empty();
 
-  @Option(names = "--watch", description = "follow its history")
+  @Option(names = "--watch", description = "Follow the run's history.")
   private boolean watch;
 
   @Override

@@ -7,25 +7,32 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists runs, or shows one. */
+/** The {@code runs} command, which lists runs or shows one. */
 @CommandLine.Command(name = "runs", description = "List runs, newest first, or show one.")
 final class Runs extends Command {
-  @Parameters(index = "0", arity = "0..1", paramLabel = "RUN", description = "show this one")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "RUN",
+      description = "The ID of the run to show.")
   private Optional<String> run = Optional.empty();
 
-  @Option(names = "--status", paramLabel = "STATUS", description = "only runs of this status")
+  @Option(names = "--status", paramLabel = "STATUS", description = "Filter by status.")
   private Optional<String> status = Optional.empty();
 
-  @Option(names = "--workflow", paramLabel = "NAME", description = "only runs of this workflow")
+  @Option(names = "--workflow", paramLabel = "NAME", description = "Filter by workflow.")
   private Optional<String> workflow = Optional.empty();
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "only runs with this label")
+  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Filter by label.")
   private Optional<String> label = Optional.empty();
 
-  @Option(names = "--limit", paramLabel = "N", description = "at most so many (50, at most 500)")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
   private Optional<String> limit = Optional.empty();
 
-  @Option(names = "--cursor", paramLabel = "TEXT", description = "the next page")
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
   private Optional<String> cursor = Optional.empty();
 
   @Override
@@ -57,7 +64,7 @@ final class Runs extends Command {
 
   private void list(JsonNode page) {
     if (page.path("items").isEmpty()) {
-      out.println("no runs");
+      out.println("No runs were found.");
       return;
     }
     Table table = new Table("RUN", "WORKFLOW", "STATUS", "STARTED", "TOOK", "WAITS FOR");
@@ -73,11 +80,11 @@ final class Runs extends Command {
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
-      out.println(Ink.DIM.on("more: --cursor " + page.path("nextCursor").asText()));
+      out.println(Ink.DIM.on("Next page: --cursor " + page.path("nextCursor").asText()));
     }
   }
 
-  /** One run in full. */
+  /** Prints the details of one run. */
   static void print(JsonNode run, PrintStream out) {
     String state = run.path("status").asText();
     out.println(

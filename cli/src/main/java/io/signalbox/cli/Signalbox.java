@@ -6,12 +6,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The root of all verbs. */
+/** The root command, which lists all subcommands. */
 @Command(
     name = "signalbox",
     mixinStandardHelpOptions = true,
     version = Signalbox.VERSION,
-    description = "An agent gateway: durable workflows, governed agents.",
+    description = "An agent gateway for durable workflows and governed agents.",
     subcommands = {
       Deploy.class,
       Run.class,
@@ -33,6 +33,6 @@ final class Signalbox implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do");
+    throw new ParameterException(spec.commandLine(), "Specify a command.");
   }
 }

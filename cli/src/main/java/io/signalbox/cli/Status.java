@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Tells whether the local server runs, and how it is. */
-@CommandLine.Command(name = "status", description = "The local server: its processes and health.")
+/** The {@code status} command, which reports whether the local server is running and ready. */
+@CommandLine.Command(
+    name = "status",
+    description = "Show the processes and health of the local server.")
 final class Status extends Command {
   @Override
   int carryOut(Gateway gateway) throws Trouble {
@@ -39,8 +41,9 @@ final class Status extends Command {
     if (!ready) {
       throw running.isEmpty()
           ? Trouble.here(
-              "no server runs on " + connection().folder(), "start it: `signalbox start`")
-          : Trouble.here("the server runs but is not ready", "see `signalbox logs`");
+              "No server is running with the data directory " + connection().folder() + ".",
+              "Start it with `signalbox start`.")
+          : Trouble.here("The server is running but is not ready.", "See `signalbox logs`.");
     }
     return 0;
   }
@@ -53,7 +56,7 @@ final class Status extends Command {
     }
   }
 
-  /** The processes whose pid files lie in the folder and that are still there. */
+  /** Returns the IDs of the live processes that have a pid file in the directory. */
   private static List<Long> running(Path folder) {
     List<Long> pids = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {

@@ -4,9 +4,9 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows in columns that are as wide as they need to be. */
+/** A text table whose columns are sized to fit their content. */
 public final class Table {
-  /** A text and its colour. */
+  /** The text and style of one cell. */
   public record Cell(String text, Ink ink) {
     public static Cell of(String text) {
       return new Cell(text, Ink.PLAIN);

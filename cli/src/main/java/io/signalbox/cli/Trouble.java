@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something that went wrong, told so that the reader knows what, where, and what to do. */
+/**
+ * An expected CLI failure. It carries a description, the locations of any validation errors, and a
+ * remedy.
+ */
 public final class Trouble extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -19,31 +22,35 @@ public final class Trouble extends Exception {
     this.advice = advice;
   }
 
-  /** A trouble on this side. */
+  /** Creates an exception for a failure that did not come from a server response. */
   public static Trouble here(String what, String advice) {
     return new Trouble(0, what, List.of(), advice);
   }
 
-  /** What the server's problem document says; {@code body} may be anything. */
+  /**
+   * Creates an exception from the server's problem document. {@code body} may be any JSON value.
+   */
   static Trouble answered(int status, JsonNode body, String asked) {
-    String title = body.path("title").asText("The server answered " + status);
+    String title = body.path("title").asText("The server returned HTTP " + status);
     String detail = body.path("detail").asText("");
     List<String> places = new ArrayList<>();
     for (JsonNode error : body.path("errors")) {
       String pointer = error.path("pointer").asText();
       places.add(
-          (pointer.isEmpty() ? "(all of it)" : pointer) + "  " + error.path("message").asText());
+          (pointer.isEmpty() ? "(whole document)" : pointer)
+              + "  "
+              + error.path("message").asText());
     }
     String what = detail.isEmpty() ? title : title + ": " + detail;
     return new Trouble(status, what + " (" + status + ", " + asked + ")", places, advice(status));
   }
 
-  /** The same, naming the file that it is about. */
+  /** Returns a copy whose message names the file that caused the failure. */
   Trouble in(String file) {
     return new Trouble(status, file + ": " + what(), places, advice);
   }
 
-  /** The HTTP status, or 0 where no server answered. */
+  /** Returns the HTTP status, or 0 if there was no response. */
   public int status() {
     return status;
   }
@@ -63,14 +70,16 @@ public final class Trouble extends Exception {
   private static String advice(int status) {
     return switch (status) {
       case 401 ->
-          "give a valid key: SIGNALBOX_KEY=..., or --data with the folder that holds admin.key";
-      case 403 -> "use a key whose owner has the role that this needs";
-      case 404 -> "check the name; `signalbox runs` and `signalbox approvals` list what is there";
-      case 409 -> "look at its present state; it has moved on";
-      case 400, 422 -> "mend what is named above and send it again";
-      case 413 -> "send less at once";
-      case 429, 503 -> "try again in a moment";
-      default -> "see the server's log: `signalbox logs`";
+          "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"
+              + " admin.key.";
+      case 403 -> "Use an API key whose owner has the required role.";
+      case 404 ->
+          "Check the name. `signalbox runs` and `signalbox approvals` list the existing IDs.";
+      case 409 -> "Check the current state of the resource, which conflicts with this request.";
+      case 400, 422 -> "Fix the errors listed above and send the request again.";
+      case 413 -> "Send a smaller request.";
+      case 429, 503 -> "Try again in a moment.";
+      default -> "See the server log with `signalbox logs`.";
     };
   }
 }

@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
-/** Follows a run's history live until it ends. */
+/** The {@code watch} command, which follows a run's history until the run ends. */
 @CommandLine.Command(
     name = "watch",
-    description = "Follow a run from its beginning to its end. With --json one event a line.")
+    description = "Follow a run from start to end. With --json, print one event per line.")
 final class Watch extends Command {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  @Parameters(index = "0", paramLabel = "RUN", description = "the run's id")
+  @Parameters(index = "0", paramLabel = "RUN", description = "The run ID.")
   private String run = "";
 
   @Override

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
-/** Says why a run is as it is. */
+/** The {@code why} command, which prints the diagnosis of a run. */
 @CommandLine.Command(
     name = "why",
-    description = "Say why a run failed or what it waits for, and what to do next.")
+    description = "Explain why a run failed or is waiting, and suggest the next step.")
 final class Why extends Command {
-  @Parameters(index = "0", paramLabel = "RUN", description = "the run")
+  @Parameters(index = "0", paramLabel = "RUN", description = "The run ID.")
   private String run = "";
 
   @Override
@@ -21,10 +21,10 @@ final class Why extends Command {
     }
     String first =
         switch (found.path("state").asText()) {
-          case "failed" -> "It failed.";
-          case "waiting" -> "It waits.";
-          case "stuck" -> "It cannot go on by itself.";
-          default -> "All is well.";
+          case "failed" -> "The run failed.";
+          case "waiting" -> "The run is waiting.";
+          case "stuck" -> "The run cannot continue without intervention.";
+          default -> "The run is healthy.";
         };
     out.println(Ink.BOLD.on(first));
     JsonNode causes = found.path("causes");
@@ -32,19 +32,22 @@ final class Why extends Command {
       JsonNode it = causes.get(i);
       String where = it.path("task").asText();
       out.println(
-          (i == 0 ? "" : "also possible: ")
+          (i == 0 ? "" : "Also possible: ")
               + it.path("why").asText()
               + (where.isEmpty() ? "" : Ink.DIM.on("  at " + where)));
     }
     for (JsonNode it : found.path("differs")) {
       out.println(
-          "Other than in the last good run: %s was %s and is %s."
+          "Changed since the last successful run: %s was %s and is now %s."
               .formatted(
                   it.path("what").asText(), it.path("then").asText(), it.path("now").asText()));
     }
     long alike = found.at("/alike/count").asLong();
     if (alike > 0) {
-      out.println(alike == 1 ? "One other run failed alike." : alike + " other runs failed alike.");
+      out.println(
+          alike == 1
+              ? "One other run failed in the same way."
+              : alike + " other runs failed in the same way.");
     }
     out.println(Ink.BOLD.on("Next: ") + found.path("next").asText());
     return 0;

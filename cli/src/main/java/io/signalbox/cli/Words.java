@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Values as people read them. */
+/** Formats values for display in the terminal. */
 public final class Words {
   private static final DateTimeFormatter CLOCK =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
@@ -19,7 +19,9 @@ public final class Words {
 
   private Words() {}
 
-  /** {@code 14:03:22.118}; a time that cannot be read stays as it is. */
+  /**
+   * Formats an instant like {@code 14:03:22.118}. Text that cannot be parsed is returned unchanged.
+   */
   public static String clock(String time) {
     return formatted(CLOCK, time);
   }
@@ -28,7 +30,7 @@ public final class Words {
     return formatted(MINUTE, time);
   }
 
-  /** {@code 1.2 s}, {@code 3 min}, {@code 2 h}. */
+  /** Formats the time between two instants like {@code 1.2 s}, {@code 3 min} or {@code 2 h}. */
   static String between(String from, String to) {
     try {
       Duration time =
@@ -44,20 +46,20 @@ public final class Words {
     }
   }
 
-  /** At most so many characters, on one line. */
+  /** Collapses the text to one line and truncates it to the given length. */
   public static String shortened(String text, int most) {
     String line = text.replaceAll("\\s+", " ").strip();
     return line.length() <= most ? line : line.substring(0, most - 1) + "…";
   }
 
-  /** The texts of an array. */
+  /** Returns the elements of a JSON array as strings. */
   static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
     array.forEach(item -> texts.add(item.asText()));
     return texts;
   }
 
-  /** The name of a task: the last part of its pointer. */
+  /** Returns a task's name, which is the last segment of its JSON pointer. */
   public static String task(String pointer) {
     return pointer.substring(pointer.lastIndexOf('/') + 1);
   }

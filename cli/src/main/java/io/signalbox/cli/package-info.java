@@ -1,4 +1,6 @@
-/** The command line: a client of the HTTP API, for people and for scripts. */
+/**
+ * The command-line client of the HTTP API, with text output for people and JSON output for scripts.
+ */
 @NullMarked
 package io.signalbox.cli;
 

@@ -18,16 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key that may do everything.
+ * The API key that has all permissions.
  *
- * @param fresh made just now, so somebody should be told
- * @param generated made by the gateway for the one person at this machine, not set up by somebody
+ * @param fresh whether it was just created and should be shown to the user
+ * @param generated whether the gateway generated it for the single local user, as opposed to being
+ *     configured
  */
 record AdminKey(String text, boolean fresh, boolean generated) {
   private static final Logger log = LoggerFactory.getLogger(AdminKey.class);
   private static final int BYTES = 32;
 
-  /** The configured key, else the one kept in the data folder, else a new one kept there. */
+  /**
+   * Returns the configured key, or else the key in the data folder, or else a new key that is saved
+   * there.
+   */
   static AdminKey of(Optional<String> configured, Path data) throws IOException {
     if (configured.isPresent()) {
       retire(file(data), configured.get());
@@ -48,10 +52,10 @@ record AdminKey(String text, boolean fresh, boolean generated) {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
       Files.writeString(draft, text + "\n", StandardCharsets.UTF_8);
-      Files.createLink(file, draft); // whole or not at all, and never over another's
+      Files.createLink(file, draft); // Linking is atomic and never overwrites another node's key.
       return new AdminKey(text, true, true);
     } catch (FileAlreadyExistsException e) {
-      log.debug("another node was faster", e);
+      log.debug("Another node created the admin key first.", e);
       return kept(file);
     } finally {
       Files.deleteIfExists(draft);
@@ -59,15 +63,16 @@ record AdminKey(String text, boolean fresh, boolean generated) {
   }
 
   /**
-   * A key that another has replaced must not hold again when a node is started without that one.
+   * Deletes a replaced key, so that it does not become valid again when a node starts without the
+   * configured one.
    */
   private static void retire(Path file, String successor) throws IOException {
     try {
       if (!kept(file).text().equals(successor) && Files.deleteIfExists(file)) {
-        log.warn("the configured admin key takes the place of {}, which is deleted", file);
+        log.warn("Deleted {} because the configured admin key replaces it.", file);
       }
     } catch (NoSuchFileException _) {
-      // there was none, or another node was faster
+      // The file never existed, or another node deleted it first.
     }
   }
 
@@ -75,18 +80,18 @@ record AdminKey(String text, boolean fresh, boolean generated) {
     return data.resolve("admin.key");
   }
 
-  /** Hex SHA-256, which is all that the rooms get to see. */
+  /** Returns the hexadecimal SHA-256 of the key. The modules see only this digest. */
   String digest() {
     try {
       return HexFormat.of()
           .formatHex(
               MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 
-  /** Who holds it: only of a key made here is it known that there is one person. */
+  /** Returns the key's holder. Only a generated key is known to belong to a single person. */
   AccessActor.Administrator administrator() {
     return new AccessActor.Administrator(digest(), generated);
   }

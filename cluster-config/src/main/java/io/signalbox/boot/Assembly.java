@@ -34,7 +34,10 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** The rooms of one node and how they are joined: HTTP at once, the others with the database. */
+/**
+ * Starts and connects the modules of one node. HTTP starts immediately, and the other modules start
+ * once the database is available.
+ */
 final class Assembly implements AutoCloseable {
   private final ActorSystem<?> system;
   private final Database database;
@@ -45,13 +48,13 @@ final class Assembly implements AutoCloseable {
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
   private final CompletableFuture<HttpRoom> api = new CompletableFuture<>();
 
-  /** What the rooms are told, each by its own record. */
+  /** The settings of the modules, each in its own record. */
   record Settings(
       AdminKey adminKey, HttpSettings http, AgentsSettings agents, RuntimeSettings runtime) {
     /**
-     * Every room checks its own.
+     * Reads the settings, which each module validates itself.
      *
-     * @param gateway the database, for tools that may read it
+     * @param gateway the gateway's database, for tools that may read it
      */
     static Settings from(Config config, AdminKey adminKey, Optional<GatewayDatabase> gateway)
         throws ConfigurationFault {
@@ -76,7 +79,9 @@ final class Assembly implements AutoCloseable {
     var _ = health.ready().thenRun(() -> ready.complete(Done.getInstance()));
   }
 
-  /** Serves HTTP; until the other rooms are open, only health answers well. */
+  /**
+   * Starts serving HTTP. Until the other modules have started, only the health endpoints succeed.
+   */
   URI serve() throws IOException {
     HttpSettings http = settings.http();
     try {
@@ -95,7 +100,7 @@ final class Assembly implements AutoCloseable {
     }
   }
 
-  /** Opens the rooms that need the database. */
+  /** Starts the modules that need the database. */
   void open() throws SQLException {
     refuseStrays();
     Blobs blobs = RuntimeRoom.blobs(system, database, settings.runtime());
@@ -137,10 +142,16 @@ final class Assembly implements AutoCloseable {
     if (serves()) {
       doors.complete(doors(agents, runtime, blobs, commons));
     }
-    health.opened(runtime.views()); // last: who is told that this node is ready asks it at once
+    health.opened(
+        runtime
+            .views()); // This must come last, because clients send requests as soon as the node
+                       // reports that it is ready.
   }
 
-  /** The last node has nobody who could be told of them: its runs have stopped with it. */
+  /**
+   * Waits for calls in flight. The last node does not wait, because its runs have stopped and could
+   * not receive the results.
+   */
   private CompletionStage<Done> lastCalls(Places places) {
     return Cluster.get(system).state().members().size() > 1
         ? places.empty()
@@ -168,14 +179,18 @@ final class Assembly implements AutoCloseable {
         JournalPace.of(system)::delay);
   }
 
-  /** What has begun here goes on here by itself, where its tenant's data must not be any more. */
+  /**
+   * Refuses to start if this database has runs or schedules of a tenant whose home is another
+   * cluster. They would continue here, where the tenant's data must no longer be.
+   */
   private void refuseStrays() throws SQLException {
     List<String> strays = database.now(c -> Strays.in(c, this::elsewhere));
     if (!strays.isEmpty()) {
       throw new IllegalStateException(
-          "signalbox.http.homes: at home elsewhere, but with runs or schedules in this database: "
+          "signalbox.http.homes: These tenants have another home cluster but still have runs or"
+              + " schedules in this database: "
               + String.join(", ", strays)
-              + "; end them before the tenant moves (docs/cluster.md)");
+              + ". End them before the tenant moves (docs/cluster.md).");
     }
   }
 
@@ -187,17 +202,17 @@ final class Assembly implements AutoCloseable {
     return Cluster.get(system).selfMember().hasRole(Role.API.text());
   }
 
-  /** Is not ready any more, but serves who has not heard of it. */
+  /** Reports the node as not ready while it continues to serve requests. */
   void giveNotice() {
     var _ = api.thenAccept(HttpRoom::giveNotice);
   }
 
-  /** Takes no more requests; those under way go on. */
+  /** Stops accepting requests. Requests in progress continue. */
   void turnAway() {
     var _ = api.thenAccept(HttpRoom::turnAway);
   }
 
-  /** Ready, at least once; or never, and why. */
+  /** Completes when the node is first ready, or fails if it never can be. */
   CompletionStage<Done> ready() {
     return ready;
   }

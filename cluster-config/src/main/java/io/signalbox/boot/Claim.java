@@ -8,9 +8,9 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A node's claim to its data folder, held for as long as the process lives. */
+/** A node's lock on its data folder, which is held for the life of the process. */
 record Claim(FileLock lock) implements AutoCloseable {
-  /** Fails where another process holds the folder for the same node. */
+  /** Acquires the lock. Fails if another process holds it for the same node index. */
   static Claim of(Path data, int node) throws IOException {
     FileChannel channel =
         FileChannel.open(
@@ -31,9 +31,9 @@ record Claim(FileLock lock) implements AutoCloseable {
   }
 
   private static String inUse(Path data) {
-    return "another gateway runs on the data folder "
+    return "Another gateway runs on the data folder "
         + data
-        + "; give this one its own with --data";
+        + ". Give this one its own folder with --data.";
   }
 
   @Override

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One node of the gateway: everything it consists of, from its start to its orderly stop. */
+/** One node of the gateway, from startup to graceful shutdown. */
 public final class Gateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Gateway.class);
   private static final String NAME = "signalbox";
@@ -81,7 +81,7 @@ public final class Gateway implements AutoCloseable {
     this.down = down;
   }
 
-  /** Reads all settings as a start does, and the keys that they name, and nothing more. */
+  /** Validates all settings and the key files that they name, without starting anything. */
   public static void check(Config config) throws ConfigurationFault {
     BootSettings settings = BootSettings.from(config);
     var _ = HttpSettings.from(config);
@@ -90,7 +90,10 @@ public final class Gateway implements AutoCloseable {
     var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     Store.check(settings.database(), config);
     Path auditKey = Path.of(config.getString(AUDIT_KEY));
-    if (!auditKey.startsWith(settings.data())) { // there it is the gateway's own, and no setting
+    if (!auditKey.startsWith(
+        settings
+            .data())) { // A key inside the data folder is managed by the gateway and is not a
+                        // setting.
       try {
         Ledger.check(auditKey);
       } catch (IOException e) {
@@ -100,8 +103,8 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * Starts a node and returns once it serves HTTP; the database may be away still, and until it
-   * comes the node says that it is not ready.
+   * Starts a node and returns once it serves HTTP. The node reports that it is not ready until the
+   * database is available.
    */
   public static Gateway start(Config config, Arguments arguments)
       throws IOException, ConfigurationFault {
@@ -120,13 +123,14 @@ public final class Gateway implements AutoCloseable {
       Config config, Arguments arguments, BootSettings settings, Claim claim)
       throws IOException, ConfigurationFault {
     AdminKey key = AdminKey.of(settings.adminKey(), settings.data());
-    Assembly.Settings.from(config, key, Optional.empty()); // faults come before the database
+    Assembly.Settings.from(
+        config, key, Optional.empty()); // Report configuration errors before the database starts.
     Store store = Store.open(settings, arguments.node() == 1);
     CompletableFuture<Done> migrated = new CompletableFuture<>();
     Thread.ofVirtual().name("migrations").start(() -> migrate(store, migrated));
     Optional<ActorSystem<Void>> begun = Optional.empty();
     try {
-      // without it nothing that is read from the journal goes on
+      // The journal's projections cannot run without the audit key.
       Ledger.check(Path.of(config.getString(AUDIT_KEY)));
       Config whole = store.journal(Formation.below(settings.cluster()).withFallback(config));
       ActorSystem<Void> system =
@@ -157,27 +161,27 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Where this node serves HTTP. */
+  /** Returns the address at which this node serves HTTP. */
   public URI address() {
     return address;
   }
 
-  /** Completes at the first moment when this node is ready, or fails if it never can be. */
+  /** Completes when this node is first ready, or fails if it never can be. */
   public CompletionStage<Done> ready() {
     return rooms.ready();
   }
 
-  /** Completes when the node has ended, also where the cluster shut it down. */
+  /** Completes when the node has terminated, including when the cluster shut it down. */
   public CompletionStage<Done> ended() {
     return system.getWhenTerminated();
   }
 
-  /** Completes when somebody wants this node to leave: it should be closed then. */
+  /** Completes when the node is asked to leave the cluster. The caller should then close it. */
   public CompletionStage<Done> drained() {
     return drained;
   }
 
-  /** Completes when the cluster has given this node up: others do its work from now on. */
+  /** Completes when the cluster has downed this node and other nodes take over its work. */
   public CompletionStage<Done> down() {
     return down;
   }
@@ -186,13 +190,15 @@ public final class Gateway implements AutoCloseable {
     return stopping.get();
   }
 
-  /** Closes when the process is told to end; until that is done, other nodes can be talked to. */
+  /**
+   * Closes the node when the JVM shuts down. Other nodes stay reachable until closing has finished.
+   */
   public void closeWithProcess() {
-    // a hook of the JVM's own would not keep the way to other nodes open
+    // A plain JVM shutdown hook would not keep the connections to other nodes open.
     CoordinatedShutdown.get(system).addJvmShutdownHook(this::close);
   }
 
-  /** Ends the process's part in the cluster as a kill would not: shards move, requests end. */
+  /** Leaves the cluster gracefully, so that shards are handed over and requests finish. */
   @Override
   public void close() {
     end();
@@ -215,10 +221,10 @@ public final class Gateway implements AutoCloseable {
     try {
       ended.get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      log.warn("did not stop in an orderly way", e);
+      log.warn("The node did not shut down gracefully.", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      log.warn("interrupted while stopping");
+      log.warn("The node was interrupted during shutdown.");
     }
   }
 
@@ -227,7 +233,7 @@ public final class Gateway implements AutoCloseable {
     try {
       Pause.of(notice);
     } catch (InterruptedIOException e) {
-      log.debug("no time for notice", e);
+      log.debug("The shutdown notice period was interrupted.", e);
     }
   }
 
@@ -248,7 +254,7 @@ public final class Gateway implements AutoCloseable {
       rooms.open();
     } catch (Throwable e) {
       if (!stopping.get()) {
-        log.error("cannot start", e);
+        log.error("The node cannot start.", e);
         rooms.fail(e);
       }
     }

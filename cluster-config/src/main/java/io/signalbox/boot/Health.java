@@ -24,7 +24,10 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at what readiness depends on, again and again; the answer is always at hand. */
+/**
+ * Periodically checks the dependencies of readiness, so that the latest result is available without
+ * waiting.
+ */
 final class Health implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Health.class);
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -51,12 +54,12 @@ final class Health implements AutoCloseable {
     return latest.get();
   }
 
-  /** Completes once, at the first moment when everything is up. */
+  /** Completes the first time that all checks pass. */
   CompletionStage<List<HealthCheck>> ready() {
     return ready;
   }
 
-  /** Every room is open; its views can be asked from now on. */
+  /** Records that all modules have started and that the views can be queried. */
   void opened(ActorRef<ViewQuery> room) {
     views.set(Optional.of(room));
   }
@@ -71,7 +74,7 @@ final class Health implements AutoCloseable {
     try {
       pause = compare();
     } catch (RuntimeException e) {
-      log.warn("cannot look after this node's health", e);
+      log.warn("Could not check the health of this node.", e);
     }
     next(pause);
   }
@@ -82,7 +85,8 @@ final class Health implements AutoCloseable {
     boolean up = found.stream().allMatch(HealthCheck::up);
     boolean was = latest.getAndSet(found).stream().allMatch(HealthCheck::up);
     if (was && !up) {
-      log.warn("no longer ready: {}", found.stream().filter(check -> !check.up()).toList());
+      log.warn(
+          "This node is no longer ready: {}", found.stream().filter(check -> !check.up()).toList());
     } else if (up && !was) {
       log.info("ready");
       ready.complete(found);
@@ -94,7 +98,7 @@ final class Health implements AutoCloseable {
     try {
       var _ = clock.schedule(this::look, pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      log.debug("no longer looking", e);
+      log.debug("Health checks have stopped.", e);
     }
   }
 
@@ -103,7 +107,7 @@ final class Health implements AutoCloseable {
       boolean valid = database.now(connection -> connection.isValid(2));
       return new HealthCheck("database", valid, valid ? "answers" : "does not answer");
     } catch (SQLException e) {
-      log.debug("the database is away", e);
+      log.debug("The database is unavailable.", e);
       return new HealthCheck("database", false, "cannot be reached");
     }
   }
@@ -139,10 +143,10 @@ final class Health implements AutoCloseable {
             ViewQuery.Reply.Diagnosed _,
             ViewQuery.Reply.Changed _,
             ViewQuery.Reply.Spans _ ->
-            new HealthCheck("views", false, "answered something else");
+            new HealthCheck("views", false, "returned an unexpected reply");
       };
     } catch (CompletionException e) {
-      log.debug("the views do not answer", e);
+      log.debug("The views do not answer.", e);
       return new HealthCheck("views", false, "do not answer");
     }
   }

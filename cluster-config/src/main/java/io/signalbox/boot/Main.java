@@ -18,8 +18,8 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts one node as a process of its own. Standard output gets one line, {@code ready
- * http://HOST:PORT}, once the node is ready; what goes wrong before that is told on standard error.
+ * Starts one node as a process. Once the node is ready, it prints the line {@code ready
+ * http://HOST:PORT} to standard output. Startup errors go to standard error.
  */
 public final class Main {
   private static final int WRONG_USAGE = 2;
@@ -43,8 +43,8 @@ public final class Main {
     try {
       run(arguments, told, complaints);
     } catch (ConfigurationFault | IOException | RuntimeException e) {
-      complaints.println("cannot start: " + e.getMessage());
-      LoggerFactory.getLogger(Main.class).error("cannot start", e);
+      complaints.println("Signalbox cannot start: " + e.getMessage());
+      LoggerFactory.getLogger(Main.class).error("The node cannot start.", e);
       System.exit(1);
     }
   }
@@ -79,7 +79,8 @@ public final class Main {
                   if (failure == null) {
                     told.println("ready " + gateway.address());
                   } else {
-                    complaints.println("cannot start: " + failure.getMessage() + "; see " + log);
+                    complaints.println(
+                        "Signalbox cannot start: " + failure.getMessage() + " (see " + log + ")");
                     System.exit(1);
                   }
                 });
@@ -88,7 +89,7 @@ public final class Main {
             .drained()
             .thenRun(
                 () -> {
-                  complaints.println("drained; see " + log);
+                  complaints.println("This node was drained. See " + log + ".");
                   Thread.ofPlatform().start(() -> System.exit(0));
                 });
     var _ =
@@ -96,9 +97,10 @@ public final class Main {
             .down()
             .thenRun(
                 () -> {
-                  complaints.println("the cluster went on without this node; see " + log);
-                  // at once: all it could still do, others do already, and what counts is in the
-                  // journal
+                  complaints.println(
+                      "The cluster went on without this node, so it stops. See " + log + ".");
+                  // Halt immediately. Other nodes have taken over the work, and all durable state
+                  // is in the journal.
                   Runtime.getRuntime().halt(1);
                 });
     var _ =
@@ -107,7 +109,7 @@ public final class Main {
             .thenRun(
                 () -> {
                   if (!gateway.stopping()) {
-                    complaints.println("this node has ended; see " + log);
+                    complaints.println("This node has ended unexpectedly. See " + log + ".");
                     Thread.ofPlatform().start(() -> System.exit(1));
                   }
                 });

@@ -31,7 +31,10 @@ import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gateway's database: its own or a given one, and the pool for all but the journal. */
+/**
+ * The gateway's embedded or external database, with the connection pool for everything except the
+ * journal.
+ */
 final class Store implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
   private static final String NO_KEY = "none";
@@ -58,7 +61,7 @@ final class Store implements AutoCloseable {
     this.unhurried = Pool.open(address.unhurried(), settings);
   }
 
-  /** Says what is wrong with the database's address or the file of master keys. */
+  /** Validates the database address and the master key file. */
   static void check(DatabaseSettings settings, Config config) throws ConfigurationFault {
     if (!settings.url().isBlank()) {
       var _ = DatabaseAddress.parse(settings);
@@ -74,10 +77,10 @@ final class Store implements AutoCloseable {
   }
 
   /**
-   * Opens the way to the database. The embedded one runs when this returns; a given one may be away
-   * still.
+   * Opens the connection pools. The embedded database is running when this returns, but an external
+   * one may still be unavailable.
    *
-   * @param watches whether this node looks after the embedded database, or another one does
+   * @param watches whether this node, as opposed to another one, runs the embedded database
    */
   static Store open(BootSettings settings, boolean watches) throws IOException, ConfigurationFault {
     DatabaseSettings wanted = settings.database();
@@ -96,14 +99,14 @@ final class Store implements AutoCloseable {
     return new Store(tuned(address, wanted), Optional.of(running), key, wanted);
   }
 
-  /** Waits for the database and brings it to this version's tables, however long that takes. */
+  /** Waits for the database without a time limit and migrates its schema to this version. */
   void migrate() throws IOException {
     try (unhurried) {
       Migrations.run(unhurried, address);
     }
   }
 
-  /** A connection outside of the pool. */
+  /** Opens a connection outside the pool. */
   Connection open() throws SQLException {
     return DriverManager.getConnection(address.url(), address.user(), address.password());
   }
@@ -112,14 +115,18 @@ final class Store implements AutoCloseable {
     return new Database(pool, threads);
   }
 
-  /** For tools that may read the gateway's own database; they bring their own options. */
+  /**
+   * Returns the address for tools that may read the gateway's database. They set their own
+   * connection options.
+   */
   GatewayDatabase gateway() {
     return new GatewayDatabase(given.url(), given.user(), new Secret(given.password()));
   }
 
   /**
-   * With where the journal's own connections go, and, where the database is the gateway's own, with
-   * a master key beside it; who gives a database of theirs gives the key too.
+   * Adds the journal's connection settings to the configuration. For the embedded database it also
+   * adds a master key in the data folder. With an external database, the operator supplies that
+   * key.
    */
   Config journal(Config config) throws IOException {
     Map<String, Object> set = new HashMap<>();
@@ -138,7 +145,9 @@ final class Store implements AutoCloseable {
     return ConfigFactory.parseMap(set, "the database's address").withFallback(config);
   }
 
-  /** Undoes what opening did: a database that ran before goes on running. */
+  /**
+   * Releases the resources after a failed start. A database that was already running keeps running.
+   */
   void undo() {
     unhurried.close();
     pool.close();
@@ -162,7 +171,7 @@ final class Store implements AutoCloseable {
         return found.get();
       }
       if (tries % 10 == 0) {
-        log.warn("waiting for the first node to start the database in {}", settings.data());
+        log.warn("Waiting for the first node to start the database in {}.", settings.data());
       }
       Pause.of(Duration.ofMillis(300));
     }

@@ -18,9 +18,9 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 
 /**
- * Gives the throwaway server from which the launcher makes Java's start-up cache ordinary work to
- * do. The cache then holds the classes that runs need, and tells the compiler of every later server
- * what is worth compiling before its first run does (decision 30).
+ * Sends typical work to the temporary server from which the launcher builds Java's startup cache.
+ * The cache then contains the classes that runs need, and profiles that let later servers compile
+ * hot code before their first run (decision 30).
  */
 public final class Training {
   private static final String JSON = "application/json";
@@ -43,13 +43,16 @@ public final class Training {
       Map.of(
           "/v1/policies/training",
           """
-          {"rules": [{"id": "notes", "effect": "deny", "tools": ["health"], "when": "arguments.note == ''"}]}""",
+          {"rules": [{"id": "notes", "effect": "deny", "tools": ["health"], "when": "arguments.note == ''"}]}\
+          """,
           "/v1/budgets/training",
           """
-          {"scope": {"tool": "health"}, "limits": {"calls": 100000000}, "period": "P1D"}""",
+          {"scope": {"tool": "health"}, "limits": {"calls": 100000000}, "period": "P1D"}\
+          """,
           "/v1/guardrails/training",
           """
-          {"tools": ["health"], "checks": [{"detector": "secret", "on": ["arguments", "result"], "action": "block"}]}""");
+          {"tools": ["health"], "checks": [{"detector": "secret", "on": ["arguments", "result"], "action": "block"}]}\
+          """);
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -61,7 +64,7 @@ public final class Training {
     this.key = key;
   }
 
-  /** Takes the server's address and its data folder; fails where a request does. */
+  /** Takes the server's address and its data folder as arguments. Fails if any request fails. */
   public static void main(String[] words)
       throws IOException, InterruptedException, ExecutionException {
     String key = Files.readString(AdminKey.file(Path.of(words[1]))).strip();
@@ -86,19 +89,21 @@ public final class Training {
 
   private static String order(int count) {
     return """
-        {"workflow": {"namespace": "training", "name": "order"}, "input": {"item": "paper", "count": %d}}"""
+    {"workflow": {"namespace": "training", "name": "order"}, "input": {"item": "paper", "count": %d}}\
+    """
         .formatted(count);
   }
 
   private String tool() {
     return """
-        {"kind": "http", "description": "Asks this server", "risk": "read",
-         "parameters": {"type": "object", "properties": {"note": {"type": "string", "maxLength": 100}}},
-         "config": {"method": "get", "url": "%s"}}"""
+    {"kind": "http", "description": "Asks this server", "risk": "read",
+     "parameters": {"type": "object", "properties": {"note": {"type": "string", "maxLength": 100}}},
+     "config": {"method": "get", "url": "%s"}}\
+    """
         .formatted(server.resolve("/health/live"));
   }
 
-  /** Posts again and again until the time is over. */
+  /** Returns a task that posts repeatedly until the training time is over. */
   private Callable<Integer> caller(String path, IntFunction<String> body) {
     return () -> {
       int done = 0;
@@ -121,7 +126,13 @@ public final class Training {
                 .build(),
             HttpResponse.BodyHandlers.ofString());
     if (answer.statusCode() >= 300) {
-      throw new IOException(path + " was answered " + answer.statusCode() + ": " + answer.body());
+      throw new IOException(
+          "The request to "
+              + path
+              + " failed with status "
+              + answer.statusCode()
+              + ": "
+              + answer.body());
     }
   }
 }

@@ -29,17 +29,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code ./signalbox verify}: holds a journal against an exported checkpoint with no gateway
- * running. Exit 0 where all is as it was written, 1 where it is not, 2 for wrong usage.
+ * Implements {@code ./signalbox verify}, which verifies a journal against an exported checkpoint
+ * without a running gateway. The exit code is 0 if the journal is intact, 1 if it is not, and 2 for
+ * a usage error.
  */
 public final class VerifyAudit {
   private static final String USAGE =
-      """
-      usage: signalbox verify CHECKPOINT [--db-url URL | --data DIR] [--key FILE] [--json]
-        CHECKPOINT   from GET /v1/audit/checkpoint, better ?with=heads; ?with=rows needs no database
-        --db-url     the database whose journal is checked, jdbc:postgresql:// or postgresql://
-        --data       the data folder whose embedded database is checked
-        --key        file with the public key (base64) that must have signed the checkpoint""";
+      "usage: signalbox verify CHECKPOINT [--db-url URL | --data DIR] [--key FILE] [--json]\n"
+          + "  CHECKPOINT   a file from GET /v1/audit/checkpoint, preferably with ?with=heads;\n"
+          + "               with ?with=rows, no database is needed\n"
+          + "  --db-url     the database whose journal is verified (jdbc:postgresql:// or"
+          + " postgresql://)\n"
+          + "  --data       the data folder whose embedded database is verified\n"
+          + "  --key        a file with the public key (base64) that must have signed the"
+          + " checkpoint\n"
+          + "  --json       print the result as JSON";
   private static final int WRONG_USAGE = 2;
 
   private VerifyAudit() {}
@@ -51,12 +55,12 @@ public final class VerifyAudit {
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
       logs.getLogger(Logger.ROOT_LOGGER_NAME)
-          .setLevel(Level.OFF); // standard output is the verdict's
+          .setLevel(Level.OFF); // Standard output is reserved for the result.
     }
     System.exit(run(List.of(words), told, complaints));
   }
 
-  /** The exit code. */
+  /** Runs the command and returns its exit code. */
   static int run(List<String> words, PrintStream told, PrintStream complaints) {
     Map<String, String> options = new HashMap<>();
     Optional<Path> export = Optional.empty();
@@ -69,7 +73,7 @@ public final class VerifyAudit {
       } else if (!word.startsWith("--") && export.isEmpty()) {
         export = Optional.of(Path.of(word));
       } else {
-        complaints.println("verify does not take '" + word + "' here");
+        complaints.println("The verify command does not take '" + word + "' here.");
         complaints.println(USAGE);
         return WRONG_USAGE;
       }
@@ -83,7 +87,7 @@ public final class VerifyAudit {
       told.println(options.containsKey("--json") ? verdict.toString() : words(verdict));
       return verdict.path("valid").asBoolean() ? 0 : 1;
     } catch (IOException | SQLException | ConfigurationFault e) {
-      complaints.println("cannot verify: " + e.getMessage());
+      complaints.println("Signalbox cannot verify the journal: " + e.getMessage());
       return 1;
     }
   }
@@ -113,9 +117,9 @@ public final class VerifyAudit {
     Path data = Path.of(options.getOrDefault("--data", "data"));
     if (!Files.isDirectory(data)) {
       throw new IOException(
-          "there is no data folder "
+          "There is no data folder "
               + data
-              + "; name it with --data, or the database with --db-url");
+              + ". Specify it with --data, or specify the database with --db-url.");
     }
     Optional<EmbeddedPostgres.Found> running = EmbeddedPostgres.find(data);
     if (running.isPresent()) {
@@ -166,8 +170,8 @@ public final class VerifyAudit {
     return words
         .append(
             verdict.path("valid").asBoolean()
-                ? "all is as it was written"
-                : "this is not what was written")
+                ? "The journal is intact."
+                : "The journal does not match the checkpoint.")
         .toString();
   }
 }

@@ -1,4 +1,4 @@
-/** Starts the gateway: configuration, database, cluster, and every room in its place. */
+/** Starts the gateway: configuration, database, cluster and modules. */
 @NullMarked
 package io.signalbox.boot;
 

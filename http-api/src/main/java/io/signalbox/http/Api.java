@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The table of everything that is served; held against the OpenAPI document by a test. */
+/**
+ * Assembles all endpoints that the server exposes. A test compares them with the OpenAPI document.
+ */
 final class Api {
   private Api() {}
 

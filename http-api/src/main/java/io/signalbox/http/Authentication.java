@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
-/** Learns who is calling from the key, token or session, and whether they may call here at all. */
+/**
+ * Authenticates the caller by API key, token or session cookie, and checks that the caller may use
+ * the endpoint.
+ */
 final class Authentication {
   private static final String SCHEME = "bearer ";
   private static final String INVALID = ", error=\"invalid_token\"";
@@ -33,8 +36,8 @@ final class Authentication {
   }
 
   /**
-   * Whoever is known by now may be here, or is refused by name: in some namespace at least; in
-   * which one is seen once it is known what is asked for.
+   * Requires the endpoint's permission in at least one namespace, and names the permission if it is
+   * missing. The specific namespace is checked later, when the requested resource is known.
    */
   static void permit(Optional<Principal> who, Router.Match match) {
     String permission = match.endpoint().permission(match.path());
@@ -53,7 +56,7 @@ final class Authentication {
     }
     String bearer = session.orElseGet(() -> bearer(header.orElse("")));
     if (bearer.length() > LONGEST) {
-      throw unauthorized("a credential has at most " + LONGEST + " characters", INVALID);
+      throw unauthorized("A credential may have at most " + LONGEST + " characters.", INVALID);
     }
     return access
         .ask(AccessCommand.Reply.class, to -> new AccessCommand.Authenticate(bearer, to))
@@ -70,7 +73,8 @@ final class Authentication {
 
   private static String bearer(String header) {
     if (!header.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
-      throw unauthorized("send a key or token as Authorization: Bearer ...", "");
+      throw unauthorized(
+          "Send an API key or token in the header \"Authorization: Bearer ...\".", "");
     }
     String bearer = header.substring(SCHEME.length()).strip();
     if (bearer.isEmpty()) {
@@ -79,7 +83,7 @@ final class Authentication {
     return bearer;
   }
 
-  /** Why somebody is not let in. */
+  /** Returns the 401 problem that explains why authentication failed. */
   static Problem refused(AccessCommand.Reply reply) {
     return reply instanceof AccessCommand.Reply.Rejected(String rule, String why)
         ? unauthorized(why, INVALID).with("rule", TextNode.valueOf(rule))
@@ -87,7 +91,7 @@ final class Authentication {
   }
 
   private static Problem unknown() {
-    return unauthorized("the credential is not known, expired or revoked", INVALID);
+    return unauthorized("The credential is unknown, expired or revoked.", INVALID);
   }
 
   private static Problem unauthorized(String detail, String error) {

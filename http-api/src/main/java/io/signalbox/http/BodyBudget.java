@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Bounds what all request bodies together hold in memory; beyond it callers come back later. */
+/**
+ * Limits the total memory held by request bodies. A request that would exceed the limit is rejected
+ * with a retry hint.
+ */
 final class BodyBudget {
   private static final Duration SOON = Duration.ofSeconds(1);
 
@@ -17,11 +20,12 @@ final class BodyBudget {
     this.free = new AtomicLong(bytes);
   }
 
-  /** Does the work with so many bytes set aside until it is done. */
+  /** Reserves the given number of bytes until the work completes. */
   <T> CompletionStage<T> within(long bytes, Supplier<CompletionStage<T>> work) {
     if (free.addAndGet(-bytes) < 0) {
       free.addAndGet(bytes);
-      throw Problem.notReady("too many large requests at a time", SOON)
+      throw Problem.notReady(
+              "The server is processing too many large requests. Retry in a moment.", SOON)
           .withCode(ErrorCode.OVERLOADED);
     }
     try {

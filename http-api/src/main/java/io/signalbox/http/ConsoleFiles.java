@@ -16,8 +16,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console as the build packed it, a few megabytes in memory. There are no files where it was
- * built without Node.js.
+ * The console's static files, held in memory (a few megabytes). A build made without Node.js has
+ * none.
  */
 final class ConsoleFiles {
   static final String INDEX = "index.html";
@@ -37,10 +37,10 @@ final class ConsoleFiles {
   private final Map<String, Packed> files;
 
   /**
-   * One file.
+   * One static file.
    *
-   * @param gzip the same, smaller
-   * @param tag changes with the content
+   * @param gzip the gzip-compressed content, if available
+   * @param tag an entity tag that changes with the content
    */
   record Packed(ContentType type, ByteString plain, Optional<ByteString> gzip, String tag) {}
 
@@ -52,7 +52,7 @@ final class ConsoleFiles {
     return new ConsoleFiles(Map.of());
   }
 
-  /** The console that came with this build; all gateways of a process share it. */
+  /** Returns the console bundled with this build. All gateways in a process share it. */
   static ConsoleFiles built() {
     return Built.FILES;
   }
@@ -61,7 +61,7 @@ final class ConsoleFiles {
     static final ConsoleFiles FILES = in("/console");
   }
 
-  /** All that the list in this folder of the class path names. */
+  /** Loads the files listed in the manifest of this classpath directory. */
   static ConsoleFiles in(String folder) {
     byte[] list = bytes(folder + "/files");
     if (list == null) {
@@ -98,7 +98,8 @@ final class ConsoleFiles {
   private static byte[] there(String name) {
     byte[] bytes = bytes(name);
     if (bytes == null) {
-      throw new IllegalStateException("the build has no " + name);
+      throw new IllegalStateException(
+          "The console resource " + name + " is missing from the build.");
     }
     return bytes;
   }

@@ -16,17 +16,20 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * What browsers get where the API has nothing: the console's files, and its one page at whatever
- * address the console itself gave a run or an approval.
+ * Serves the console on paths that the API does not use. Client-side routes, such as the page of a
+ * run or an approval, receive the index page.
  */
 final class ConsoleRoute {
-  /** First words of paths that are the API's, so that a wrong address there is told as one. */
+  /**
+   * The first path segments that belong to the API. An unknown path below them returns an error
+   * instead of the console.
+   */
   static final Set<String> API =
       Set.of("v1", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
 
   private static final String PATTERN = "/{console}";
 
-  /** Files whose names change with their content. */
+  /** The prefix of files whose names change with their content. */
   private static final String LASTING = "assets/";
 
   private static final List<HttpHeader> STRICT =
@@ -48,7 +51,7 @@ final class ConsoleRoute {
     return files.find(ConsoleFiles.INDEX).isPresent();
   }
 
-  /** What answers a request that no other endpoint fits. */
+  /** Finds the console endpoint for a request that matches no API endpoint. */
   Optional<Endpoint> find(HttpRequest request) {
     if (!request.method().value().equals("GET")) {
       return Optional.empty();
@@ -62,7 +65,7 @@ final class ConsoleRoute {
         .or(() -> isPage ? page() : Optional.empty());
   }
 
-  /** The console's page, for who asks for a page by name, as browsers do and programs do not. */
+  /** Returns the index page if the request explicitly accepts HTML, as browser requests do. */
   Optional<HttpResponse> front(HttpRequest request) {
     return files
         .find(ConsoleFiles.INDEX)

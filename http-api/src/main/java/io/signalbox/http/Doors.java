@@ -28,16 +28,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * What this room needs of the others. Runs and sessions are found by sharding.
+ * The services that the HTTP module needs from other modules. Runs and sessions are located through
+ * sharding instead.
  *
- * @param mcp asks federated servers of the Model Context Protocol
- * @param links the keeper of links that decide
- * @param blobs where large values are kept
- * @param tools how tools fare on this node
- * @param models those of providers that the configuration names
- * @param prometheus the metrics as Prometheus text
- * @param health what readiness depends on; answers from memory, at once
- * @param journal how long a write of the journal takes just now; answers from memory too
+ * @param mcp sends requests to federated Model Context Protocol servers
+ * @param links the actor that manages approval links
+ * @param blobs the store for large values
+ * @param tools the health of tools on this node
+ * @param models the models of the configured providers
+ * @param prometheus supplies the metrics in Prometheus text format
+ * @param health supplies the readiness checks from memory, without blocking
+ * @param journal supplies the current latency of journal writes, also from memory
  */
 public record Doors(
     ActorRef<CatalogCommand> catalog,
@@ -55,7 +56,7 @@ public record Doors(
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,
     Supplier<Duration> journal) {
-  /** The same doors, with this room's patience. */
+  /** Creates clients for the other modules that use the configured request timeout. */
   Rooms rooms(ActorSystem<?> system, HttpSettings settings) {
     return new Rooms(
         door(

@@ -1,4 +1,4 @@
 package io.signalbox.http;
 
-/** One thing the gateway needs, and whether it has it; {@code detail} says why not. */
+/** The result of one readiness check. If the check is down, {@code detail} gives the reason. */
 public record HealthCheck(String name, boolean up, String detail) {}

@@ -18,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Whether the process lives, has ever been ready, and is ready now. Open to all. */
+/** The liveness, startup and readiness probes. They require no authentication. */
 final class HealthRoutes {
   private final Supplier<List<HealthCheck>> checks;
   private final BooleanSupplier serving;
@@ -52,7 +52,7 @@ final class HealthRoutes {
   private List<HealthCheck> all() {
     List<HealthCheck> all = new ArrayList<>(checks.get());
     boolean open = serving.getAsBoolean();
-    all.add(new HealthCheck("api", open, open ? "" : "starting, or leaving"));
+    all.add(new HealthCheck("api", open, open ? "" : "The node is starting or shutting down."));
     return all;
   }
 

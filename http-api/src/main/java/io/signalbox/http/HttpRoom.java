@@ -29,11 +29,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /**
- * The HTTP room: listens at once, tells its health at once, and serves everything else from the
- * moment the other rooms have opened their doors.
+ * The HTTP server. It binds and serves health checks immediately, and serves the API as soon as the
+ * other modules are available.
  */
 public final class HttpRoom {
-  // what is still being answered then is broken off with 503, to be asked again elsewhere
+  // Requests still in flight after this time get a 503, so that clients retry on another node.
   private static final Duration SHUTDOWN = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -43,9 +43,9 @@ public final class HttpRoom {
   private final AtomicBoolean open;
   private final AtomicReference<Serving> serving;
 
-  /** What answers a request right now. */
+  /** Determines how requests are currently handled. */
   private sealed interface Serving {
-    /** Only health and what describes the gateway. */
+    /** Serves only the health checks and the endpoints that describe the gateway. */
     record Closed(String why) implements Serving {}
 
     record Open(Pipeline pipeline) implements Serving {}
@@ -66,10 +66,10 @@ public final class HttpRoom {
     this.serving = new AtomicReference<>(new Serving.Closed(why));
   }
 
-  /** A room that listens, and the port where it does. */
+  /** A bound HTTP module and its port. */
   public record Listening(HttpRoom room, int port) {}
 
-  /** Listens and serves. */
+  /** Binds the server and serves the API. */
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system, HttpSettings settings, Doors doors) {
     HttpRoom room =
@@ -87,8 +87,8 @@ public final class HttpRoom {
   }
 
   /**
-   * Listens at once; until the doors are there everything but health, metrics and the description
-   * of the API answers 503 with Retry-After.
+   * Binds the server immediately. Until the dependencies are available, everything except health
+   * checks, metrics and the API description returns 503 with Retry-After.
    */
   public static CompletionStage<Listening> start(
       ActorSystem<?> system,
@@ -101,18 +101,22 @@ public final class HttpRoom {
         .thenCompose(listening -> connectors(system, settings, doors).thenApply(_ -> listening));
   }
 
-  /** Serves health and metrics alone, on a node that has no part in the API. */
+  /** Serves only health checks and metrics, for a node that does not serve the API. */
   public static CompletionStage<Listening> withoutApi(
       ActorSystem<?> system,
       HttpSettings settings,
       Supplier<String> prometheus,
       Supplier<List<HealthCheck>> health) {
-    McpSession.shard(system, settings.mcp()); // they live elsewhere, and are reached from here
+    McpSession.shard(
+        system,
+        settings.mcp()); // MCP sessions run on other nodes, but must be reachable from this one.
     AtomicBoolean open = new AtomicBoolean(true);
-    ConsoleRoute console = new ConsoleRoute(ConsoleFiles.none()); // it would have nobody to ask
+    ConsoleRoute console =
+        new ConsoleRoute(
+            ConsoleFiles.none()); // The console would have no API to call on this node.
     List<Endpoint> site = site(settings.openAlone(), prometheus, health, open::get, console);
     return new HttpRoom(
-            system, settings.bodyLimit(), site, console, open, "this node does not serve the API")
+            system, settings.bodyLimit(), site, console, open, "This node does not serve the API.")
         .listening(settings);
   }
 
@@ -132,7 +136,7 @@ public final class HttpRoom {
             site,
             console,
             open,
-            "the gateway is starting; see /health/ready");
+            "The gateway is starting. See /health/ready.");
     var _ =
         doors.thenAccept(
             there -> {
@@ -163,15 +167,18 @@ public final class HttpRoom {
             system, settings.connectors().get(), settings.homes(), doors.thenApply(Doors::blobs));
   }
 
-  /** From now on this node says that it is not ready. */
+  /** Makes the readiness check fail from now on. */
   public void giveNotice() {
     open.set(false);
   }
 
-  /** From now on this node is not ready, and who asks it for more is sent elsewhere. */
+  /**
+   * Makes the readiness check fail and rejects further API requests, so that clients use another
+   * node.
+   */
   public void turnAway() {
     open.set(false);
-    serving.set(new Serving.Closed("this node is leaving; another one answers"));
+    serving.set(new Serving.Closed("This node is leaving the cluster. Retry on another node."));
   }
 
   private static List<Endpoint> site(
@@ -186,7 +193,7 @@ public final class HttpRoom {
         .toList();
   }
 
-  /** Everything that is served once the doors are there. */
+  /** Returns all endpoints that are served once the dependencies are available. */
   static List<Endpoint> endpoints(ActorSystem<?> system, HttpSettings settings, Doors doors) {
     List<Endpoint> site =
         site(
@@ -223,7 +230,8 @@ public final class HttpRoom {
   }
 
   private static ServerSettings server(ActorSystem<?> system, HttpSettings settings) {
-    // longer than anything this room waits for by itself, so that its own answers come first
+    // This exceeds every timeout of the HTTP module, so that the module's own error responses come
+    // first.
     long request = settings.longest().toSeconds() + 15;
     Config ours =
         ConfigFactory.parseString(

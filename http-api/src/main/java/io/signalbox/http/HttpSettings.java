@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings of this room, read once from {@code signalbox.http} and checked.
+ * The validated settings of the HTTP module, read once from {@code signalbox.http}.
  *
- * @param openMetrics whether they are shown without a credential
- * @param openAlone the same at a node without the API, which can tell nobody's credential
- * @param site where people reach this gateway, if that is set
+ * @param openMetrics whether metrics are served without authentication
+ * @param openAlone the same for a node without the API, which cannot verify credentials
+ * @param site the gateway's public URL, if one is configured
  */
 public record HttpSettings(
     String host,
@@ -47,7 +47,7 @@ public record HttpSettings(
     Optional<String> site) {
   private static final String PATH = "signalbox.http";
 
-  /** One address for all that people open: links in messages, and the console. */
+  /** The public URL, which both the links in notifications and the console use. */
   private static final String PUBLIC = "signalbox.runtime.notifications.public-url";
 
   private static final Set<String> KEYS =
@@ -94,14 +94,14 @@ public record HttpSettings(
         credentialsConfigured || isLoopback(host),
         "host is "
             + host
-            + ", which others can reach; set up credentials and credentials = configured, or listen"
-            + " on 127.0.0.1");
+            + ", which other machines can reach. Set up credentials and set credentials ="
+            + " configured, or listen on 127.0.0.1.");
   }
 
   /**
-   * Reads {@code signalbox.http} of the given configuration.
+   * Reads {@code signalbox.http} from the given configuration.
    *
-   * @throws IllegalArgumentException naming the key that is wrong or unknown
+   * @throws IllegalArgumentException if a key is unknown or invalid; the message names the key
    */
   public static HttpSettings from(Config root) {
     Config c = root.getConfig(PATH);
@@ -142,19 +142,24 @@ public record HttpSettings(
             : Optional.empty());
   }
 
-  /** The longest that this room waits for anything before it answers by itself. */
+  /** Returns the longest time that a request can take before this module responds by itself. */
   Duration longest() {
     return (waitLimit.compareTo(callPatience) > 0 ? waitLimit : callPatience)
         .plus(bodyPatience)
         .plus(patience);
   }
 
-  /** How many connections one tenant's streams and long waits may hold together. */
+  /**
+   * Returns the number of connections that one tenant's streams and long polls may hold in total.
+   */
   int lasting() {
     return (int) Math.ceil(connections * admission.lasting());
   }
 
-  /** Deliveries are signed for an address, so they have to arrive where the tenant is at home. */
+  /**
+   * Webhook deliveries are signed for one address, so they must arrive at the tenant's home
+   * cluster.
+   */
   private static List<String> misplaced(Map<String, HookSettings> hooks, Homes homes) {
     return hooks.values().stream()
         .flatMap(
@@ -162,7 +167,7 @@ public record HttpSettings(
                 homes.elsewhere(hook.tenant()).stream()
                     .map(
                         home ->
-                            "hooks.%s is of tenant %s, who is at home in %s: set it up there"
+                            "hooks.%s belongs to tenant %s, whose home cluster is %s. Configure the hook there."
                                 .formatted(hook.name(), hook.tenant(), home.name())))
         .sorted()
         .toList();
@@ -178,7 +183,7 @@ public record HttpSettings(
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(PATH + ": host " + host + " is not known", e);
+      throw new IllegalArgumentException(PATH + ": host " + host + " cannot be resolved.", e);
     }
   }
 }

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The same Idempotency-Key with the same request acts once and answers the same for a day. Only
- * answers that say something final are kept: trying again after a 429 or a 5xx acts again.
+ * Executes a request with an Idempotency-Key once and replays its response for a day. Only final
+ * responses are stored, so a retry after a 429 or 5xx executes the request again.
  */
 final class Idempotency {
   private static final Logger LOG = LoggerFactory.getLogger(Idempotency.class);
@@ -36,7 +36,7 @@ final class Idempotency {
   private final Door<AccessCommand, AccessCommand.Reply> access;
   private final Duration longest;
 
-  /** Keeps answers, given the longest that a request can take. */
+  /** Creates the filter, given the longest time that a request can take. */
   Idempotency(Door<AccessCommand, AccessCommand.Reply> access, Duration longest) {
     this.access = access;
     this.longest = longest;
@@ -49,7 +49,7 @@ final class Idempotency {
       return handler.handle(call).thenApply(Function.identity());
     }
     if (!FORM.matcher(key.get()).matches()) {
-      throw Problem.invalid(HEADER + " must be 1 to 256 printable ASCII characters")
+      throw Problem.invalid(HEADER + " must be 1 to 256 printable ASCII characters.")
           .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID);
     }
     String target =
@@ -96,7 +96,7 @@ final class Idempotency {
     return settled.handle(
         (_, failure) -> {
           if (failure != null) {
-            LOG.warn("the answer to an idempotent request could not be kept", failure);
+            LOG.warn("The response to an idempotent request could not be stored.", failure);
           }
           return answer;
         });

@@ -23,14 +23,14 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the audit trail what happens at this door: who comes in, who is turned away, and every act
- * of administration. What runs do is in their journals and is not told again.
+ * Records logins, rejected requests and administrative actions in the audit trail. The actions of
+ * runs are already in their journals and are not recorded again.
  */
 final class Noting {
   private static final Duration ANEW = Duration.ofHours(1);
   private static final int MOST_KNOWN = 10_000;
 
-  /** What is journalled by the runs, events and messages themselves. */
+  /** The paths whose runs, events and messages are journaled anyway. */
   private static final List<String> ELSEWHERE =
       List.of(
           "/v1/runs",
@@ -54,8 +54,8 @@ final class Noting {
   }
 
   /**
-   * Somebody came in, for the first time in a while, or was not let in. Who is at home elsewhere is
-   * noted there.
+   * Records a failed authentication, or a caller's first login in a while. Callers of another home
+   * cluster are recorded by that cluster.
    */
   void entered(
       HttpRequest request,
@@ -76,7 +76,7 @@ final class Noting {
     }
   }
 
-  /** A request of somebody known was answered, or refused. */
+  /** Records that an authenticated request was served or rejected. */
   void acted(
       HttpRequest request,
       Router.Match match,
@@ -121,7 +121,10 @@ final class Noting {
     return note;
   }
 
-  /** What the answer says was made: never more than its name, which is no secret. */
+  /**
+   * Returns the ID or name of the created resource. Nothing else is taken from the response,
+   * because it may hold secrets.
+   */
   private static Optional<String> named(JsonNode body) {
     return List.of("id", "name").stream()
         .map(body::path)
@@ -138,7 +141,7 @@ final class Noting {
       return false;
     }
     if (seen.size() >= MOST_KNOWN) {
-      seen.clear(); // at worst somebody's coming in is noted once more
+      seen.clear(); // At worst, a login is recorded one extra time.
     }
     Instant before = seen.put(key, now);
     return before == null || !before.plus(ANEW).isAfter(now);
@@ -152,19 +155,28 @@ final class Noting {
         && !endpoint.pattern().endsWith("/runs");
   }
 
-  /** Such as {@code keys.post}: the kind of thing, and what was asked of it. */
+  /**
+   * Returns the action name, which consists of the resource kind and the method, such as {@code
+   * keys.post}.
+   */
   private static String action(Endpoint endpoint) {
     List<String> segments = endpoint.segments();
     String kind = segments.size() > 1 ? segments.get(1) : segments.getFirst();
     return kind + "." + endpoint.method().toLowerCase(Locale.ROOT);
   }
 
-  /** Refusals at one route are alike, whatever was asked for there. */
+  /**
+   * Uses the route pattern for non-administrative requests, so that all rejections on one route
+   * look the same.
+   */
   private static String target(HttpRequest request, Router.Match match) {
     return administers(match.endpoint()) ? Call.instance(request) : route(match.endpoint());
   }
 
-  /** All that is kept of what a stranger asks for: names in a path may be anybody's. */
+  /**
+   * Returns the method and route pattern. Only these are recorded for an unauthenticated request,
+   * because its path may name any tenant's resources.
+   */
   private static String route(Endpoint endpoint) {
     return endpoint.method() + " " + endpoint.pattern();
   }

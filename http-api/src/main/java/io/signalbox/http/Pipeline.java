@@ -27,13 +27,19 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
-/** The way of every request: route, caller, body, idempotency, handler, answer, metrics. */
+/**
+ * Processes every request in these steps: routing, authentication, reading the body, idempotency,
+ * the handler, the response and metrics.
+ */
 final class Pipeline {
   private static final Duration SOON = Duration.ofSeconds(2);
 
   private static final Duration TO_DRAIN = Duration.ofSeconds(5);
 
-  /** No tenant's name is empty. */
+  /**
+   * The admission key of unauthenticated callers. It cannot clash with a tenant, because no tenant
+   * name is empty.
+   */
   private static final String STRANGERS = "";
 
   private final ActorSystem<?> system;
@@ -87,7 +93,10 @@ final class Pipeline {
         .thenApply(response -> traffic.end(match.endpoint().pattern(), response));
   }
 
-  /** Answers while the other rooms are still closed, from open endpoints that need no body. */
+  /**
+   * Handles a request while the other modules are unavailable. Only public endpoints that need no
+   * body are served.
+   */
   static CompletionStage<HttpResponse> early(
       Router router, HttpRequest request, long most, String why, ActorSystem<?> system) {
     CompletionStage<Done> drained = drain(request, most, system);
@@ -107,7 +116,7 @@ final class Pipeline {
             .thenApply(Responses::render);
       }
     } catch (Problem elsewhere) {
-      // what is not served yet may well be served in a moment
+      // The route may exist once startup completes, so the response is 503 instead of 404.
     }
     return drained.thenApply(
         _ ->
@@ -140,7 +149,10 @@ final class Pipeline {
         .thenApply(answer -> Responses.render(OpenAiErrors.at(request, answer)));
   }
 
-  /** Strangers share one line; what tells of health and shows documents never waits. */
+  /**
+   * Waits for admission. Unauthenticated callers share one queue, and health checks and static
+   * documents never wait.
+   */
   private CompletionStage<Done> turn(Endpoint endpoint, Optional<Principal> principal) {
     return principal.isPresent() || endpoint.isOfTheApi()
         ? admission.enter(principal.map(Principal::tenant).orElse(STRANGERS), endpoint.isUrgent())
@@ -157,7 +169,7 @@ final class Pipeline {
         .whenComplete((answer, no) -> noting.acted(request, match, principal, answer, no));
   }
 
-  /** What the body may take: what it says, or the most it can be where it does not say. */
+  /** Returns the declared content length, or the body limit if no length is declared. */
   private long size(HttpRequest request) {
     long most = settings.bodyLimit();
     return Math.min(most, request.entity().getContentLengthOption().orElse(most));
@@ -171,7 +183,8 @@ final class Pipeline {
         .filter(encoding -> !encoding.equalsIgnoreCase("identity"))
         .ifPresent(
             encoding -> {
-              throw Problem.unsupported("send the body without Content-Encoding " + encoding);
+              throw Problem.unsupported(
+                  "Content-Encoding " + encoding + " is not supported. Send the body without it.");
             });
     return Bodies.read(request, settings.bodyLimit(), settings.bodyPatience(), system)
         .thenApply(
@@ -188,8 +201,9 @@ final class Pipeline {
   }
 
   /**
-   * Reads on for a while: an answer closes the connection under who is still sending, and they
-   * would see that instead of the answer. Who asked first whether to send gets to see it anyway.
+   * Discards the rest of the body for a limited time. Responding early closes the connection, and a
+   * client that is still sending would see a connection error instead of the response. A client
+   * that sent an Expect header receives the response anyway.
    */
   private static CompletionStage<Done> drain(
       HttpRequest request, long most, ActorSystem<?> system) {
@@ -201,7 +215,8 @@ final class Pipeline {
         .withSizeLimit(Bodies.READ_ON * most)
         .discardBytes(system)
         .completionStage()
-        .exceptionally(_ -> Done.getInstance()) // it had been read, or is not worth more patience
+        .exceptionally(
+            _ -> Done.getInstance()) // The body was already consumed or is not worth waiting for.
         .toCompletableFuture()
         .completeOnTimeout(Done.getInstance(), TO_DRAIN.toMillis(), TimeUnit.MILLISECONDS);
   }

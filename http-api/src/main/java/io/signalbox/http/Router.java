@@ -14,7 +14,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
 
 /**
- * Finds the endpoint of a request; 404 where no pattern fits, 405 where only the method does not.
+ * Finds the endpoint for a request. It fails with 404 if no pattern matches, and with 405 if only
+ * the method differs.
  */
 final class Router {
   private final List<Line> lines;
@@ -22,14 +23,14 @@ final class Router {
 
   private record Line(Endpoint endpoint, List<String> segments) {}
 
-  /** What was found: the endpoint and the values of its path parameters. */
+  /** The matched endpoint and the values of its path parameters. */
   record Match(Endpoint endpoint, Map<String, String> path) {
     Match {
       path = Map.copyOf(path);
     }
   }
 
-  /** Finds among these, and where none fits, what else there is. */
+  /** Creates a router for the endpoints. {@code otherwise} is consulted if no pattern matches. */
   Router(List<Endpoint> endpoints, Function<HttpRequest, Optional<Endpoint>> otherwise) {
     this.lines = endpoints.stream().map(e -> new Line(e, e.segments())).toList();
     this.otherwise = otherwise;
@@ -54,15 +55,22 @@ final class Router {
           .map(endpoint -> new Match(endpoint, Map.of()))
           .orElseThrow(
               () ->
-                  Problem.notFound("there is nothing at this path")
+                  Problem.notFound("No endpoint exists at this path.")
                       .withCode(ErrorCode.ENDPOINT_NOT_FOUND));
     }
     String methods = String.join(", ", allowed);
-    throw Problem.of(405, "method-not-allowed", "Method not allowed", "allowed here: " + methods)
+    throw Problem.of(
+            405,
+            "method-not-allowed",
+            "Method not allowed",
+            "This path allows only these methods: " + methods + ".")
         .header("Allow", methods);
   }
 
-  /** Decoded after they are cut, empty ones kept: a path with a slash too many fits nothing. */
+  /**
+   * Splits the path before decoding it and keeps empty segments, so a path with an extra slash
+   * matches nothing.
+   */
   private static List<String> segments(HttpRequest request) {
     List<String> segments = new ArrayList<>();
     String current = "";
@@ -77,7 +85,7 @@ final class Router {
       }
       rest = rest.tail();
     }
-    // clients of A2A take its address for a base, and post to the slash below it
+    // A2A clients treat the address as a base URL and post to it with a trailing slash.
     if (!current.isEmpty() || segments.isEmpty() || !segments.getFirst().equals("a2a")) {
       segments.add(current);
     }

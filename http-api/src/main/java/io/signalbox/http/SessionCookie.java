@@ -9,20 +9,21 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * What a browser shows in place of a key: a cookie that no script reads and no other site sends.
+ * The session cookie that a browser sends instead of an API key. Scripts cannot read it, and other
+ * sites cannot send it.
  *
- * @param site where people reach this gateway, if that is set
+ * @param site the gateway's public URL, if one is configured
  */
 record SessionCookie(Optional<String> site) {
   private static final String NAME = "signalbox-session";
   private static final Pattern PORT = Pattern.compile(":(\\d+)$");
 
-  /** The session that the request comes with. */
+  /** Returns the session token of the request. */
   static Optional<String> in(HttpRequest request) {
     return in(request, name(request));
   }
 
-  /** The value of a cookie; an empty one is none. */
+  /** Returns the value of the named cookie. An empty value counts as absent. */
   static Optional<String> in(HttpRequest request, String name) {
     return StreamSupport.stream(request.getHeaders().spliterator(), false)
         .filter(it -> it.is("cookie"))
@@ -35,12 +36,12 @@ record SessionCookie(Optional<String> site) {
         .findFirst();
   }
 
-  /** What makes the browser keep the session until it is closed. */
+  /** Returns the Set-Cookie value that keeps the session until the browser is closed. */
   String keeping(HttpRequest request, String session) {
     return name(request) + "=" + session + "; Path=/; HttpOnly; SameSite=Strict" + secure(request);
   }
 
-  /** What makes it forget the session. */
+  /** Returns the Set-Cookie value that deletes the session cookie. */
   String forgetting(HttpRequest request) {
     return keeping(request, "") + "; Max-Age=0";
   }
@@ -49,13 +50,13 @@ record SessionCookie(Optional<String> site) {
     return isSecure(request) ? "; Secure" : "";
   }
 
-  /** Where people reach us, as an issuer knows it. */
+  /** Returns the gateway's URL as it is registered with an OIDC issuer. */
   String address(HttpRequest request) {
     return site.filter(it -> it.startsWith("https:"))
         .orElseGet(() -> (isSecure(request) ? "https://" : "http://") + host(request));
   }
 
-  /** Whether the browser speaks TLS, to us or to what stands before us. */
+  /** Returns whether the browser uses TLS, either to this server or to a proxy in front of it. */
   boolean isSecure(HttpRequest request) {
     return site.filter(it -> it.startsWith("https:")).isPresent()
         || request.getUri().getScheme().equals("https")
@@ -66,14 +67,15 @@ record SessionCookie(Optional<String> site) {
   }
 
   /**
-   * Gateways on several ports of one machine share their cookies, so each has a name of its own.
+   * Includes the port in the cookie name, because gateways on different ports of one host share
+   * their cookies.
    */
   private static String name(HttpRequest request) {
     Matcher port = PORT.matcher(host(request));
     return port.find() ? NAME + "-" + port.group(1) : NAME;
   }
 
-  /** As the browser knows us: name and port. */
+  /** Returns the host and port that the browser addressed. */
   static String host(HttpRequest request) {
     return request.getHeader("Host").map(HttpHeader::value).orElse("");
   }

@@ -22,12 +22,15 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Signing in and out at the console: a key is shown once, then the browser has a cookie. */
+/**
+ * The routes for signing in to and out of the console. The browser presents an API key once or
+ * signs in through OIDC, and then uses a session cookie.
+ */
 final class SessionRoutes {
   private static final String BACK = "/v1/session/return";
   private static final String WAY = "signalbox-way";
 
-  /** Three requests to an issuer, each with its own limit. */
+  /** Covers three requests to an issuer, each of which has its own timeout. */
   private static final Duration ISSUERS = Duration.ofSeconds(15);
 
   private final Door<AccessCommand, Reply> access;
@@ -69,7 +72,9 @@ final class SessionRoutes {
   }
 
   private CompletionStage<Answer> lead(Call call) {
-    String issuer = call.query("issuer").orElseThrow(() -> Problem.invalid("issuer is required"));
+    String issuer =
+        call.query("issuer")
+            .orElseThrow(() -> Problem.invalid("The query parameter issuer is required."));
     return access
         .ask(Reply.class, ISSUERS, to -> new AccessCommand.Lead(issuer, back(call), to))
         .thenApply(
@@ -81,7 +86,9 @@ final class SessionRoutes {
             });
   }
 
-  /** The cookie of the way there has to come along from another site, so it is no strict one. */
+  /**
+   * Uses SameSite=Lax, because this cookie must accompany the redirect back from the issuer's site.
+   */
   private String way(Call call, String kept) {
     return WAY
         + "="
@@ -98,7 +105,7 @@ final class SessionRoutes {
     String code = call.query("code").orElse("");
     if (code.isEmpty()) {
       throw Authentication.refused(
-          new Reply.Rejected("session:issuer", "the issuer signed nobody in"));
+          new Reply.Rejected("session:issuer", "The issuer did not return an authorization code."));
     }
     return access
         .ask(

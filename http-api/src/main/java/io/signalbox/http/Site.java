@@ -9,13 +9,17 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Where a browser's request comes from. A cookie travels with whatever page makes the browser ask,
- * so it counts for a change only if the page is ours.
+ * The origin of a browser request, used for CSRF protection. A browser attaches cookies regardless
+ * of which page made the request, so a cookie authorizes a change only if the request is
+ * same-origin.
  */
 enum Site {
   OURS,
   ANOTHER,
-  /** No browser that is any newer than 2020 says nothing when it changes something. */
+  /**
+   * The request has no origin headers. Browsers released after 2020 always send them on a
+   * state-changing request.
+   */
   UNTOLD;
 
   private static final Set<String> LOOKING = Set.of("GET", "HEAD", "OPTIONS");
@@ -32,7 +36,7 @@ enum Site {
         .orElse(UNTOLD);
   }
 
-  /** Refuses what would change something in the name of a cookie's holder without their doing. */
+  /** Rejects a state-changing request that is not same-origin. */
   static void requireOurs(HttpRequest request) {
     if (!LOOKING.contains(request.method().value()) && of(request) != OURS) {
       throw another();
@@ -44,8 +48,9 @@ enum Site {
             403,
             "cross-site",
             "Not from here",
-            "a session counts for changes that the console itself asks for (Origin, Sec-Fetch-Site);"
-                + " anything else sends a key as Authorization: Bearer ...")
+            "A session cookie authorizes only changes that the console itself requests (see Origin"
+                + " and Sec-Fetch-Site). Other clients must send an API key as \"Authorization:"
+                + " Bearer ...\".")
         .withCode(ErrorCode.CROSS_SITE_REQUEST);
   }
 

@@ -22,7 +22,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** What describes the gateway itself: the OpenAPI document, the metrics, the front page. */
+/**
+ * The routes that describe the gateway itself: the OpenAPI document, the metrics and the front
+ * page.
+ */
 final class SiteRoutes {
   private static final ContentType PROMETHEUS =
       ContentTypes.create(MediaTypes.text("plain"), HttpCharsets.UTF_8);
@@ -58,7 +61,10 @@ final class SiteRoutes {
         .orElseGet(() -> bytes(ContentTypes.TEXT_HTML_UTF8, front));
   }
 
-  /** What programs are told, and people too where there is no console. */
+  /**
+   * Builds the front page. Programs always receive it, and browsers receive it if the console is
+   * not bundled.
+   */
   private static byte[] front(boolean hasConsole) {
     String word =
         hasConsole
@@ -70,7 +76,9 @@ final class SiteRoutes {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** They count what all tenants do together. */
+  /**
+   * Serves the metrics. They aggregate all tenants, so an authenticated caller must be an operator.
+   */
   private CompletionStage<Answer> metrics(Call call) {
     if (call.principal().filter(it -> !it.operator()).isPresent()) {
       throw Problem.notOperator();
@@ -78,7 +86,7 @@ final class SiteRoutes {
     return text(PROMETHEUS, prometheus.get());
   }
 
-  /** The OpenAPI document, written in YAML and served as JSON. */
+  /** Returns the OpenAPI document, which is written in YAML and served as JSON. */
   static byte[] document() {
     try {
       return Responses.bytes(
@@ -91,7 +99,7 @@ final class SiteRoutes {
   private static byte[] resource(String name) {
     try (InputStream in = SiteRoutes.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the build has no " + name);
+        throw new IllegalStateException("The resource " + name + " is missing from the build.");
       }
       return in.readAllBytes();
     } catch (IOException e) {

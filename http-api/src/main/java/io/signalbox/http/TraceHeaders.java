@@ -7,7 +7,7 @@ import scala.Option;
 import scala.collection.immutable.Map;
 import scala.collection.immutable.Map$;
 
-/** The headers of a request in which its caller names a trace. */
+/** Gives Kamon access to the trace context headers of a request. */
 record TraceHeaders(HttpRequest request) implements HttpPropagation.HeaderReader {
   @Override
   public Option<String> read(String header) {

@@ -12,12 +12,17 @@ import kamon.trace.SpanPropagation;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Counts and times requests by route pattern, method and status; never by id. */
+/**
+ * Counts, times and traces a request. Metrics are tagged by route pattern, method and status, never
+ * by ID.
+ */
 final class Traffic {
   private static final Metric.Counter REQUESTS =
-      Kamon.counter("signalbox.http.requests", "Requests answered");
+      Kamon.counter("signalbox.http.requests", "HTTP requests that received a response");
   private static final Metric.Timer DURATION =
-      Kamon.timer("signalbox.http.request.duration", "From the request's head to the answer's");
+      Kamon.timer(
+          "signalbox.http.request.duration",
+          "Time from receiving the request headers to producing the response headers");
 
   private static final SpanPropagation.W3CTraceContext TRACES =
       new SpanPropagation.W3CTraceContext();
@@ -29,7 +34,7 @@ final class Traffic {
 
   private Traffic(HttpRequest request) {
     this.method = request.method().value();
-    // in the trace that the caller names, if it names one
+    // Joins the caller's trace if the request names one.
     this.span =
         Kamon.serverSpanBuilder(method, "signalbox.http")
             .context(TRACES.read(new TraceHeaders(request), Context.Empty()))
@@ -40,7 +45,7 @@ final class Traffic {
     return new Traffic(request);
   }
 
-  /** The request, which knows its span from here on: what it starts is told below that. */
+  /** Attaches the span to the request, so that work started by the request is traced below it. */
   HttpRequest traced(HttpRequest request) {
     return Traces.sent(span).map(id -> request.addAttribute(Call.SPAN, id)).orElse(request);
   }
@@ -57,7 +62,7 @@ final class Traffic {
     span.finish();
   }
 
-  /** Ends a request that no route took. */
+  /** Ends a request that matched no route. */
   HttpResponse end(HttpResponse response) {
     return end("none", response);
   }

@@ -9,7 +9,7 @@ import org.apache.pekko.http.scaladsl.model.ErrorInfo;
 import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
-/** Answers requests that are not even HTTP as they should be, in the same form as all others. */
+/** Responds to malformed HTTP requests with a problem document, like any other error. */
 public final class UnreadableRequests extends ParsingErrorHandler {
   @Override
   public HttpResponse handle(

@@ -3,15 +3,18 @@ package io.signalbox.http;
 import io.signalbox.protocol.access.Principal;
 import java.util.Optional;
 
-/** Who sent a request, as far as it matters for where it is served. */
+/** The caller of a request, classified by the cluster that serves it. */
 sealed interface Visitor {
   /**
-   * Served here.
+   * A caller that this cluster serves.
    *
-   * @param who nobody known at an open door
+   * @param who the principal, or empty on a public endpoint
    */
   record AtHome(Optional<Principal> who) implements Visitor {}
 
-  /** Of a tenant whose data lives in another cluster; more about them is for that one to know. */
+  /**
+   * A caller whose tenant has another home cluster. That cluster determines the caller's identity
+   * and rights.
+   */
   record FromElsewhere(String tenant) implements Visitor {}
 }

@@ -1,4 +1,7 @@
-/** The HTTP room: the REST API, its streams and webhooks, and who may enter. */
+/**
+ * The HTTP server: startup, routing, authentication and the request pipeline for the REST API,
+ * streams and webhooks.
+ */
 @NullMarked
 package io.signalbox.http;
 

@@ -13,9 +13,9 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * Where a node does what takes a processor for long: on half of the processors, the tenants in
- * turn, and with a rest after each piece while quick work is about, so that this finds a processor
- * free. Nothing is broken off here: each piece has bounds of its own.
+ * Runs CPU-intensive work on half of the node's processors and serves tenants round-robin. While
+ * latency-sensitive work is active, the scheduler pauses after each task so that such work finds a
+ * free processor. It never interrupts a task, so each task must enforce its own limits.
  */
 public final class Aside implements Extension {
   private static final ExtensionId<Aside> ID =
@@ -27,13 +27,14 @@ public final class Aside implements Extension {
       };
 
   /**
-   * How many times longer than a piece its rest is: what it leaves to others takes work as well.
+   * The length of the pause as a multiple of the task's CPU time. It is large because a task also
+   * causes work on other threads.
    */
   private static final int REST = 9;
 
   private static final long LONGEST_REST = Duration.ofSeconds(1).toNanos();
 
-  /** How long after quick work more of it is expected. */
+  /** How long after latency-sensitive work the scheduler expects more of it. */
   private static final long SOON = Duration.ofMillis(500).toNanos();
 
   private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
@@ -51,7 +52,7 @@ public final class Aside implements Extension {
     }
   }
 
-  /** On half of so many processors. */
+  /** Creates a scheduler that uses half of the given number of processors. */
   public Aside(int processors) {
     int most = Math.max(1, processors / 2);
     this.first = Line.of("first", most);
@@ -62,17 +63,23 @@ public final class Aside implements Extension {
     return ID.get(system);
   }
 
-  /** Quick work is being done elsewhere. */
+  /** Records that latency-sensitive work is running elsewhere on this node. */
   public void quick() {
     quick = System.nanoTime();
   }
 
-  /** Does this once it is the tenant's turn; what it throws is lost. */
+  /**
+   * Runs the work when it is the tenant's turn. Exceptions that it throws are not reported to the
+   * caller.
+   */
   public void execute(String tenant, Runnable work) {
     execute(any, tenant, work);
   }
 
-  /** The same for work that may turn out to be quick: it does not wait behind what is not. */
+  /**
+   * Runs work that may turn out to be short. It has its own lane, so it does not wait behind long
+   * work.
+   */
   public void tryOut(String tenant, Runnable work) {
     execute(first, tenant, work);
   }

@@ -3,14 +3,14 @@ package io.signalbox.protocol;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Twice as long after each failure, up to the longest, and up to a fifth more by chance. */
+/** A delay that doubles after each failure up to a maximum, plus up to 20% of random jitter. */
 public record Backoff(Duration shortest, Duration longest) {
-  /** How long to wait after this many failures in a row, from 1. */
+  /** Returns the delay after the given number of consecutive failures, counted from 1. */
   public Duration after(int failures) {
     return after(failures, ThreadLocalRandom.current().nextDouble());
   }
 
-  /** The same, with {@code chance} from 0 to 1 drawn by the caller. */
+  /** Returns the delay for a {@code chance} between 0 and 1 that the caller supplies. */
   public Duration after(int failures, double chance) {
     double doubled = (double) shortest.toMillis() * Math.pow(2, Math.max(0, failures - 1));
     double bounded = Math.min(doubled, (double) longest.toMillis());

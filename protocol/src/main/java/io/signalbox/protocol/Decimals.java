@@ -11,15 +11,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes numbers with a fraction so that they are written as they were read: a double where that has
- * the same digits, else a decimal.
+ * Creates nodes for fractional numbers that are written exactly as they were read. A number becomes
+ * a double if that preserves its digits, and a decimal otherwise.
  */
 public final class Decimals extends JsonNodeFactory {
   public static final Decimals EXACT = new Decimals();
 
   private static final long serialVersionUID = 1L;
 
-  /** Beyond such an exponent a number written out would fill memory; as a double it has an end. */
+  /**
+   * Numbers with a larger exponent become doubles, because writing out their digits would exhaust
+   * memory.
+   */
   private static final int FARTHEST = 2000;
 
   private Decimals() {}
@@ -43,8 +46,8 @@ public final class Decimals extends JsonNodeFactory {
   }
 
   /**
-   * The same tree with doubles wherever they have the same value. Digests are taken of it, so that
-   * they do not depend on how a number was written.
+   * Returns the tree with decimals replaced by doubles of equal value. Digests use this form so
+   * that they do not depend on number formatting.
    */
   public static JsonNode asDoubles(JsonNode tree) {
     return switch (tree) {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * A regular expression as JSON Schema has it: in the dialect of ECMA-262. What that does not know
- * means what Java makes of it. A text on which it would go on for long is refused.
+ * A regular expression in the ECMA-262 dialect that JSON Schema uses. Syntax that ECMA-262 does not
+ * define has its Java meaning. Matching fails with an exception if it would take too long.
  */
 public final class EcmaPattern {
   private static final int MOST_READS = 50_000_000;
@@ -22,10 +22,10 @@ public final class EcmaPattern {
   private static final Pattern PROPERTY =
       Pattern.compile("\\\\([pP])\\{(?:([A-Za-z_]+)=)?([A-Za-z0-9_]+)}");
 
-  /** Letters that mean something behind a backslash, here or in Java. */
+  /** Letters that have a meaning after a backslash in ECMA-262 or in Java. */
   private static final String KNOWN = "dDwWbBtnrfcxukpPAZzGQERhHVXNea";
 
-  /** What Unicode calls the general categories, where Java knows their short names only. */
+  /** Maps the long names of Unicode general categories to the short names that Java accepts. */
   private static final Map<String, String> CATEGORIES =
       Map.ofEntries(
           Map.entry("Letter", "L"),
@@ -61,18 +61,18 @@ public final class EcmaPattern {
   }
 
   /**
-   * Reads a pattern.
+   * Parses a pattern.
    *
-   * @throws PatternSyntaxException if it is one in neither dialect
+   * @throws PatternSyntaxException if the pattern is invalid in both dialects
    */
   public static EcmaPattern of(String source) {
     return new EcmaPattern(source);
   }
 
   /**
-   * Whether it is found anywhere in the text.
+   * Returns whether the pattern matches anywhere in the text.
    *
-   * @throws IllegalArgumentException if nobody can tell in a reasonable time
+   * @throws IllegalArgumentException if matching exceeds the work limit
    */
   public boolean isIn(String text) {
     try {
@@ -137,7 +137,7 @@ public final class EcmaPattern {
     return there;
   }
 
-  /** In a class of characters {@code [} and {@code &&} mean themselves. */
+  /** Translates a character class, in which {@code [} and {@code &&} are literals. */
   private void range() {
     boolean not = source.startsWith("[^", at);
     at += not ? 2 : 1;
@@ -186,7 +186,7 @@ public final class EcmaPattern {
     }
   }
 
-  /** Scripts and properties bear "Is" in Java, categories do not. */
+  /** Java prefixes scripts and properties with "Is", but not categories. */
   private static String property(String name) {
     var category = CATEGORIES.getOrDefault(name, name);
     return category.length() <= 2 || name.equals("ASCII")
@@ -194,7 +194,7 @@ public final class EcmaPattern {
         : "{Is" + name + "}";
   }
 
-  /** A text that may be read so many times: some patterns go back and forth almost for ever. */
+  /** Text that limits how often it may be read, which stops catastrophic backtracking. */
   private static final class Counted implements CharSequence {
     private final String text;
     private int reads;

@@ -1,4 +1,4 @@
 package io.signalbox.protocol;
 
-/** One thing wrong with an input: where (an RFC 6901 JSON pointer into it) and what. */
+/** One error in an input: its location as an RFC 6901 JSON pointer, and a message. */
 public record Fault(String pointer, String message) {}

@@ -12,7 +12,10 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 
-/** The one JSON dialect: camelCase, RFC 3339 times, ISO 8601 durations, absent instead of null. */
+/**
+ * The shared JSON configuration: camelCase names, RFC 3339 times, ISO 8601 durations, and omitted
+ * fields instead of nulls.
+ */
 public final class Json {
   public static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -36,7 +39,7 @@ public final class Json {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** Any record or collection as a tree. */
+  /** Converts a record or collection to a JSON tree. */
   public static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }

@@ -21,9 +21,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps the difference between an absent JSON value and the JSON value {@code null}, in storage as
- * between nodes: without it an absent {@code Optional<JsonNode>} is read back as a present null.
- * Numbers in such values keep all their digits.
+ * Preserves the difference between an absent JSON value and JSON {@code null}, both in storage and
+ * between nodes. Without this module, an absent {@code Optional<JsonNode>} is read back as a
+ * present null. The module also preserves all digits of numbers in such values.
  */
 public final class JsonModule extends SimpleModule {
   private static final long serialVersionUID = 1L;

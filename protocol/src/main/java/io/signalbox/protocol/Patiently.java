@@ -9,15 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waiting on virtual threads, never in an actor. */
+/** Blocking waits for use on virtual threads. Never call them in an actor. */
 public final class Patiently {
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
   private Patiently() {}
 
   /**
-   * The value within half a minute; else a {@link Refusing}, or what the stage failed with if that
-   * is unchecked.
+   * Waits up to 30 seconds for the value. Rethrows an unchecked failure of the stage, and throws
+   * {@link Refusing} for any other failure or a timeout.
    */
   public static <T> T get(CompletionStage<T> stage) {
     try {
@@ -25,31 +25,34 @@ public final class Patiently {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException unchecked
           ? unchecked
-          : Refusing.busy("the database or another node is out of reach");
+          : Refusing.busy("The database or another node is unreachable. Retry later.");
     } catch (TimeoutException _) {
-      throw Refusing.busy("no answer within " + LONGEST);
+      throw Refusing.busy("There was no answer within " + LONGEST + ". Retry later.");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new CancellationException("given up");
+      throw new CancellationException("The wait was interrupted.");
     }
   }
 
-  /** Does on a virtual thread what may wait. */
+  /** Runs blocking work on a virtual thread. */
   public static <T> CompletableFuture<T> run(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
   }
 
-  /** Waits so long; throws {@link CancellationException} where the thread is interrupted. */
+  /**
+   * Waits for the given duration. Throws {@link CancellationException} if the thread is
+   * interrupted.
+   */
   public static void pause(Duration time) {
     try {
       new CompletableFuture<Duration>()
           .completeOnTimeout(time, time.toNanos(), TimeUnit.NANOSECONDS)
           .get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException(e); // nobody lets it fail
+      throw new IllegalStateException(e); // This future is never completed exceptionally.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new CancellationException("given up");
+      throw new CancellationException("The wait was interrupted.");
     }
   }
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * So many calls under way at this node at once, and a line for each tenant whose calls wait: the
- * place that becomes free goes to the tenants in turn, so that one tenant's many slow calls do not
- * hold up another's few.
+ * Limits the number of concurrent calls on this node and queues further calls per tenant. Released
+ * permits go to the tenants round-robin, so many slow calls of one tenant do not delay the calls of
+ * another.
  */
 public final class Places {
   private final int all;
@@ -22,31 +22,31 @@ public final class Places {
   private int taken;
   private CompletableFuture<Done> empty = CompletableFuture.completedFuture(Done.getInstance());
 
-  /** What became of a call. */
+  /** The result of asking for a permit. */
   public enum Place {
-    /** It may begin. */
+    /** The call has a permit and may start. */
     FREE,
-    /** It will be answered by a later {@link #leave}. */
+    /** The call is queued. A later {@link #leave} returns it. */
     IN_LINE,
-    /** There is no room to wait either. */
+    /** The call is rejected because the tenant's queue is full. */
     NONE
   }
 
-  /** Places for so many calls; as many more of each tenant may wait. */
+  /** Creates a limiter whose queue per tenant is as long as the number of permits. */
   public Places(int all) {
     this(all, all);
   }
 
-  /** Places for so many calls; so many more of each tenant may wait. */
+  /** Creates a limiter with the given number of permits and queue length per tenant. */
   public Places(int all, int waiting) {
     this.all = all;
     this.waiting = waiting;
   }
 
   /**
-   * Asks for a place.
+   * Asks for a permit.
    *
-   * @param call what {@link #leave} answers once its turn has come, where it has to wait
+   * @param call the task that {@link #leave} returns later if the call is queued
    */
   public synchronized Place take(String tenant, Runnable call) {
     if (taken < all) {
@@ -59,7 +59,10 @@ public final class Places {
     return line.size() < waiting && line.add(call) ? Place.IN_LINE : Place.NONE;
   }
 
-  /** A call has ended: who comes next begins at its place. */
+  /**
+   * Releases a permit. Returns the queued call that takes over the permit, which the caller must
+   * start.
+   */
   public synchronized Optional<Runnable> leave() {
     Iterator<Map.Entry<String, Queue<Runnable>>> tenants = lines.entrySet().iterator();
     if (!tenants.hasNext()) {
@@ -74,12 +77,12 @@ public final class Places {
     tenants.remove();
     Runnable next = line.remove();
     if (!line.isEmpty()) {
-      lines.put(tenant, line); // behind the others
+      lines.put(tenant, line); // The tenant moves to the end of the rotation.
     }
     return Optional.of(next);
   }
 
-  /** Completes at the next moment when no call is under way. */
+  /** Completes the next time that no call is in progress. */
   public synchronized CompletionStage<Done> empty() {
     return empty.minimalCompletionStage();
   }

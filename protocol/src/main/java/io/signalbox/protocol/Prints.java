@@ -7,16 +7,13 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 
-/**
- * Digests of JSON values that depend neither on the order of members nor on how a number is
- * written.
- */
+/** Computes digests of JSON values that depend on neither member order nor number formatting. */
 public final class Prints {
   private static final int BYTES = 16;
 
   private Prints() {}
 
-  /** 32 hexadecimal digits of a SHA-256. */
+  /** Returns the first 32 hexadecimal digits of the value's SHA-256 digest. */
   public static String of(JsonNode value) {
     StringBuilder text = new StringBuilder();
     write(value, text);
@@ -28,7 +25,7 @@ public final class Prints {
               0,
               BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 

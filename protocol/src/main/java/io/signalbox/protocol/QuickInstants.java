@@ -13,13 +13,13 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
- * Reads times in the one form that the gateway writes, and leaves all else to Jackson: the general
- * parser takes two fifths of the time of reading a journal's row.
+ * Parses timestamps in the format that the gateway writes, and delegates all others to Jackson. The
+ * general parser accounts for 40% of the time spent reading a journal row.
  */
 final class QuickInstants extends DelegatingDeserializer {
   private static final long serialVersionUID = 1L;
 
-  /** Each 0 is a digit; the fraction may end anywhere, and a Z follows. */
+  /** Each 0 stands for a digit. The fraction may end at any position and is followed by Z. */
   private static final String FORM = "0000-00-00T00:00:00.000000000";
 
   private static final int WHOLE = FORM.indexOf('.');
@@ -67,7 +67,7 @@ final class QuickInstants extends DelegatingDeserializer {
                   nanos)
               .toInstant(ZoneOffset.UTC));
     } catch (DateTimeException unusual) {
-      return Optional.empty(); // a leap second, or no time at all
+      return Optional.empty(); // The text is a leap second or not a valid time.
     }
   }
 

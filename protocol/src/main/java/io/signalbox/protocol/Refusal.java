@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A "no" that a caller can cause; the HTTP room turns each kind into one problem document. */
+/** A failure that a caller can cause. The HTTP module maps each kind to one problem document. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "refusal")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "notFound", value = Refusal.NotFound.class),
@@ -34,7 +34,7 @@ public sealed interface Refusal extends Sent {
     };
   }
 
-  /** Unknown, or not visible to the caller: 404. */
+  /** The resource does not exist or is not visible to the caller (404). */
   record NotFound(String detail, Optional<String> code) implements Refusal {
     @JsonCreator
     public NotFound {}
@@ -44,7 +44,7 @@ public sealed interface Refusal extends Sent {
     }
   }
 
-  /** At odds with the current state, perhaps at places that can be named: 409. */
+  /** The request conflicts with the current state, optionally at specific locations (409). */
   record Conflict(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
     @JsonCreator
     public Conflict {
@@ -60,7 +60,7 @@ public sealed interface Refusal extends Sent {
     }
   }
 
-  /** Not permitted; names the deciding rule: 403. */
+  /** The request is not permitted by the named rule (403). */
   record NotAllowed(String detail, String rule, Optional<String> code) implements Refusal {
     @JsonCreator
     public NotAllowed {}
@@ -70,7 +70,7 @@ public sealed interface Refusal extends Sent {
     }
   }
 
-  /** Well-formed but wrong; every fault at once: 422. */
+  /** The request is well-formed but invalid. All validation errors are listed (422). */
   record Invalid(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
     @JsonCreator
     public Invalid {
@@ -82,7 +82,7 @@ public sealed interface Refusal extends Sent {
     }
   }
 
-  /** Cannot take it now; worth trying again after the given time: 503. */
+  /** The request cannot be accepted now and may be retried after the given time (503). */
   record TooBusy(String detail, Duration retryAfter, Optional<String> code) implements Refusal {
     @JsonCreator
     public TooBusy {}

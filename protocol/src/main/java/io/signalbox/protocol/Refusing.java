@@ -3,7 +3,7 @@ package io.signalbox.protocol;
 import java.time.Duration;
 import java.util.List;
 
-/** What a stage fails with where the answer is a {@link Refusal}. Carries no stack trace. */
+/** Carries a {@link Refusal} as the failure of a method or stage. It has no stack trace. */
 public final class Refusing extends RuntimeException {
   private final transient Refusal refusal;
 
@@ -24,7 +24,7 @@ public final class Refusing extends RuntimeException {
     return new Refusing(new Refusal.Conflict(why));
   }
 
-  /** Worth another try in a moment. */
+  /** Creates a refusal that asks the caller to retry in two seconds. */
   public static Refusing busy(String why) {
     return new Refusing(new Refusal.TooBusy(why, Duration.ofSeconds(2)));
   }

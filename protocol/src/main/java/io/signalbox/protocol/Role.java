@@ -2,16 +2,16 @@ package io.signalbox.protocol;
 
 import java.util.Locale;
 
-/** What a node does in the cluster; entities live where the role is that they belong to. */
+/** The role of a node in the cluster. Entities run on the nodes that have their role. */
 public enum Role {
-  /** Holds runs and carries out their calls. */
+  /** Hosts runs and executes their calls. */
   RUNTIME,
-  /** Holds agents' sessions and asks their models. */
+  /** Hosts agent sessions and calls their models. */
   AGENTS,
   /** Serves the HTTP API. */
   API;
 
-  /** As the cluster and the settings call it. */
+  /** Returns the name used in the cluster and in the settings. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

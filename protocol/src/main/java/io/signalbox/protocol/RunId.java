@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** A run within its tenant; as text and as entity id {@code tenant|id}. */
+/** Identifies a run within its tenant. The text form and entity id is {@code tenant|id}. */
 public record RunId(String tenant, String id) {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static RunId parse(String text) {
@@ -22,8 +22,8 @@ public record RunId(String tenant, String id) {
   }
 
   /**
-   * The W3C trace id of a run that began in no trace: it follows from the run's, so that every node
-   * agrees on it, however long the run waits.
+   * Returns the W3C trace id for a run that started outside any trace. It is derived from the run
+   * id, so all nodes agree on it however long the run waits.
    */
   public String trace() {
     UUID id = UUID.nameUUIDFromBytes(text().getBytes(StandardCharsets.UTF_8));

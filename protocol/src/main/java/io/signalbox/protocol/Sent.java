@@ -1,4 +1,7 @@
 package io.signalbox.protocol;
 
-/** Marks a message that may cross the wire to another node; bound to CBOR. */
+/**
+ * Marks a message that may be sent to another node. Such messages are serialized as CBOR under
+ * their class names, so they must not be renamed or moved.
+ */
 public interface Sent {}

@@ -3,7 +3,10 @@ package io.signalbox.protocol;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** A conversation with an agent; as text and as entity id {@code tenant|agent|session}. */
+/**
+ * Identifies a conversation with an agent. The text form and entity id is {@code
+ * tenant|agent|session}.
+ */
 public record SessionId(String tenant, String agent, String session) {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static SessionId parse(String text) {
@@ -15,12 +18,12 @@ public record SessionId(String tenant, String agent, String session) {
     return new SessionId(parts[0], parts[1], parts[2]);
   }
 
-  /** The name of a conversation that one person alone has with an agent. */
+  /** Returns the name of a conversation that is private to one person. */
   public static String privately(String name, String who) {
     return name + "~" + who;
   }
 
-  /** Whether no workflow may speak in it. */
+  /** Returns whether the session is private, in which case workflows cannot send messages to it. */
   public boolean isPrivate() {
     return session.contains("~");
   }

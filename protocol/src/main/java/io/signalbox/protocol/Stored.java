@@ -1,4 +1,7 @@
 package io.signalbox.protocol;
 
-/** Marks an event root that is journalled under a logical name, never under a class name. */
+/**
+ * Marks the root type of journal events, which are stored under a logical name instead of a class
+ * name.
+ */
 public interface Stored {}

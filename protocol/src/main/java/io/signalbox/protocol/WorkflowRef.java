@@ -1,4 +1,4 @@
 package io.signalbox.protocol;
 
-/** Names one version of a workflow within a tenant. */
+/** Identifies one version of a workflow within a tenant. */
 public record WorkflowRef(String namespace, String name, String version) {}

@@ -1,4 +1,7 @@
-/** What every room shares: ids, refusals, the two wire markers, and lines in which tenants wait. */
+/**
+ * Types that all modules share: ids, refusals, JSON configuration and the two serialization
+ * markers.
+ */
 @NullMarked
 package io.signalbox.protocol;
 

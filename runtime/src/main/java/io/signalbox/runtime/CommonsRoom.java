@@ -25,8 +25,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Opens what agents and people share; needs nothing but the database, so it comes before the
- * agents.
+ * Starts the services that agents and people share: conversations, memory and knowledge. They need
+ * only the database, so they start before the agents module.
  */
 public final class CommonsRoom {
   private static final Duration EVERY = Duration.ofSeconds(2);
@@ -34,7 +34,8 @@ public final class CommonsRoom {
   private CommonsRoom() {}
 
   /**
-   * {@code fetcher} gets a document from the outside, {@code pusher} tells it the state of a task.
+   * Starts the services. The {@code fetcher} downloads a document, and the {@code pusher} sends a
+   * task status notification.
    */
   public static Commons start(
       ActorSystem<?> system,
@@ -80,7 +81,10 @@ public final class CommonsRoom {
                       } catch (RuntimeException e) {
                         system
                             .log()
-                            .warn("looking after {} is tried again: {}", what, e.toString());
+                            .warn(
+                                "Maintenance of {} failed and will be retried: {}",
+                                what,
+                                e.toString());
                       } finally {
                         busy.set(false);
                       }

@@ -74,18 +74,21 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** Opens the runtime room on a node. */
+/** Starts the runtime module on a node. */
 public final class RuntimeRoom {
-  /** With a pause: what fails again at once would otherwise go on until the stack is used up. */
+  /**
+   * Restarts with a backoff, because an actor that fails again immediately would otherwise overflow
+   * the stack.
+   */
   private static final SupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2);
 
   private RuntimeRoom() {}
 
   /**
-   * The ways into the room.
+   * The entry points of the module.
    *
-   * @param curbs what holds a tenant's calls back, as this node knows it
+   * @param curbs a tenant's limits, as this node knows them
    */
   public record Doors(
       ActorRef<CatalogCommand> catalog,
@@ -95,28 +98,28 @@ public final class RuntimeRoom {
       Archive audit,
       Function<String, CompletionStage<Curbs>> curbs) {}
 
-  /** Where this node keeps large values; needs nothing but the database. */
+  /** Creates this node's store for large values, which needs only the database. */
   public static Blobs blobs(ActorSystem<?> system, Database database, RuntimeSettings settings) {
     return new BlobStore(database, settings.blobs(), ContentKeys.of(Adapter.toClassic(system)));
   }
 
-  /** What pseudonyms stand for, in the database. */
+  /** Creates the database-backed mapping from pseudonyms to their values. */
   public static Pseudonyms pseudonyms(ActorSystem<?> system, Database database) {
     return new PseudonymTable(database, ContentKeys.of(Adapter.toClassic(system)));
   }
 
   /**
-   * Starts everything the room consists of; the database is migrated already.
+   * Starts all parts of the module. The database must already be migrated.
    *
-   * @param builtins tools that are there without being put
-   * @param processes kinds of process that {@code run} may start
-   * @param secrets whether there is a secret of this name
-   * @param atOnce carries out what takes but a moment, absent for all else
-   * @param expected hears of calls whose turn is being written, to have them counted meanwhile
-   * @param hands who carries out calls to the outside
-   * @param blobs where large values are kept
-   * @param administrator the key that may do everything, where there is one
-   * @param elsewhere whether a tenant is at home in another cluster
+   * @param builtins the tools that exist without being deployed
+   * @param processes the kinds of process that {@code run} may start
+   * @param secrets tests whether a named secret exists
+   * @param atOnce executes calls that complete immediately, and returns nothing for all others
+   * @param expected reserves quota for calls while their event batch is being written
+   * @param hands executes external calls
+   * @param blobs stores large values
+   * @param administrator the admin key, if there is one
+   * @param elsewhere tests whether a tenant's home is another cluster
    */
   public static Doors start(
       ActorSystem<?> system,
@@ -225,7 +228,7 @@ public final class RuntimeRoom {
         tenant -> catalog.rulebooks().load(tenant).thenApply(Rulebook::curbs));
   }
 
-  /** What goes on by itself wherever runs live. */
+  /** Starts the background work of nodes that host runs. */
   private static void keep(
       ActorSystem<?> system, Database database, RuntimeSettings settings, InstantSource clock) {
     Ledger ledger = new Ledger(settings.audit(), clock);
@@ -245,10 +248,10 @@ public final class RuntimeRoom {
   }
 
   /**
-   * Starts telling people what they are asked, which needs the room to be open.
+   * Starts notifying approvers. The module must already be running.
    *
-   * @param courier who brings the messages
-   * @return the keeper of the links in them
+   * @param courier delivers the messages
+   * @return the actor that manages the approval links in the messages
    */
   public static ActorRef<LinkCommand> notifier(
       ActorSystem<?> system,
@@ -261,12 +264,15 @@ public final class RuntimeRoom {
         "notifier");
   }
 
-  /** Somebody wrote into the journal behind the gateway's back. */
+  /** Creates the audit entry for a journal change that did not come from the gateway. */
   private static AuditNote tampered(String what) {
     return AuditNote.failed(AuditNote.NOBODY, "system:ledger", "journal.check", "journal", what);
   }
 
-  /** Entities leave memory by themselves: never while a call of theirs is in flight. */
+  /**
+   * Disables automatic passivation. Entities passivate themselves, and never while they have a call
+   * in flight.
+   */
   private static ClusterShardingSettings byThemselves(ActorSystem<?> system) {
     return ClusterShardingSettings.create(system)
         .withPassivationStrategy(

@@ -24,7 +24,7 @@ import io.signalbox.runtime.tokens.TokenSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
 
-/** How this room behaves; reference.conf says what each key means. */
+/** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(
     RunParts.Settings runs,
     Interpreter.Bounds bounds,
@@ -47,7 +47,7 @@ public record RuntimeSettings(
     SessionSettings sessions,
     MemorySettings memories) {
 
-  /** From {@code signalbox.runtime}. */
+  /** Reads {@code signalbox.runtime}. */
   public static RuntimeSettings from(Config runtime) {
     Config runs = runtime.getConfig("runs");
     return new RuntimeSettings(

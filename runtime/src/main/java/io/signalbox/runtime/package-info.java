@@ -1,4 +1,6 @@
-/** The runtime room: durable runs and what they stand on. */
+/**
+ * The runtime module, which executes durable runs and provides the services that they depend on.
+ */
 @NullMarked
 package io.signalbox.runtime;
 

@@ -11,10 +11,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * The embedding model that comes in the jar. It keeps no text, so that forgetting leaves none here.
+ * Computes embeddings with the bundled model. It caches no text, so erased data leaves no copy
+ * here.
  */
 public final class BuiltInMeaning implements Meaning {
-  /** Native code would hold the carrier of a virtual thread, which the journal needs. */
+  /**
+   * Platform threads run the model, because native code would pin the carrier of a virtual thread,
+   * which the journal needs.
+   */
   private static final Executor THREADS =
       Executors.newFixedThreadPool(
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -29,7 +33,8 @@ public final class BuiltInMeaning implements Meaning {
 
   @Override
   public List<float[]> of(List<String> texts) {
-    // one at a time, so that a query waits for one text of a long document and not for all
+    // Texts are submitted one at a time, so that a query waits for one chunk of a long document and
+    // not for all of them.
     return texts.stream()
         .map(text -> Patiently.get(CompletableFuture.supplyAsync(() -> embed(text), THREADS)))
         .toList();
@@ -37,9 +42,10 @@ public final class BuiltInMeaning implements Meaning {
 
   private float[] embed(String text) {
     try {
-      return model.of(text + " ."); // it fails on a text without a single token
+      return model.of(text + " ."); // The model fails on a text that has no tokens.
     } catch (DetectorDown e) {
-      throw Refusing.conflict("memory cannot be used: " + e.getMessage());
+      throw Refusing.conflict(
+          "Memory is unavailable because the embedding model failed: " + e.getMessage());
     }
   }
 }

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Carries out calls about conversations and memory, each once under its key. The run has put in
- * scopes and trust.
+ * Executes the conversation and memory tools. Each call takes effect once per idempotency key. The
+ * run has already added scopes and trust to the arguments.
  */
 public record OwnHand(Commons commons) implements Hand {
   @Override
@@ -67,7 +67,9 @@ public record OwnHand(Commons commons) implements Hand {
                                   with.path("limit").asInt(5),
                                   with.path("recency").asDouble()))));
       case OwnTools.ADD -> add(scopes.getFirst(), order, with);
-      default -> throw Refusing.invalid("this tool is for agents alone");
+      default ->
+          throw Refusing.invalid(
+              "This tool is for agents alone. A workflow or job cannot call it.");
     };
   }
 
@@ -94,7 +96,10 @@ public record OwnHand(Commons commons) implements Hand {
         commons.conversations().after(id, Math.max(0, position - 1), 1).stream()
             .filter(it -> it.position() == position)
             .findFirst()
-            .orElseThrow(() -> Refusing.missing("the conversation has no remark " + position))
+            .orElseThrow(
+                () ->
+                    Refusing.missing(
+                        "The conversation has no message at position " + position + "."))
             .remark();
     ObjectNode result =
         Json.object()

@@ -1,4 +1,7 @@
-/** The hand of the gateway's own tools, and what memory and knowledge need of the outside. */
+/**
+ * The executor of the gateway's conversation and memory tools, and the embedding model that memory
+ * and knowledge use.
+ */
 @NullMarked
 package io.signalbox.agents.commons;
 

@@ -23,11 +23,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Has budgets reserve the most that a model may draw, and tells them afterwards what it drew. */
+/**
+ * Reserves the maximum cost of a model call against the budgets and settles the actual usage
+ * afterwards.
+ */
 record Fare(ModelAccounts payers, Curbs curbs, Perform order, Origin origin, Load load) {
   /**
-   * Sets a limit in {@code request} where the route has a lower one, or a budget could not hold
-   * without one.
+   * Calls the model within its budgets. Sets an output token limit in {@code request} if the route
+   * has a lower limit or if a budget cannot be enforced without one.
    */
   ModelAnswer within(Routing.Attempt attempt, ObjectNode request, Supplier<ModelAnswer> model) {
     Optional<Integer> limit =

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Guardrails around a model: what it is to read is looked at as {@code input}, what it wrote as
- * {@code output}. Ids, images and signatures are not looked at.
+ * Applies guardrails to a model call: the request is checked as {@code input} and the response as
+ * {@code output}. Ids, images and signatures are not checked.
  */
 record GuardedChat(Watch watch) {
   private static final String ARGUMENTS = "arguments";
@@ -41,7 +41,10 @@ record GuardedChat(Watch watch) {
           ARGUMENTS);
 
   private record Spot(ObjectNode holder, String name) {
-    /** Arguments are JSON in a text, and must stay so. */
+    /**
+     * Parses tool arguments, which are JSON inside a string and must remain valid JSON after
+     * masking.
+     */
     JsonNode read() {
       return name.equals(ARGUMENTS) ? Chat.arguments(holder.path(name)) : holder.path(name);
     }
@@ -82,7 +85,7 @@ record GuardedChat(Watch watch) {
     Outcome outcome = model.apply(asked);
     if (outcome instanceof Outcome.Succeeded ok && !Chat.embeds(asked)) {
       List<JsonNode> choices = ok.result().path("choices").valueStream().toList();
-      // who has let the question pass has not seen the answer
+      // An approval of the request does not cover the response, which the approver has not seen.
       Watch.Seen said =
           look(order, Stage.OUTPUT, new Guards(guards.where(), guards.rules(), false), choices);
       said.guarded().ifPresent(_ -> choices.forEach(it -> ((ObjectNode) it).remove("logprobs")));
@@ -96,7 +99,7 @@ record GuardedChat(Watch watch) {
     return seen.guarded().filter(it -> it.verdict() == Guarded.Verdict.BLOCKED).isPresent();
   }
 
-  /** Hides in place what is to be hidden. */
+  /** Checks the text fields and masks their values in place where a guardrail requires it. */
   private Watch.Seen look(Perform order, Stage stage, Guards guards, List<JsonNode> holders) {
     List<Spot> spots = holders.stream().flatMap(GuardedChat::spots).toList();
     Watch.Seen seen =

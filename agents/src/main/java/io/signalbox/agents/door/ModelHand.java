@@ -35,13 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@code call: model}: guardrails, cache, route, and budgets for each model that is
- * tried. Called on a virtual thread.
+ * Executes {@code call: model}. It applies guardrails, the response cache, the route, and the
+ * budgets for each model that it tries. Call it on a virtual thread.
  */
 public final class ModelHand {
   private static final Logger LOG = LoggerFactory.getLogger(ModelHand.class);
 
-  /** For the answer to reach its run before the lease is over. */
+  /** The part of the lease that is reserved for delivering the outcome to the run. */
   private static final Duration WAY_BACK = Duration.ofSeconds(15);
 
   private final Models models;
@@ -57,7 +57,10 @@ public final class ModelHand {
     this.runs = runs;
   }
 
-  /** What the run is to hear, whatever happens. */
+  /**
+   * Executes the call and returns its outcome. Never throws: every failure becomes a failed or
+   * unknown outcome.
+   */
   public RunCommand.Performed carryOut(Perform order) {
     Outcome outcome;
     try {
@@ -70,17 +73,19 @@ public final class ModelHand {
       outcome = Setback.error("validation", 400, "'request' must be an object");
     } catch (Refusing e) {
       outcome =
-          Setback.error("communication", 503, "the model was not asked: " + e.getMessage())
+          Setback.error("communication", 503, "The model was not called: " + e.getMessage())
               .withCode(ErrorCode.UNAVAILABLE);
     } catch (CancellationException _) {
       outcome =
-          new Outcome.Unknown("the gateway stopped while the model was asked")
+          new Outcome.Unknown("The gateway stopped during the model call.")
               .withCode(ErrorCode.NODE_LOST);
     } catch (RuntimeException e) {
-      LOG.error("call {} of run {} broke its hand", order.key(), order.run(), e);
+      LOG.error("Model call {} in run {} failed unexpectedly.", order.key(), order.run(), e);
       outcome =
           Setback.error(
-                  "runtime", 500, "asking the model went wrong; the gateway's log has the cause")
+                  "runtime",
+                  500,
+                  "The model call failed unexpectedly. See the gateway's log for the cause.")
               .withCode(ErrorCode.INTERNAL_ERROR);
     }
     return new RunCommand.Performed(order.key(), order.attempt(), outcome);
@@ -94,10 +99,13 @@ public final class ModelHand {
     ModelRoute named =
         curbs.routes().get(routed ? name.substring(ModelRoute.PREFIX.length()) : name);
     if (named == null && routed) {
-      return Setback.error("validation", 404, "there is no " + name)
+      return Setback.error(
+              "validation",
+              404,
+              "Model route \"" + name + "\" does not exist. Create the route or name a model.")
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
-    // an agent that was written for OpenAI names no provider
+    // Clients written for OpenAI send a model name without a provider.
     ModelRoute route =
         named != null ? named : ModelRoute.to(name.contains("/") ? name : "openai/" + name);
     Origin origin = Json.MAPPER.convertValue(order.arguments().get("origin"), Origin.class);
@@ -142,8 +150,8 @@ public final class ModelHand {
   }
 
   /**
-   * Words that have gone cannot be taken back: so only of one attempt, and none that a guardrail
-   * has to see first.
+   * Returns the receiver of streamed text. Sent text cannot be retracted, so only one attempt
+   * streams, and only if no guardrail must check the output first.
    */
   private Utterance heard(Perform order, boolean live, AtomicInteger told) {
     return live
@@ -159,8 +167,8 @@ public final class ModelHand {
   }
 
   /**
-   * A reply that was filtered, or cut short of what the caller allowed, is left to the next model
-   * where there is one.
+   * Turns a response into a failure if it was filtered or truncated below the caller's limit, so
+   * that the next model is tried. The last model's response is kept.
    */
   private static ModelAnswer whole(Routing.Attempt attempt, JsonNode request, ModelAnswer answer) {
     if (attempt.last() || !(answer instanceof ModelAnswer.Text text)) {
@@ -171,13 +179,15 @@ public final class ModelHand {
         reason.equals("length")
             && Chat.limit(request).filter(most -> text.usage().outputTokens() >= most).isEmpty();
     return cut || reason.equals("content_filter")
-        ? new ModelAnswer.Failed(422, "it stopped for " + reason, text.usage())
+        ? new ModelAnswer.Failed(
+            422, "the model stopped with finish reason " + reason, text.usage())
         : answer;
   }
 
   private static Outcome outcome(ModelAnswer answer) {
     if (answer instanceof ModelAnswer.Failed it) {
-      // a provider that turns the gateway away says nothing of the caller's own key
+      // A provider's rejection of the gateway's credentials becomes 502, because the caller's own
+      // key is not at fault.
       int status =
           Set.of(400, 404, 413, 422, 429, 503, 504).contains(it.status()) ? it.status() : 502;
       Optional<WorkflowError> error =

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Replies to the very same request of one tenant, for routes that ask for it. In this node's memory
- * alone.
+ * Caches responses to identical requests of one tenant, for routes that enable caching. Entries are
+ * held only in this node's memory.
  */
 final class ReplyCache {
   private static final int MOST_CHARACTERS = 32 << 20;

@@ -1,6 +1,6 @@
 /**
- * Calls of models that runs make by themselves: for workflows, jobs and callers of the
- * OpenAI-compatible API.
+ * Model calls that runs make directly, for workflows, jobs and clients of the OpenAI-compatible
+ * API.
  */
 @NullMarked
 package io.signalbox.agents.door;

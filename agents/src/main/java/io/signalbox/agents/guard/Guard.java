@@ -34,8 +34,9 @@ public final class Guard {
   private final Duration longest;
 
   /**
-   * @param mostCharacters what is longer is looked at up to there, and the rest counts as found
-   * @param longest time for one content; what is not looked at by then counts as found too
+   * @param mostCharacters the number of characters inspected; any remainder counts as a finding
+   * @param longest the time limit for one piece of content; text not inspected in time also counts
+   *     as a finding
    */
   public Guard(DetectorRegistry detectors, int mostCharacters, Duration longest) {
     this.detectors = detectors;
@@ -49,12 +50,13 @@ public final class Guard {
   }
 
   /**
-   * What was made of the content.
+   * The result of an evaluation.
    *
-   * @param cuts what must be replaced before it goes on, by pointer of the text
+   * @param cuts the spans to redact before the content is passed on, by the JSON pointer of their
+   *     text
    */
   public record Looked(Verdict verdict, List<Finding> findings, Map<String, List<Hit>> cuts) {
-    /** Nothing was found, or nothing was looked for. */
+    /** The result when there are no findings or no check applies. */
     public static final Looked CLEAN = new Looked(Verdict.PASSED, List.of(), Map.of());
 
     public Looked {
@@ -62,7 +64,7 @@ public final class Guard {
       cuts = Map.copyOf(cuts);
     }
 
-    /** As the run is to hear of it; empty when there is nothing to tell. */
+    /** Returns the report for the run, or empty if there are no findings. */
     public Optional<Guarded> told(List<Guardrail> rules, long micros) {
       if (findings.isEmpty()) {
         return Optional.empty();
@@ -78,7 +80,7 @@ public final class Guard {
       return Optional.of(new Guarded(verdict, findings, List.copyOf(asking), micros));
     }
 
-    /** The gravest findings in words, for whoever asked for what is blocked. */
+    /** Describes the most severe findings for the caller whose content was blocked or held. */
     public String why() {
       return findings.stream()
           .filter(it -> it.action() == Action.BLOCK || it.action() == Action.ASK)
@@ -97,7 +99,7 @@ public final class Guard {
     }
   }
 
-  /** Looks at all texts of the content. */
+  /** Inspects all texts in the content. */
   public Looked look(Stage stage, Guards guards, JsonNode content) {
     if (!guards.watch(stage)) {
       return Looked.CLEAN;
@@ -119,9 +121,9 @@ public final class Guard {
     return verdict(found, guards.cleared());
   }
 
-  /** What was not looked at is treated as though the check had found something there. */
+  /** Returns a finding for uninspected text, which is treated as if the check had matched. */
   private static Found unseen(Guardrail rule, Check check, Stage stage, String place) {
-    // nothing can be cut out of what nobody has read
+    // Text that was not inspected cannot be redacted, so it is blocked instead.
     Action action = check.action() == Action.REDACT ? Action.BLOCK : check.action();
     return new Found(
         finding(rule, check.detector(), "not-looked-at", stage, place, action),
@@ -129,7 +131,7 @@ public final class Guard {
         place);
   }
 
-  /** A finding, and what would be cut out for it, and where. */
+  /** A finding, the span to redact for it, and its location. */
   private record Found(Finding finding, Optional<Hit> cut, String place) {}
 
   private void look(

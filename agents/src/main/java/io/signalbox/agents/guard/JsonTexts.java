@@ -10,20 +10,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The texts of a JSON value with their pointers; and the value with others in their place. */
+/**
+ * Extracts the texts of a JSON value with their pointers, and builds copies with texts replaced.
+ */
 final class JsonTexts {
   private JsonTexts() {}
 
-  /** What a name of a member alone says nothing by: one word of a program. */
+  /** Matches member names that are plain identifiers and need no inspection. */
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}_$.:-]{0,64}");
 
   private static final String NAME = "name ";
 
   /**
-   * One text.
+   * One extracted text.
    *
-   * @param place where it stands: a pointer; with {@link #NAME} before it, the member's name there
-   * @param key the name of the member it is the value of, or the nearest above
+   * @param place the JSON pointer of the text; with the prefix {@link #NAME}, it refers to the
+   *     member's name
+   * @param key the name of the member that holds the text, or of the nearest enclosing member
    */
   record Text(String place, String key, String text) {
     String pointer() {
@@ -32,9 +35,9 @@ final class JsonTexts {
   }
 
   /**
-   * What there is to read.
+   * The extracted texts.
    *
-   * @param whole whether that is all
+   * @param whole whether all texts fitted within the character limit
    */
   record Texts(List<Text> all, boolean whole) {}
 
@@ -82,7 +85,10 @@ final class JsonTexts {
     }
   }
 
-  /** Every text, names of members that say something, and long numbers; so many characters. */
+  /**
+   * Extracts every string, every member name that is not a plain identifier, and every long number,
+   * up to the character limit.
+   */
   static Texts of(JsonNode value, int most) {
     Reader reader = new Reader(most);
     reader.read(value, "", "");
@@ -93,14 +99,14 @@ final class JsonTexts {
     return pointer + "/" + name.replace("~", "~0").replace("/", "~1");
   }
 
-  /** What stands at such a place. */
+  /** Returns the text at the location. */
   static String at(JsonNode value, String place) {
     return place.startsWith(NAME)
         ? place.substring(place.lastIndexOf('/') + 1).replace("~1", "/").replace("~0", "~")
         : value.at(place).asText();
   }
 
-  /** A copy with these texts, by pointer, in place of what was there. */
+  /** Returns a copy in which the texts at the given locations are replaced. */
   static JsonNode with(JsonNode value, Map<String, String> texts) {
     return texts.isEmpty() ? value : copy(value, "", texts);
   }

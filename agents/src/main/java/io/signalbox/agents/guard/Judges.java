@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Classifiers and models elsewhere, asked by HTTP: {@code POST {"text", "stage"}} is answered by
- * {@code {"score"}} from 0 to 1, and a {@code label} if there is one.
+ * The {@code judge} detector, which calls an external classifier or model over HTTP. The request is
+ * {@code POST {"text", "stage"}}. The response has a {@code score} from 0 to 1 and an optional
+ * {@code label}.
  */
 public final class Judges {
   private static final Duration USUAL = Duration.ofSeconds(5);
@@ -31,9 +32,9 @@ public final class Judges {
   private final Map<String, String> credentials;
 
   /**
-   * Judges where calls may go.
+   * Creates a detector whose requests are subject to the egress rules.
    *
-   * @param credentials values of the header Authorization, by the name a check gives
+   * @param credentials values of the Authorization header, by the name that a check uses
    */
   public Judges(HttpClient client, Egress egress, Map<String, String> credentials) {
     this.client = client;
@@ -45,7 +46,7 @@ public final class Judges {
     JsonNode answer = ask(options, stage, text);
     double score = answer.path("score").asDouble(-1);
     if (score < 0 || score > 1) {
-      throw new DetectorDown("judge-unclear", "the judge gave no score from 0 to 1");
+      throw new DetectorDown("judge-unclear", "The judge's response has no score between 0 and 1.");
     }
     String label = answer.path("label").asText("judged").replaceAll("[^A-Za-z0-9._-]", "-");
     return score >= options.path("threshold").asDouble(0.5)
@@ -73,16 +74,19 @@ public final class Judges {
       HttpResponse<String> answer =
           client.send(request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), MOST_BYTES));
       if (answer.statusCode() != 200) {
-        throw new DetectorDown("judge-" + answer.statusCode(), "the judge did not judge");
+        throw new DetectorDown(
+            "judge-" + answer.statusCode(),
+            "The judge responded with HTTP status " + answer.statusCode() + " instead of 200.");
       }
       return Json.MAPPER.readTree(answer.body());
     } catch (Setback e) {
-      throw new DetectorDown("judge-refused", "the judge may not be asked: " + e.getMessage());
+      throw new DetectorDown(
+          "judge-refused", "The request to the judge is not allowed: " + e.getMessage());
     } catch (IOException e) {
-      throw new DetectorDown("judge-unreachable", "the judge cannot be asked: " + e);
+      throw new DetectorDown("judge-unreachable", "The request to the judge failed: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new DetectorDown("judge-interrupted", "nobody waits for the judge any more");
+      throw new DetectorDown("judge-interrupted", "The request to the judge was interrupted.");
     }
   }
 }

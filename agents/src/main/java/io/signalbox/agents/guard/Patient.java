@@ -1,6 +1,9 @@
 package io.signalbox.agents.guard;
 
-/** A text that may be read so many times and no more: a bound on patterns that run away. */
+/**
+ * A character sequence that allows a limited number of reads, which bounds regular expression
+ * backtracking.
+ */
 final class Patient implements CharSequence {
   private final CharSequence text;
   private long left;
@@ -10,7 +13,7 @@ final class Patient implements CharSequence {
     this.left = reads;
   }
 
-  /** The pattern has run away. */
+  /** Thrown when a regular expression exceeds the read limit. */
   static final class Exhausted extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Puts pseudonyms in place of what was found, and the true values back in place of pseudonyms. */
+/** Replaces detected values with pseudonyms, and restores the original values. */
 public final class Redaction {
   private static final Pattern PSEUDONYM = Pattern.compile("\\[[A-Z-]{2,24}_[0-9a-z]{10}\\]");
 
   private Redaction() {}
 
-  /** What has to be given a pseudonym before {@link #apply}. */
+  /** Returns the values that need a pseudonym before {@link #apply} is called. */
   public static Set<Hidden> values(JsonNode content, Map<String, List<Hit>> cuts) {
     Set<Hidden> values = new LinkedHashSet<>();
     cuts.forEach(
@@ -33,7 +33,7 @@ public final class Redaction {
     return values;
   }
 
-  /** The content with the pseudonyms in place of the values. */
+  /** Returns the content with the values replaced by their pseudonyms. */
   public static JsonNode apply(
       JsonNode content, Map<String, List<Hit>> cuts, Map<Hidden, String> pseudonyms) {
     Map<String, String> texts = new HashMap<>();
@@ -52,7 +52,7 @@ public final class Redaction {
     return JsonTexts.with(content, texts);
   }
 
-  /** What overlaps is hidden as one, so that no part of either shows. */
+  /** Merges overlapping matches, so that no part of either stays visible. */
   private static List<Hit> merged(List<Hit> hits) {
     List<Hit> sorted = new ArrayList<>(hits);
     sorted.sort(Comparator.comparingInt(Hit::start).thenComparingInt(it -> -it.end()));
@@ -69,7 +69,10 @@ public final class Redaction {
     return merged;
   }
 
-  /** Every pseudonym in the content, ours or not. */
+  /**
+   * Returns every text in the content that has the form of a pseudonym, whether or not this gateway
+   * issued it.
+   */
   public static Set<String> pseudonyms(JsonNode content) {
     Set<String> found = new LinkedHashSet<>();
     for (JsonTexts.Text text : JsonTexts.of(content, Integer.MAX_VALUE).all()) {
@@ -81,7 +84,10 @@ public final class Redaction {
     return found;
   }
 
-  /** The content with these values in place of their pseudonyms; others stay. */
+  /**
+   * Returns the content with the given pseudonyms replaced by their values. Other pseudonyms are
+   * unchanged.
+   */
   public static JsonNode restore(JsonNode content, Map<String, String> values) {
     Map<String, String> texts = new HashMap<>();
     for (JsonTexts.Text text : JsonTexts.of(content, Integer.MAX_VALUE).all()) {

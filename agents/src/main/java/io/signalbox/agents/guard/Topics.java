@@ -9,7 +9,10 @@ import io.signalbox.agents.guard.sensitive.Hit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Texts of a topic that a guardrail names by examples: what lies near one of them is of it. */
+/**
+ * Detects a topic that a guardrail defines by examples. A text matches if its embedding is similar
+ * to that of an example.
+ */
 public final class Topics {
   private static final double NEAR = 0.55;
 

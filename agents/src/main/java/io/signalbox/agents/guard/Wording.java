@@ -10,14 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Words and patterns that a guardrail names itself. */
+/** Detects the words and regular expressions that a guardrail lists. */
 final class Wording {
   private static final int KEPT = 1000;
   private static final Map<String, Pattern> COMPILED = new ConcurrentHashMap<>();
 
   private Wording() {}
 
-  /** Any of these as whole words, whatever their case. */
+  /** Finds any of the words as whole words, ignoring case. */
   static List<Hit> words(JsonNode words, String text) {
     StringBuilder any = new StringBuilder();
     for (JsonNode word : words) {
@@ -31,7 +31,8 @@ final class Wording {
     try {
       return all("pattern", compiled(pattern), new Patient(text, 2_000_000 + 100L * text.length()));
     } catch (Patient.Exhausted e) {
-      throw new DetectorDown("pattern-too-slow", "the pattern takes too long for this text");
+      throw new DetectorDown(
+          "pattern-too-slow", "The pattern exceeded its backtracking limit on this text.");
     }
   }
 

@@ -1,4 +1,7 @@
-/** Guardrails: what is found in content on its way, and what is made of it. No actor, no clock. */
+/**
+ * Guardrail evaluation: detectors that inspect content, verdicts and redaction. The package
+ * contains no actors.
+ */
 @NullMarked
 package io.signalbox.agents.guard;
 

@@ -6,14 +6,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Carries out on the caller's thread what needs nothing but a moment's thought and is neither
- * counted nor guarded; absent for all other orders, which are for {@link Hands}. Safe on any
- * thread.
+ * Executes trivial calls that have no budget and no guardrails on the caller's thread. It returns
+ * empty for all other calls, which go to {@link Hands}. This class is thread-safe.
  */
 public final class AtOnce implements Function<Perform, Optional<Outcome>> {
   private volatile Optional<Toolbox> toolbox = Optional.empty();
 
-  /** With the tools of this node's hands, as long as they are open. */
+  /** Sets the executors of this node's dispatcher, or clears them when the dispatcher stops. */
   void with(Optional<Toolbox> tools) {
     toolbox = tools;
   }

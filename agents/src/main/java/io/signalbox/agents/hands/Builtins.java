@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The tools that come with the gateway: declared in {@code tools/*.json}, each with its hand. */
+/**
+ * The tools that ship with the gateway. Each is declared in {@code tools/*.json} and has an
+ * executor.
+ */
 final class Builtins {
   private static final String ECHO = "echo";
   private static final List<String> FILES = List.of("core", "github", "jira", "slack");
@@ -38,7 +41,11 @@ final class Builtins {
     var declared = definitions.stream().map(ToolDefinition::name).toList();
     if (declared.size() != hands.size() || !hands.keySet().containsAll(declared)) {
       throw new IllegalStateException(
-          "tools declared " + declared + ", but hands for " + hands.keySet());
+          "The declared built-in tools "
+              + declared
+              + " do not match the executors "
+              + hands.keySet()
+              + ".");
     }
   }
 
@@ -46,7 +53,7 @@ final class Builtins {
     return List.copyOf(definitions);
   }
 
-  /** Whether the tool needs nothing but a moment's thought, and so no thread of its own. */
+  /** Returns whether the tool never blocks and therefore needs no thread of its own. */
   static boolean atOnce(String name) {
     return name.equals(ECHO);
   }
@@ -58,7 +65,7 @@ final class Builtins {
   private static List<ToolDefinition> read(String file) {
     try (var in = Builtins.class.getResourceAsStream("tools/" + file + ".json")) {
       if (in == null) {
-        throw new IllegalStateException("no tools/" + file + ".json");
+        throw new IllegalStateException("The resource tools/" + file + ".json is missing.");
       }
       var tools = new ArrayList<ToolDefinition>();
       for (JsonNode declared : Json.MAPPER.readTree(in)) {

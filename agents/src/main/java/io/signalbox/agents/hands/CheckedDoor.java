@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps large values before what refers to them goes to the run. While the database is away it
- * tries again for about a minute; then the news is dropped, and its run, which has heard nothing,
- * treats the call as one whose outcome is unknown.
+ * Stores large values as blobs before it sends the command that refers to them to the run. If the
+ * database is unavailable, it retries for about a minute and then drops the command. The run then
+ * treats the call's outcome as unknown.
  */
 public final class CheckedDoor implements RunDoor {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedDoor.class);
@@ -27,7 +27,7 @@ public final class CheckedDoor implements RunDoor {
     this.blobs = blobs;
   }
 
-  /** In front of another door. */
+  /** Wraps another client. */
   public static RunDoor before(RunDoor door, Blobs blobs) {
     return new CheckedDoor(door, blobs);
   }
@@ -47,10 +47,12 @@ public final class CheckedDoor implements RunDoor {
                     door.tell(run, light);
                   } else if (tries < TRIES) {
                     LOG.warn(
-                        "cannot keep a large value for run {} yet: {}", run, failure.toString());
+                        "Could not store a large value for run {}. The write will be retried: {}",
+                        run,
+                        failure.toString());
                     LATER.execute(() -> tell(run, command, tries + 1));
                   } else {
-                    LOG.error("gave up keeping a large value for run {}", run, failure);
+                    LOG.error("Gave up storing a large value for run {}.", run, failure);
                   }
                 });
   }

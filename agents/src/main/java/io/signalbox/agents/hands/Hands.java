@@ -29,8 +29,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Carries out every call to the outside, each on a virtual thread of its own, a bounded number at a
- * time. Each order is answered to its run exactly once, unless this node dies first.
+ * Executes outbound calls, each on its own virtual thread, up to a concurrency limit. The outcome
+ * of each call is reported to its run exactly once, unless this node fails first.
  */
 public final class Hands extends AbstractBehavior<Perform> {
   private static final Duration COME_BACK = Duration.ofSeconds(2);
@@ -72,14 +72,16 @@ public final class Hands extends AbstractBehavior<Perform> {
 
   public static Behavior<Perform> create(
       HandsSettings settings, RunDoor runs, Accounts accounts, Watch watch, Fuses fuses) {
-    Hand cluster = _ -> new Outcome.Unknown("no connectors are within reach here");
+    Hand cluster = _ -> new Outcome.Unknown("Connectors are not available on this node.");
     return create(
         settings,
         McpServers.none(),
         cluster,
         it ->
             new RunCommand.Performed(
-                it.key(), it.attempt(), new Outcome.Unknown("no models are within reach here")),
+                it.key(),
+                it.attempt(),
+                new Outcome.Unknown("Models are not available on this node.")),
         runs,
         accounts,
         watch,
@@ -89,12 +91,13 @@ public final class Hands extends AbstractBehavior<Perform> {
   }
 
   /**
-   * The same with servers of the Model Context Protocol and connectors within reach.
+   * Creates a dispatcher that can also reach MCP servers, connectors and models.
    *
-   * @param cluster the hand for tools that need the cluster: its own, and those of connectors
-   * @param models carries out calls of models, with guardrails and budgets of its own
-   * @param atOnce may use these hands' tools as long as they are open
-   * @param places one for each call under way
+   * @param cluster the executor for tools that need the cluster: the gateway's own tools and
+   *     connector tools
+   * @param models executes model calls, applying its own guardrails and budgets
+   * @param atOnce may use this dispatcher's executors until the dispatcher stops
+   * @param places holds one permit for each call in flight
    */
   public static Behavior<Perform> create(
       HandsSettings settings,
@@ -114,7 +117,7 @@ public final class Hands extends AbstractBehavior<Perform> {
                 places));
   }
 
-  /** The tools that come with the gateway. */
+  /** Returns the definitions of the tools that ship with the gateway. */
   public static List<ToolDefinition> builtins(HandsSettings settings) {
     try (var toolbox = Toolbox.open(settings, InstantSource.system())) {
       return toolbox.builtins();
@@ -150,13 +153,16 @@ public final class Hands extends AbstractBehavior<Perform> {
         };
     switch (places.take(order.run().tenant(), call)) {
       case FREE -> threads.execute(call);
-      case IN_LINE -> {} // begun by a call that ends
+      case IN_LINE -> {} // The call starts when another call releases its permit.
       case NONE -> answer(order, tooMuch());
     }
     return this;
   }
 
-  /** What a fuse holds back did certainly not happen, and comes back to the budgets. */
+  /**
+   * A call that the circuit breaker rejects was certainly not sent, so its reservation returns to
+   * the budgets.
+   */
   private Outcome counted(Perform order) {
     return accounts.within(order, () -> fuses.around(order, () -> toolbox.carryOut(order)));
   }
@@ -165,7 +171,10 @@ public final class Hands extends AbstractBehavior<Perform> {
     answer(order, new RunCommand.Performed(order.key(), order.attempt(), outcome));
   }
 
-  /** The keeper hears first, or it might give back what the next attempt has asked for. */
+  /**
+   * Notifies the quota entity before the run. Otherwise the entity might release the reservation of
+   * the next attempt.
+   */
   private void answer(Perform order, RunCommand.Performed told) {
     accounts.over(order);
     runs.tell(order.run(), told);
@@ -173,7 +182,10 @@ public final class Hands extends AbstractBehavior<Perform> {
 
   private static Outcome tooMuch() {
     return new Outcome.Failed(
-            "communication", 503, "too many calls in flight at this node", Optional.of(COME_BACK))
+            "communication",
+            503,
+            "This node has too many calls in flight. Retry in " + COME_BACK.toSeconds() + " s.",
+            Optional.of(COME_BACK))
         .withCode(ErrorCode.OVERLOADED);
   }
 

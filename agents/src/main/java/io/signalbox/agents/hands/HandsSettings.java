@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the hands are told at boot.
+ * The settings of the tool executors, read at startup.
  *
  * @param gateway the gateway's own database, for datasources whose url is {@code gateway}
  */
@@ -51,8 +51,9 @@ public record HandsSettings(
   }
 
   /**
-   * The same for hands that somebody elsewhere directs: they reach what {@code egress} lists and
-   * where their own credentials go, not the addresses of services that come with the gateway.
+   * Returns these settings for executors that a remote gateway controls. They may reach the hosts
+   * listed in {@code egress} and the origins of their own credentials, but not the addresses of the
+   * built-in integrations.
    */
   public HandsSettings directed() {
     Set<String> trusted = new TreeSet<>();
@@ -75,14 +76,14 @@ public record HandsSettings(
         fuse);
   }
 
-  /** Whether the gateway serves nobody but this machine. */
+  /** Returns whether the gateway accepts connections only from this machine. */
   private static boolean local(Config config) {
     return !config.hasPath("signalbox.http.host")
         || Set.of("127.0.0.1", "localhost", "::1")
             .contains(config.getString("signalbox.http.host"));
   }
 
-  /** Reads {@code signalbox.agents.hands} of the whole configuration. */
+  /** Reads the tool settings from the root configuration. */
   public static HandsSettings from(Config config, Optional<GatewayDatabase> gateway) {
     var hands = config.getConfig("signalbox.agents.hands");
     var datasources = new TreeMap<String, DatasourceSettings>();

@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Lets a node that leaves tell the runs it carried what became of their calls: its shards go first,
- * so the news goes through other nodes, each of which passes on what it is given.
+ * Delivers call outcomes to runs while this node leaves the cluster. The node's shards stop first,
+ * so outcomes are sent to other nodes, which forward them.
  */
 final class LeavingDoor implements RunDoor {
   private final RunDoor home;

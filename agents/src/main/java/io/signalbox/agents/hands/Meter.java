@@ -8,12 +8,16 @@ import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.tag.TagSet;
 
-/** Counts and times calls to the outside by tool, mode and result. */
+/** Counts and times outbound calls by tool, mode and result. */
 final class Meter {
   private static final Metric.Counter CALLS =
-      Kamon.counter("signalbox.hands.calls", "Calls to the outside, and looks for their traces");
+      Kamon.counter(
+          "signalbox.hands.calls",
+          "Number of outbound calls, including probes for the outcome of earlier calls.");
   private static final Metric.Timer DURATION =
-      Kamon.timer("signalbox.hands.call.duration", "From an order to its outcome");
+      Kamon.timer(
+          "signalbox.hands.call.duration",
+          "Time from the start of an outbound call to its outcome.");
 
   private Meter() {}
 

@@ -7,12 +7,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** The way back to the run that gave an order, wherever in the cluster it lives by now. */
+/** Sends a command to the run that requested a call, on whichever node the run now lives. */
 @FunctionalInterface
 public interface RunDoor {
   void tell(RunId run, RunCommand command);
 
-  /** By sharding, or through another node once this one is leaving. */
+  /** Returns a sender that uses cluster sharding, or another node once this node is leaving. */
   static RunDoor sharded(ActorSystem<?> system) {
     var sharding = ClusterSharding.get(system);
     var unjournalled = Unjournalled.of(Adapter.toClassic(system));

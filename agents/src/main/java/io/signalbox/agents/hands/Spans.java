@@ -8,11 +8,14 @@ import java.util.function.Function;
 import kamon.Kamon;
 import kamon.trace.Span;
 
-/** A span for each call to the outside, in the trace of its run, whichever node makes the call. */
+/**
+ * Records a span for each outbound call in the trace of its run, regardless of which node makes the
+ * call.
+ */
 final class Spans {
   private Spans() {}
 
-  /** Says what is called and how it ended. */
+  /** Executes the call in a span that records the tool and the outcome. */
   static Outcome around(Perform order, Function<Perform, Outcome> call) {
     String tool = order.tool().map(it -> it.name()).orElse(order.kind().text());
     Span span =
@@ -27,7 +30,10 @@ final class Spans {
             .start();
     try {
       Outcome outcome = Kamon.runWithSpan(span, false, () -> call.apply(order));
-      if (order.tool().isPresent()) { // a plain call may have its credentials among its arguments
+      if (order
+          .tool()
+          .isPresent()) { // Only tool arguments are recorded, because the arguments of a plain call
+                          // may contain credentials.
         Traces.content(span, "gen_ai.tool.call.arguments", order::arguments);
       }
       switch (outcome) {

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the hand for an order, checks what goes in and what comes out, and turns every mishap into
- * an outcome that does not claim more than is known.
+ * Selects the executor for a call and validates its arguments and result. Every failure becomes an
+ * outcome, which is unknown if the call may have taken effect.
  */
 public final class Toolbox implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Toolbox.class);
@@ -71,16 +71,17 @@ public final class Toolbox implements AutoCloseable {
     this.sqlTool = new SqlHand(datasources, clock, settings.web().maxResponseBytes());
   }
 
-  /** One that reaches what can be reached from here. */
+  /** Opens a registry without MCP servers and connectors. */
   public static Toolbox open(HandsSettings settings, InstantSource clock) {
     return open(settings, McpServers.none(), Toolbox::unconnected, clock);
   }
 
   /**
-   * One that reaches servers of the Model Context Protocol, which it does not close, and into
-   * private networks.
+   * Opens a registry that can reach MCP servers and private networks. Closing it does not close the
+   * MCP servers.
    *
-   * @param cluster the hand for tools that need the cluster: its own, and those of connectors
+   * @param cluster the executor for tools that need the cluster: the gateway's own tools and
+   *     connector tools
    */
   static Toolbox open(
       HandsSettings settings, McpServers servers, Hand cluster, InstantSource clock) {
@@ -88,11 +89,11 @@ public final class Toolbox implements AutoCloseable {
   }
 
   private static Outcome unconnected(Perform order) throws Setback {
-    throw Setback.invalid("no connectors are within reach here")
+    throw Setback.invalid("Connectors are not available on this node.")
         .withCode(ErrorCode.CONNECTOR_UNAVAILABLE);
   }
 
-  /** Gets ready in the background what the first calls would otherwise wait for. */
+  /** Initializes resources in the background so that the first calls do not wait for them. */
   public void prepare() {
     datasources.prepare();
   }
@@ -108,13 +109,13 @@ public final class Toolbox implements AutoCloseable {
     return outcome;
   }
 
-  /** No value of a secret gets into a journal, whichever hand it came through. */
+  /** Masks secret values in the outcome of every executor, so that they never reach a journal. */
   private Outcome veiled(Perform order) {
     Veil veil;
     try {
       veil = Veil.blind(vault);
     } catch (Setback e) {
-      return e.outcome(); // nothing is sent of which the answer could not be shown
+      return e.outcome(); // The call is not sent if its response could not be masked.
     }
     return veil.hide(
         switch (order.mode()) {
@@ -123,7 +124,7 @@ public final class Toolbox implements AutoCloseable {
         });
   }
 
-  /** Whether carrying it out never waits, so that whoever asks may do it on the spot. */
+  /** Returns whether the call never blocks, so that the caller may execute it on its own thread. */
   static boolean atOnce(Perform order) {
     return order
         .tool()
@@ -144,24 +145,27 @@ public final class Toolbox implements AutoCloseable {
     } catch (Setback e) {
       return e.outcome();
     } catch (RuntimeException e) {
-      LOG.error("call {} of run {} broke its hand", order.key(), order.run(), e);
+      LOG.error("Call {} in run {} failed unexpectedly.", order.key(), order.run(), e);
       return Stake.of(hasEffect(order), order)
           .outcome(
               new Ending.Silent(
-                  Setback.error("runtime", 500, "the connector broke: " + e)
+                  Setback.error("runtime", 500, "The tool executor failed unexpectedly: " + e)
                       .withCode(ErrorCode.INTERNAL_ERROR)));
     }
   }
 
-  /** A look that fails settles nothing. */
+  /**
+   * Checks whether an earlier call took effect. If the probe fails, the outcome remains unknown.
+   */
   private Outcome probe(Perform order) {
     try {
       return find(order).probe(order);
     } catch (Setback e) {
-      return new Outcome.Unknown("could not look: " + e.getMessage());
+      return new Outcome.Unknown("The outcome could not be verified: " + e.getMessage());
     } catch (RuntimeException e) {
-      LOG.error("probe of call {} of run {} broke its hand", order.key(), order.run(), e);
-      return new Outcome.Unknown("could not look, the connector broke: " + e);
+      LOG.error("The probe of call {} in run {} failed unexpectedly.", order.key(), order.run(), e);
+      return new Outcome.Unknown(
+          "The outcome could not be verified because the tool executor failed unexpectedly: " + e);
     }
   }
 
@@ -179,7 +183,7 @@ public final class Toolbox implements AutoCloseable {
       return process;
     }
     if (order.kind() != CallKind.TOOL || order.tool().isEmpty()) {
-      throw Setback.invalid("a call of kind " + order.kind().text() + " is not for the hands");
+      throw Setback.invalid("No tool executor handles calls of kind " + order.kind().text() + ".");
     }
     var tool = order.tool().get();
     if (tool.connector().isPresent() || OwnTools.is(tool)) {
@@ -195,9 +199,9 @@ public final class Toolbox implements AutoCloseable {
               .hand(tool.name())
               .orElseThrow(
                   () ->
-                      Setback.invalid("no tool named " + tool.name() + " is built in")
+                      Setback.invalid("There is no built-in tool named " + tool.name() + ".")
                           .withCode(ErrorCode.TOOL_NOT_FOUND));
-      default -> throw Setback.invalid("tools of kind " + tool.kind() + " are not supported");
+      default -> throw Setback.invalid("Tools of kind " + tool.kind() + " are not supported.");
     };
   }
 
@@ -205,7 +209,7 @@ public final class Toolbox implements AutoCloseable {
     if (order.tool().isPresent()) {
       var faults = Schemas.faults(order.tool().get().parameters(), order.arguments());
       if (!faults.isEmpty()) {
-        throw Setback.invalid("arguments do not fit the tool: " + Schemas.tell(faults))
+        throw Setback.invalid("The arguments do not fit the tool's schema: " + Schemas.tell(faults))
             .withCode(ErrorCode.ARGUMENTS_INVALID);
       }
     }
@@ -220,7 +224,8 @@ public final class Toolbox implements AutoCloseable {
             Setback.error(
                     "runtime",
                     502,
-                    "the result does not fit what the tool declares: " + Schemas.tell(faults))
+                    "The tool responded, but the result does not fit its declared schema: "
+                        + Schemas.tell(faults))
                 .withCode(ErrorCode.RESULT_INVALID);
         throw new Setback(Stake.of(hasEffect(order), order).outcome(new Ending.Unfit(error)));
       }

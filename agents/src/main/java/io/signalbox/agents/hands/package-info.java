@@ -1,4 +1,4 @@
-/** The hands: everything that acts on, or looks at, the world outside the gateway. */
+/** The tool executors, which make every call that reads or changes a system outside the gateway. */
 @NullMarked
 package io.signalbox.agents.hands;
 

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Anthropic's messages. Thinking goes back unchanged and in its place among the calls. */
+/**
+ * The format of Anthropic's Messages API. Thinking blocks are sent back unchanged and in their
+ * original position among the tool calls.
+ */
 record AnthropicFormat() implements Format {
   private static final String VERSION = "2023-06-01";
   private static final Set<String> PLAIN = Set.of("text", "tool_use");
@@ -93,7 +96,7 @@ record AnthropicFormat() implements Format {
     }
   }
 
-  /** All results of one answer's calls belong into one message. */
+  /** Adds a message. All tool results for one response must be in a single message. */
   private static void add(ArrayNode messages, JsonNode message) {
     String from = message.path("role").asText();
     String role = from.equals("assistant") ? from : "user";
@@ -120,7 +123,7 @@ record AnthropicFormat() implements Format {
       case "text" -> text(part.path("text").asText());
       case "image_url" -> source("image", part.at("/image_url/url").asText());
       case "file" -> source("document", part.at("/file/file_data").asText());
-      default -> throw Refusing.invalid("it takes no content of type " + part.path("type"));
+      default -> throw Refusing.invalid("it does not accept content of type " + part.path("type"));
     };
   }
 
@@ -167,7 +170,7 @@ record AnthropicFormat() implements Format {
         .set("input", Reply.shown(call.arguments()));
   }
 
-  /** Another model of a route may have made the call, under an id that is refused here. */
+  /** Another model of the route may have made the call, with an id that Anthropic rejects. */
   private static String id(String given) {
     return given.replaceAll("[^A-Za-z0-9_-]", "_");
   }
@@ -214,13 +217,16 @@ record AnthropicFormat() implements Format {
                   case "max_tokens", "model_context_window_exceeded", "pause_turn" -> Finish.LENGTH;
                   case "refusal" -> Finish.REFUSAL;
                   case "content_filtered", "guardrail_intervened" ->
-                      Finish.CONTENT_FILTER; // Bedrock's
+                      Finish.CONTENT_FILTER; // Bedrock uses these stop reasons.
 
                   default -> Finish.OTHER;
                 });
   }
 
-  /** What was read from the cache or written to it is counted apart. */
+  /**
+   * Anthropic reports the tokens read from and written to the prompt cache separately, so they are
+   * added to the input.
+   */
   private static Usage usage(JsonNode usage) {
     Usage told = Reply.usage(usage.path("input_tokens"), usage.path("output_tokens"));
     long cached =

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Fields of a provider's own that go back to it with the agent's earlier words. */
+/** Handles the provider-specific fields that are sent back with an agent's earlier messages. */
 final class Attached {
   private static final Set<String> OURS =
       Set.of("role", "content", "tool_calls", "id", "type", "function");
@@ -18,7 +18,10 @@ final class Attached {
 
   private Attached() {}
 
-  /** The request without those that a strict server names, though they came from it. */
+  /**
+   * Returns the request without the fields that a strict server's error names, even though that
+   * server produced them.
+   */
   static Optional<ObjectNode> without(ObjectNode request, String words) {
     if (!UNWANTED.matcher(words).find()) {
       return Optional.empty();

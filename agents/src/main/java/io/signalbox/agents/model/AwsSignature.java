@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** AWS Signature Version 4 for Bedrock, of a POST without a query. */
+/** Signs Bedrock requests with AWS Signature Version 4. It supports only a POST without a query. */
 record AwsSignature(String region, String keyId, Secret key, Secret session, InstantSource clock)
     implements SignIn {
   private static final String ALGORITHM = "AWS4-HMAC-SHA256";
@@ -37,7 +37,7 @@ record AwsSignature(String region, String keyId, Secret key, Secret session, Ins
         headers.entrySet().stream()
             .map(it -> it.getKey() + ":" + it.getValue() + "\n")
             .collect(Collectors.joining());
-    // all services but S3 want the path encoded a second time
+    // All AWS services except S3 require the path to be encoded twice.
     String request =
         String.join(
             "\n", "POST", to.getRawPath().replace("%", "%25"), "", lines, names, hash(body));

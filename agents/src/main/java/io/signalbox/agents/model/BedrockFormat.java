@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Amazon Bedrock's Converse, which has the turns and blocks of Anthropic's messages under other
- * names. Always asked for a whole answer.
+ * The format of Amazon Bedrock's Converse API, which has the turns and blocks of Anthropic's
+ * Messages API under other names. Responses are never streamed.
  */
 record BedrockFormat() implements Format {
   @Override
@@ -109,7 +109,7 @@ record BedrockFormat() implements Format {
       default -> {
         String type = block.at("/source/media_type").asText();
         if (!type.startsWith("image/")) {
-          throw Refusing.invalid("it takes text, and images as data: addresses");
+          throw Refusing.invalid("it accepts only text, and images as data: addresses");
         }
         content
             .addObject()

@@ -12,8 +12,8 @@ import kamon.Kamon;
 import kamon.trace.Span;
 
 /**
- * A call of a model as a span below the current one, by OpenTelemetry's conventions for generative
- * AI.
+ * Records a model call as a child of the current span, following OpenTelemetry's conventions for
+ * generative AI.
  */
 final class ChatSpan {
   private ChatSpan() {}

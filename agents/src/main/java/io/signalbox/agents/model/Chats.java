@@ -9,21 +9,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Chat completions are the form that all providers are translated from and to. Pure. */
+/**
+ * Pure functions on chat completions, the internal format to and from which every provider's format
+ * is translated.
+ */
 final class Chats {
-  /** Of a message: Anthropic's blocks, which it wants back as they were. */
+  /** The message field that holds Anthropic's content blocks, which must be sent back unchanged. */
   static final String BLOCKS = "thinking_blocks";
 
   static final String THOUGHTS = "reasoning_content";
 
-  /** Of a tool's message: that it tells of a failure. */
+  /** The field of a tool message that marks it as a failure. */
   static final String FAILED = "is_error";
 
   private static final String BASE64 = ";base64,";
 
   private Chats() {}
 
-  /** The request of one of the gateway's own agents. */
+  /** Builds the chat request for one of the gateway's own agents. */
   static ObjectNode of(ModelRequest request, ToolNames names) {
     ObjectNode chat = Json.object().put("model", request.model());
     ArrayNode messages = chat.putArray("messages");
@@ -85,7 +88,7 @@ final class Chats {
     return message;
   }
 
-  /** A copy, or an empty one for what is no object. */
+  /** Returns a copy of the node, or an empty object if the node is not an object. */
   static ObjectNode object(JsonNode node) {
     return node instanceof ObjectNode object ? object.deepCopy() : Json.object();
   }
@@ -103,7 +106,7 @@ final class Chats {
     return completion;
   }
 
-  /** A message's content as a list of parts. */
+  /** Returns a message's content as a list of parts. */
   static List<JsonNode> parts(JsonNode message) {
     JsonNode content = message.path("content");
     return content.isArray()
@@ -111,7 +114,7 @@ final class Chats {
         : List.of(Json.object().put("type", "text").put("text", content.asText("")));
   }
 
-  /** What a {@code data:} address holds. */
+  /** The content of a {@code data:} URL. */
   record Inline(String mediaType, String base64) {}
 
   static Optional<Inline> inline(String address) {
@@ -128,7 +131,7 @@ final class Chats {
     Stream.of(names).filter(from::hasNonNull).forEach(it -> to.set(it, from.get(it)));
   }
 
-  /** The words at which the model is to stop, as a list. */
+  /** Returns the stop sequences as a list. */
   static Optional<JsonNode> stops(JsonNode chat) {
     return Optional.of(chat.path("stop"))
         .map(it -> it.isTextual() ? Json.tree(List.of(it)) : it)
@@ -137,7 +140,7 @@ final class Chats {
 
   static void oneChoice(JsonNode chat) {
     if (chat.path("n").asInt(1) > 1) {
-      throw Refusing.invalid("it gives one choice; leave n out");
+      throw Refusing.invalid("it returns only one choice; leave n out");
     }
   }
 }

@@ -9,11 +9,17 @@ import io.signalbox.agents.sse.SseParser;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.model.Chat;
 
-/** Chat completions that come in pieces though one answer was asked for, as some servers send. */
+/**
+ * Merges the chunks of a streamed chat completion. Some servers stream even when a single response
+ * was requested.
+ */
 final class Chunks {
   private Chunks() {}
 
-  /** The whole answer as one JSON text; a text that is no stream stays as it is. */
+  /**
+   * Returns the complete response as one JSON text. A text that is not a stream is returned
+   * unchanged.
+   */
   static String joined(String text) throws JsonProcessingException {
     if (!SseParser.isEventStream(text)) {
       return text;
@@ -45,7 +51,7 @@ final class Chunks {
     }
   }
 
-  /** Texts grow, all else is said once; calls are told apart by their index. */
+  /** Concatenates text fields and sets all other fields. Tool calls are matched by index. */
   private static void merge(ObjectNode whole, JsonNode delta) {
     delta
         .properties()
@@ -71,7 +77,8 @@ final class Chunks {
   }
 
   /**
-   * Some servers give every call the same index, or none: a name under another id begins the next.
+   * Some servers give every tool call the same index or none, so a function name with a new id
+   * starts the next call.
    */
   private static int place(ArrayNode calls, JsonNode call) {
     int index = call.path("index").asInt(calls.size() - 1);

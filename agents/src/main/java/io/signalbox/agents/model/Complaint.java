@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a provider says of a failure: every one of them has a form of its own. */
+/** The error that a provider reports. Every provider has its own error format. */
 record Complaint(int status, String words) {
   private static final int LONGEST = 400;
   private static final int BROKEN = 502;
 
-  /** The failure that an answer of status 200 tells of, if it does. */
+  /** Returns the error inside a response with status 200, if there is one. */
   static Optional<Complaint> within(JsonNode body) {
     JsonNode error = body.isArray() ? body.path(0).path("error") : body.path("error");
     JsonNode choice = body.at("/choices/0/error");
@@ -20,7 +20,7 @@ record Complaint(int status, String words) {
         .map(it -> new Complaint(status(it), shortened(words(it).orElseGet(it::toString))));
   }
 
-  /** Whether the model had begun, so that asking again would be paid again. */
+  /** Returns whether the model had started generating, in which case a retry is charged again. */
   boolean begun() {
     return status != 429 && status != 503 && status != 529;
   }
@@ -40,13 +40,13 @@ record Complaint(int status, String words) {
         .orElse(BROKEN);
   }
 
-  /** The words in the body of an answer with an error status. */
+  /** Extracts the message from the body of an error response. */
   static String words(String body) {
     try {
       JsonNode json = Reply.json(body);
       return shortened(words(json).orElse(body));
     } catch (JsonProcessingException e) {
-      // a page for people, by something between us and the provider
+      // The body is probably an HTML page from a proxy in front of the provider.
       return shortened(body.substring(0, Math.min(body.length(), 20 * LONGEST)));
     }
   }
@@ -65,7 +65,7 @@ record Complaint(int status, String words) {
         Stream.of("error", "message", "detail", "msg", "errors")
             .flatMap(name -> words(json.path(name)).stream())
             .findFirst();
-    // who only passes a request on has the words of the one who failed here
+    // A provider that only forwards requests puts the upstream provider's error here.
     Optional<String> behind = words(json.path("metadata").path("raw"));
     return said.map(it -> behind.map(more -> it + ": " + more).orElse(it)).or(() -> behind);
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a provider answered, with every field that OpenAI's clients rely on. Tokens that it does not
- * count are estimated.
+ * Completes a provider's response with every field that OpenAI clients rely on. Token counts that
+ * the provider omits are estimated.
  */
 final class Completions {
   private Completions() {}
@@ -65,7 +65,7 @@ final class Completions {
     int wanted = input.isArray() && !input.path(0).isNumber() ? input.size() : 1;
     if (whole.path("data").size() != wanted
         || !whole.path("data").valueStream().allMatch(it -> it.hasNonNull("embedding"))) {
-      return new ModelAnswer.Failed(502, provider + " did not give one embedding for each input");
+      return new ModelAnswer.Failed(502, provider + " did not return one embedding for each input");
     }
     long counted = whole.at("/usage/prompt_tokens").asLong();
     whole.putObject("usage");

@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Embeddings of any server with OpenAI's {@code POST /embeddings}. */
+/** Computes embeddings with any server that implements OpenAI's {@code POST /embeddings}. */
 public final class Embeddings implements Meaning {
   private static final int AT_ONCE = 32;
   private final String model;
   private final ProviderSettings at;
   private final Wire wire;
 
-  /** {@code embeddings} is the group of that name in the configuration. */
+  /** Creates the client from the {@code embeddings} section of the configuration. */
   public Embeddings(Config embeddings, EgressSettings reach) {
     this.model = embeddings.getString("model");
     this.at = ProviderSettings.from(embeddings, "OPENAI_API_KEY");
@@ -60,7 +60,8 @@ public final class Embeddings implements Meaning {
       if (data.size() != texts.size()
           || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
         String why =
-            "the embedding server answered %d: %s"
+            "The embedding server answered %d: %s"
+                .formatted(response.statusCode(), Complaint.words(response.body()))
                 .formatted(response.statusCode(), Complaint.words(response.body()));
         throw response.statusCode() == 429 || response.statusCode() >= 500
             ? Refusing.busy(why)
@@ -70,7 +71,7 @@ public final class Embeddings implements Meaning {
           .sorted(Comparator.comparingInt(it -> it.path("index").asInt()))
           .map(it -> Json.MAPPER.convertValue(it.get("embedding"), float[].class));
     } catch (IOException | Setback e) {
-      throw Refusing.busy("the embedding server cannot be reached: " + e.getMessage());
+      throw Refusing.busy("The embedding server cannot be reached: " + e.getMessage());
     }
   }
 }

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tokens of Microsoft Entra ID for Azure OpenAI, by the client credentials grant (RFC 6749, section
- * 4.4), kept until shortly before they end.
+ * Obtains Microsoft Entra ID tokens for Azure OpenAI with the client credentials grant (RFC 6749,
+ * section 4.4) and caches them until shortly before they expire.
  */
 final class EntraTokens implements SignIn {
   private final ReentrantLock asking = new ReentrantLock();
@@ -60,11 +60,11 @@ final class EntraTokens implements SignIn {
   public Map<String, String> headers(URI to, String body, Wire wire) throws IOException, Setback {
     try {
       if (!asking.tryLock(30, TimeUnit.SECONDS)) {
-        throw Setback.failed("timeout", 503, "Entra ID gives no token in time");
+        throw Setback.failed("timeout", 503, "Entra ID did not return a token in time.");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new CancellationException("the model call was given up");
+      throw new CancellationException("The model call was cancelled.");
     }
     try {
       Token held = token.get();
@@ -87,7 +87,7 @@ final class EntraTokens implements SignIn {
         throw Setback.failed(
             "authentication",
             response.statusCode() >= 500 ? 503 : 401,
-            "Entra ID gives no token: " + Complaint.words(response.body()));
+            "Entra ID did not return a token: " + Complaint.words(response.body()));
       }
       return new Token(
           Map.of("Authorization", "Bearer " + given.get("access_token").textValue()),

@@ -6,13 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One provider's words for a request for a chat completion, and ours for its answer. Sends nothing.
+ * Translates chat completion requests into one provider's format and its responses into the
+ * internal format. It performs no I/O.
  */
 interface Format {
-  /** Below the provider's base address. */
+  /** Returns the path of the chat endpoint, relative to the provider's base address. */
   String path(String model);
 
-  /** Where it takes requests for embeddings in OpenAI's form, if anywhere. */
+  /**
+   * Returns the path that accepts embedding requests in OpenAI's format, if the provider has one.
+   */
   default Optional<String> embeddings(String model) {
     return Optional.empty();
   }
@@ -20,17 +23,17 @@ interface Format {
   Map<String, String> headers(Optional<String> key);
 
   /**
-   * For one whole answer. May change {@code chat}; throws {@code Refusing} for what the provider
-   * has no words for.
+   * Builds the body of a non-streaming request. It may modify {@code chat}, and it throws {@link
+   * Refusing} for features that the provider does not support.
    */
   ObjectNode body(ObjectNode chat);
 
-  /** What it answered, as a chat completion. */
+  /** Converts the provider's response to a chat completion. */
   default ObjectNode completion(Reply reply) {
     return Chats.completion(reply);
   }
 
-  /** Whether it can be asked for words as they come. */
+  /** Returns whether responses can be streamed. */
   default boolean streams() {
     return true;
   }
@@ -40,15 +43,18 @@ interface Format {
     return new OpenAiStreamAssembler();
   }
 
-  /** What a JSON object that came with 200 says. */
+  /** Parses the JSON body of a response with status 200. */
   Reply read(JsonNode body);
 
-  /** The request as a server may take it that refused it with these words. */
+  /**
+   * Returns a variant of the request that the server may accept, given the error with which it
+   * rejected the original.
+   */
   default Optional<ObjectNode> instead(ObjectNode refused, String words) {
     return Optional.empty();
   }
 
-  /** Makes a request one for a stream. */
+  /** Turns the request into a streaming request. */
   default ObjectNode streamed(ObjectNode body) {
     return body.put("stream", true);
   }

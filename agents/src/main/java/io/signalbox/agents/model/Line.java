@@ -5,15 +5,15 @@ import io.signalbox.protocol.agent.ModelAnswer.Call;
 import java.util.List;
 import java.util.Optional;
 
-/** One line of the conversation a model is shown. */
+/** One message of the conversation that is sent to a model. */
 public sealed interface Line {
-  /** What is asked of the agent. */
+  /** A request to the agent. */
   record User(String text) implements Line {}
 
   /**
-   * What the agent said before, with the tools it wanted.
+   * An earlier response of the agent, with the tool calls it requested.
    *
-   * @param attached what the provider wants back with it
+   * @param attached provider-specific data that must be sent back with the message
    */
   record Agent(String text, List<Call> calls, Optional<JsonNode> attached) implements Line {
     public Agent {
@@ -25,6 +25,6 @@ public sealed interface Line {
     }
   }
 
-  /** What became of one of those tool calls. */
+  /** The result of one of those tool calls. */
   record Tool(String callId, String tool, String text, boolean failed) implements Line {}
 }

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a request asks a model to read.
+ * The size of a request's input, and whether it has tools or images.
  *
- * @param bytes of text; an image counts as a fixed amount, whatever its size
+ * @param bytes the size of the text; an image counts as a fixed amount regardless of its size
  */
 public record Load(long bytes, boolean tools, boolean images) {
   private static final int IMAGE = 8_000;
   private static final int PER_TOKEN = 4;
 
-  /** Of a request in OpenAI's form. */
+  /** Measures a request in OpenAI's format. */
   public static Load of(JsonNode request) {
     return new Load(
         size(request),
@@ -34,7 +34,7 @@ public record Load(long bytes, boolean tools, boolean images) {
         : value.asText().getBytes(StandardCharsets.UTF_8).length + 2L;
   }
 
-  /** A guess for prose, and no bound. */
+  /** Estimates the token count for prose. The estimate is not an upper bound. */
   public long tokens() {
     return tokens(bytes);
   }

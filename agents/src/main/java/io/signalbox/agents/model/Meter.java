@@ -10,11 +10,12 @@ import kamon.tag.TagSet;
 /** Counts and times model calls by provider, model and result. */
 final class Meter {
   private static final Metric.Counter CALLS =
-      Kamon.counter("signalbox.model.calls", "Calls of models");
+      Kamon.counter("signalbox.model.calls", "Number of model calls.");
   private static final Metric.Counter TOKENS =
-      Kamon.counter("signalbox.model.tokens", "Tokens that models read and wrote");
+      Kamon.counter("signalbox.model.tokens", "Number of input and output tokens of model calls.");
   private static final Metric.Timer DURATION =
-      Kamon.timer("signalbox.model.call.duration", "From asking a model to its answer");
+      Kamon.timer(
+          "signalbox.model.call.duration", "Time from the start of a model call to its response.");
 
   private Meter() {}
 

@@ -3,8 +3,8 @@ package io.signalbox.agents.model;
 import io.signalbox.protocol.agent.ModelAnswer;
 
 /**
- * Something that can be asked for the next words of an agent. Asking blocks, so it is done on a
- * virtual thread; it can be given up by interrupting that thread. Every failure is an answer.
+ * Generates an agent's next response. The call blocks, so it runs on a virtual thread and is
+ * cancelled by interrupting that thread. Failures are returned as answers and not thrown.
  */
 @FunctionalInterface
 public interface Model {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All a model needs to go on with a message.
+ * Everything that a model needs to continue processing a message.
  *
- * @param tenant who asks
- * @param call number of this model call within the message, from 1
- * @param cues for scripts what {@code lines} say in words: {@code message}, {@code data}, {@code
- *     turn}, {@code heard}, {@code result}
- * @param live who follows the answer as it comes
+ * @param tenant the calling tenant
+ * @param call the number of this model call within the message, starting at 1
+ * @param cues the content of {@code lines} as structured data for scripts, under the keys message,
+ *     data, turn, heard and result
+ * @param live receives the response as it is streamed
  */
 public record ModelRequest(
     String tenant,
@@ -31,12 +31,12 @@ public record ModelRequest(
     lines = List.copyOf(lines);
   }
 
-  /** The model's name without its provider. */
+  /** Returns the model's name without its provider. */
   public String model() {
     return agent.model().substring(agent.model().indexOf('/') + 1);
   }
 
-  /** The same of one model of a route. */
+  /** Returns this request for one model of a route. */
   public ModelRequest to(ModelRoute.Leg leg, Pace within) {
     int most =
         Math.min(agent.limits().maxOutputTokens(), leg.maxOutputTokens().orElse(Integer.MAX_VALUE));

@@ -20,11 +20,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
-/** Every provider under its name; finds the one that {@code provider/model} asks for. */
+/**
+ * Dispatches a call for {@code provider/model} to its provider, within this node's concurrency
+ * limit.
+ */
 public final class Models implements Model {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** Calls of one tenant; each has a virtual thread, and that is all it holds. */
+  /** The maximum number of waiting calls per tenant. A waiting call holds only a virtual thread. */
   private static final int MOST_WAITING = 10_000;
 
   private final Map<String, Model> providers;
@@ -38,8 +41,8 @@ public final class Models implements Model {
   }
 
   /**
-   * What the configuration names as a provider's address may be called wherever it lies, and
-   * nothing else may.
+   * Creates the dispatcher. A provider address that the operator configured may be called on any
+   * network. All other addresses are subject to the egress rules.
    */
   public static Models of(ModelsSettings settings, EgressSettings reach) {
     Egress egress = new Egress(settings.within(reach));
@@ -53,10 +56,10 @@ public final class Models implements Model {
   }
 
   /**
-   * Asks {@code provider/model} with a request in OpenAI's form, for a chat completion or for
-   * embeddings, and may change it.
+   * Calls {@code provider/model} with a chat completion or embeddings request in OpenAI's format.
+   * The request may be modified.
    *
-   * @return a failure, or a text to which the whole answer is attached in that form
+   * @return a failure, or a text answer with the complete response attached in OpenAI's format
    */
   public ModelAnswer complete(
       String tenant, String name, ObjectNode request, Optional<Utterance> live, Pace pace) {
@@ -64,13 +67,17 @@ public final class Models implements Model {
     if (parts.length < 2
         || parts[1].isEmpty()
         || !(providers.get(parts[0]) instanceof Provider provider)) {
-      return new ModelAnswer.Failed(404, "there is no provider " + parts[0] + " with such a model");
+      return new ModelAnswer.Failed(
+          404,
+          "There is no provider "
+              + parts[0]
+              + " with such a model. Name a model as provider/model.");
     }
     long began = System.nanoTime();
     ModelAnswer answer =
         inTurn(tenant, () -> provider.complete(request.put("model", parts[1]), live, pace));
     Duration took = Duration.ofNanos(System.nanoTime() - began);
-    // callers write any name they like, and each would be a series of its own
+    // Callers can send any model name, and each name would create a new time series.
     Meter.note(parts[0], prices.byModel().containsKey(name) ? parts[1] : "other", took, answer);
     ChatSpan.begun(Chat.embeds(request) ? "embeddings" : "chat", parts[0], parts[1], took, answer)
         .finish();
@@ -86,7 +93,8 @@ public final class Models implements Model {
     if (provider.isEmpty() || slash == name.length() - 1) {
       return new ModelAnswer.Failed(
               422,
-              "'%s' names no model: write provider/model with a provider of %s"
+              "'%s' names no model. Write provider/model, where the provider is one of %s."
+                  .formatted(name, providers.keySet())
                   .formatted(name, providers.keySet()))
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
@@ -101,7 +109,10 @@ public final class Models implements Model {
 
   private ModelAnswer inTurn(String tenant, Supplier<ModelAnswer> call) {
     if (!enter(tenant)) {
-      return new ModelAnswer.Failed(429, "this node makes too many model calls already")
+      return new ModelAnswer.Failed(
+              429,
+              "This node has too many model calls in flight. Retry later or raise"
+                  + " signalbox.agents.models.max-in-flight.")
           .withCode(ErrorCode.OVERLOADED);
     }
     try {
@@ -111,13 +122,13 @@ public final class Models implements Model {
     }
   }
 
-  /** Whether the tenant's turn has come in time. */
+  /** Returns whether the tenant obtained a permit within the timeout. */
   private boolean enter(String tenant) {
     CompletableFuture<Done> turn = new CompletableFuture<>();
     Runnable begin =
         () -> {
           if (!turn.complete(Done.getInstance())) {
-            leave(); // it waits no more
+            leave(); // The caller has stopped waiting, so the permit is passed on.
           }
         };
     return switch (places.take(tenant, begin)) {
@@ -132,15 +143,15 @@ public final class Models implements Model {
       turn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       return true;
     } catch (TimeoutException e) {
-      return !turn.cancel(false); // it may have come this very moment
+      return !turn.cancel(false); // The permit may have been granted at this very moment.
     } catch (InterruptedException e) {
       if (!turn.cancel(false)) {
         leave();
       }
       Thread.currentThread().interrupt();
-      throw new CancellationException("the model call was given up");
+      throw new CancellationException("The model call was cancelled.");
     } catch (ExecutionException e) {
-      throw new IllegalStateException(e); // nobody lets a turn fail
+      throw new IllegalStateException(e); // The future is never completed exceptionally.
     }
   }
 

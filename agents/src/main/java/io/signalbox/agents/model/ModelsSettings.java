@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The providers and the bounds all of them share.
+ * The model providers and the limits that they share.
  *
- * @param maxInFlight model calls this node makes at the same time
- * @param maxAnswerBytes the longest answer that is read
+ * @param maxInFlight the maximum number of concurrent model calls on this node
+ * @param maxAnswerBytes the maximum size of a response
  */
 public record ModelsSettings(
     int maxInFlight,
@@ -36,7 +36,8 @@ public record ModelsSettings(
   private static final Set<String> RESERVED = Set.of("scripted", "route", "a2a");
 
   /**
-   * An address that the operator gave may lie anywhere; the public ones must be of the internet.
+   * Trusts the provider addresses that the operator configured, on any network. The well-known
+   * public hosts must still resolve to public addresses.
    */
   EgressSettings within(EgressSettings reach) {
     Set<String> trusted = new TreeSet<>(reach.trusted());
@@ -88,7 +89,10 @@ public record ModelsSettings(
           || RESERVED.contains(name)
           || registry.find(name).isPresent()) {
         throw new IllegalArgumentException(
-            "providers." + name + ": needs a name of its own, of small letters, digits and dashes");
+            "providers."
+                + name
+                + ": needs a name of its own that consists of lowercase letters, digits and"
+                + " dashes");
       }
       Config own = config.getConfig("providers." + name);
       String kind = own.hasPath("kind") ? own.getString("kind") : "openai";

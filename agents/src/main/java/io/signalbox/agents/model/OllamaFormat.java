@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Ollama's chat. It has room for a few thousand tokens unless told otherwise, and drops the oldest
- * messages in silence where that is too little; so it is told how much is needed, and to refuse
- * what does not fit.
+ * The format of Ollama's chat API. By default Ollama has a context of a few thousand tokens and
+ * silently drops the oldest messages beyond it. Each request therefore states the context size it
+ * needs and disables truncation.
  */
 record OllamaFormat() implements Format {
   private static final int LEAST_ROOM = 8192;
@@ -67,7 +67,9 @@ record OllamaFormat() implements Format {
     return body.put("stream", false).put("truncate", false).set("options", options);
   }
 
-  /** In steps, since the model is loaded anew for every other number. */
+  /**
+   * Grows the context size in steps, because Ollama reloads the model whenever the size changes.
+   */
   private static int room(ObjectNode chat, int most) {
     long needed = Load.of(chat).bytes() / 2 + most;
     int room = LEAST_ROOM;
@@ -77,7 +79,7 @@ record OllamaFormat() implements Format {
     return room;
   }
 
-  /** Results are known by their tool's name, which {@code tools} keeps by the id of the call. */
+  /** Ollama identifies a tool result by the tool's name, which {@code tools} holds by call id. */
   private static ObjectNode message(JsonNode given, Map<String, String> tools) {
     ObjectNode message =
         Json.object()
@@ -94,7 +96,7 @@ record OllamaFormat() implements Format {
                             .orElseThrow(
                                 () ->
                                     Refusing.invalid(
-                                        "it takes text, and images as data: addresses"))
+                                        "it accepts only text, and images as data: addresses"))
                             .base64()));
     Optional.ofNullable(given.get(Chats.THOUGHTS)).ifPresent(it -> message.set("thinking", it));
     for (Want call : Want.in(given)) {

@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chat completions, as OpenAI made them and many others copy them with additions of their own. What
- * a server adds to a message it gets back with it: some refuse to go on without.
+ * OpenAI's chat completions format, which many other providers implement with extensions. Fields
+ * that a server adds to a message are sent back with it, because some servers require them.
  */
 record OpenAiFormat(Dialect dialect) implements Format {
-  /** Whose copy it is. */
+  /** The provider's variant of the format. */
   enum Dialect {
     OPENAI,
     AZURE,
-    /** Azure's dated API versions, which name the deployment in the path. */
+    /** Azure's dated API versions, which have the deployment name in the path. */
     AZURE_DATED,
     GEMINI,
     MISTRAL,
@@ -35,16 +35,16 @@ record OpenAiFormat(Dialect dialect) implements Format {
   private static final String OLD_LIMIT = "max_tokens";
   private static final String NEW_LIMIT = "max_completion_tokens";
 
-  /** Fields of a message that say nothing to the one who wrote it. */
+  /** The message fields that are not kept as provider-specific data to send back. */
   private static final List<String> TOLD_ONCE =
       List.of("role", "tool_calls", "refusal", "annotations", "audio", "function_call");
 
-  /** Whether OpenAI's own models answer there: newer ones refuse {@code max_tokens}. */
+  /** Returns whether the host serves OpenAI's own models. Newer ones reject {@code max_tokens}. */
   static boolean isOpenAi(String host) {
     return host.equals("openai.com") || host.endsWith(".openai.com");
   }
 
-  /** As far as the host tells. */
+  /** Infers the dialect from the host. */
   static OpenAiFormat at(String host) {
     boolean azure = Stream.of(".azure.com", ".azure.us", ".azure.cn").anyMatch(host::endsWith);
     return new OpenAiFormat(
@@ -91,7 +91,8 @@ record OpenAiFormat(Dialect dialect) implements Format {
         if (!own && Chat.instructs(message)) {
           message.put("role", "system");
         }
-        // Gemini refuses a call without its signature, and names this for calls that others made
+        // Gemini rejects a tool call without a signature, and documents this value for calls that
+        // other models made.
         if (dialect == Dialect.GEMINI
             && message.at("/tool_calls/0") instanceof ObjectNode call
             && !call.has("extra_content")) {
@@ -104,10 +105,7 @@ record OpenAiFormat(Dialect dialect) implements Format {
     return (dialect == Dialect.MISTRAL ? strict(chat) : chat).put("stream", false);
   }
 
-  /**
-   * Mistral refuses fields that it does not know, and ids of calls other than nine letters and
-   * digits.
-   */
+  /** Mistral rejects unknown fields, and call ids that are not nine letters and digits. */
   private static ObjectNode strict(ObjectNode chat) {
     Optional.ofNullable(chat.remove("seed")).ifPresent(it -> chat.set("random_seed", it));
     for (JsonNode message : chat.path("messages")) {
@@ -125,7 +123,9 @@ record OpenAiFormat(Dialect dialect) implements Format {
     }
   }
 
-  /** All that it said stays, in the types that OpenAI's clients expect. */
+  /**
+   * Keeps every field of the response and converts values to the types that OpenAI clients expect.
+   */
   @Override
   public ObjectNode completion(Reply reply) {
     ObjectNode whole = Chats.object(reply.about());
@@ -180,7 +180,7 @@ record OpenAiFormat(Dialect dialect) implements Format {
                 });
   }
 
-  /** Some count what a model thinks in the total alone. */
+  /** Some providers count reasoning tokens only in the total. */
   private static Usage usage(JsonNode usage) {
     Usage told = Reply.usage(usage.path("prompt_tokens"), usage.path("completion_tokens"));
     long out =

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How long a model may keep its asker waiting, besides its provider's own timeout.
+ * The timeouts of a model call that apply in addition to the provider's own timeout.
  *
- * @param until when the answer must be whole
+ * @param until the time by which the response must be complete
  */
 public record Pace(
     Optional<Duration> firstToken, Optional<Duration> betweenTokens, Optional<Instant> until) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
-/** What a message says besides its words. */
+/** Extracts a model's refusal from a response message. */
 final class Parts {
   private Parts() {}
 
-  /** Why the model declines, if it does. */
+  /** Returns the reason why the model refused, if it did. */
   static Optional<String> refusal(JsonNode message) {
     if (!message.path("refusal").asText().isBlank() && !message.path("refusal").isNull()) {
       return Optional.of(message.get("refusal").asText());

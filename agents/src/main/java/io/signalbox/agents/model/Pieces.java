@@ -8,8 +8,8 @@ import io.signalbox.protocol.Json;
 import java.util.concurrent.Flow;
 
 /**
- * An answer that was asked for as a stream, line by line: the events of OpenAI and Anthropic, the
- * JSON lines of Ollama.
+ * Assembles a streamed response line by line, from the events of OpenAI and Anthropic or the JSON
+ * lines of Ollama.
  */
 final class Pieces implements Flow.Subscriber<String> {
   private final Utterance heard;
@@ -43,7 +43,7 @@ final class Pieces implements Flow.Subscriber<String> {
         events.readLine(line);
       }
     } catch (JsonProcessingException | SseLimitException _) {
-      // else one line of a server that answers whole all the same
+      // Any other line comes from a server that sends a complete response instead of a stream.
       garbled |= !jsonLine;
     }
   }
@@ -58,7 +58,7 @@ final class Pieces implements Flow.Subscriber<String> {
     }
     long before = heard.length();
     boolean calls = assembler.accept(piece, heard);
-    // pings, and chunks that only name the role, are no tokens
+    // Pings and chunks that contain only the role do not count as tokens.
     if (calls || heard.length() > before) {
       lastAt = System.nanoTime();
       speaks = true;
@@ -66,7 +66,7 @@ final class Pieces implements Flow.Subscriber<String> {
   }
 
   @Override
-  public void onError(Throwable failure) {} // the client throws it
+  public void onError(Throwable failure) {} // The HTTP client throws the failure.
 
   @Override
   public void onComplete() {
@@ -77,22 +77,25 @@ final class Pieces implements Flow.Subscriber<String> {
     }
   }
 
-  /** Whether it stopped before its end: half an answer is none. */
+  /** Returns whether the stream was malformed or ended early. A partial response is unusable. */
   boolean broken() {
     return garbled || (assembler.isIncomplete() && !events.isDone() && error.isEmpty());
   }
 
-  /** Whether a token has come. */
+  /** Returns whether a token has arrived. */
   boolean speaks() {
     return speaks;
   }
 
-  /** Nanoseconds since the last token, or since the beginning. */
+  /** Returns the nanoseconds since the last token, or since the start. */
   long silence() {
     return System.nanoTime() - lastAt;
   }
 
-  /** As the answer would have been in one piece, or as {@link Chunks} takes it. */
+  /**
+   * Returns the response as it would be without streaming, or in the form that {@link Chunks}
+   * accepts.
+   */
   String joined() {
     ObjectNode whole = assembler.response().setAll(error);
     return whole.isEmpty() ? text.toString().strip() : whole.toString();

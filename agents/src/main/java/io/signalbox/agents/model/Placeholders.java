@@ -9,13 +9,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Fills {@code {{message}}}, {@code {{data}}} and {@code {{data.some.path.0}}} in a script. A text
- * that is nothing but one placeholder becomes the value itself, whatever its type.
+ * Fills {@code {{message}}}, {@code {{data}}} and {@code {{data.some.path.0}}} in a script. A
+ * string that consists of one placeholder becomes the value itself and keeps its type.
  */
 public record Placeholders(JsonNode values) {
   private static final Pattern PLACE = Pattern.compile("\\{\\{\\s*([\\w.\\-]+)\\s*}}");
 
-  /** Instructions with the message's data in their places; all else stays as it stands. */
+  /**
+   * Fills the placeholders in instructions from the message's data. All other text is unchanged.
+   */
   public static String over(JsonNode data, String text) {
     Placeholders places = new Placeholders(Json.object().set("data", data));
     return PLACE
@@ -27,7 +29,7 @@ public record Placeholders(JsonNode values) {
             });
   }
 
-  /** Thrown for a placeholder without a value. */
+  /** Thrown for a placeholder that has no value. */
   static final class Missing extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -39,7 +41,7 @@ public record Placeholders(JsonNode values) {
     }
 
     String what() {
-      return "the script's placeholder {{" + path + "}} has no value in the message's data";
+      return "The script's placeholder {{" + path + "}} has no value in the message's data.";
     }
   }
 

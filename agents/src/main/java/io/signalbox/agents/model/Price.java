@@ -6,15 +6,16 @@ import io.signalbox.protocol.run.Usage;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a model's tokens cost, in dollars for a million. */
+/** The price of a model's tokens, in dollars per million tokens. */
 public record Price(double input, double output) {
   public Price {
     if (!(input >= 0 && output >= 0 && input + output < 1_000_000)) {
       throw new IllegalArgumentException(
-          "a price is input and output in dollars for a million tokens, not "
+          "A price must state input and output in dollars per million tokens, not "
               + input
               + " and "
-              + output);
+              + output
+              + ".");
     }
   }
 
@@ -33,7 +34,10 @@ public record Price(double input, double output) {
     return ConfigUtil.joinPath(key);
   }
 
-  /** A dollar for a million tokens is a millionth of a dollar for one. */
+  /**
+   * Returns the usage with its cost. One dollar per million tokens equals one microdollar per
+   * token.
+   */
   public Usage of(Usage usage) {
     long micros = Math.round(usage.inputTokens() * input + usage.outputTokens() * output);
     return new Usage(usage.calls(), usage.inputTokens(), usage.outputTokens(), micros);

@@ -2,7 +2,10 @@ package io.signalbox.agents.model;
 
 import java.util.Map;
 
-/** What models cost, by {@code provider/model} or for a provider by {@code provider/*}. */
+/**
+ * The prices of models, keyed by {@code provider/model}, or by a wildcard for all models of a
+ * provider.
+ */
 public record Prices(Map<String, Price> byModel) {
   private static final Price FREE = new Price(0, 0);
 
@@ -10,7 +13,7 @@ public record Prices(Map<String, Price> byModel) {
     byModel = Map.copyOf(byModel);
   }
 
-  /** The price of one model; one that has none is free. */
+  /** Returns the price of a model. A model without a price is free. */
   public Price of(String model) {
     Price own = byModel.get(model);
     return own != null

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Models behind HTTP; turns whatever goes wrong into a plain answer. */
+/** Calls the models of a provider over HTTP and converts every failure to a failed answer. */
 final class Provider implements Model {
   private final String name;
   private final Supply supply;
@@ -45,9 +45,9 @@ final class Provider implements Model {
   }
 
   /**
-   * One request on its way.
+   * A request in flight.
    *
-   * @param lost what the model is taken to have drawn where its answer does not arrive
+   * @param lost the usage that is assumed if the response does not arrive
    */
   private record Errand(
       ObjectNode chat, Optional<Utterance> live, Pace pace, Supplier<Optional<Usage>> lost) {
@@ -69,11 +69,11 @@ final class Provider implements Model {
   }
 
   /**
-   * Answers a request in OpenAI's form with a text to which the whole answer is attached in that
-   * form. Changes the request.
+   * Executes a request in OpenAI's format and returns a text answer with the complete response
+   * attached in that format. It modifies the request.
    */
   ModelAnswer complete(ObjectNode request, Optional<Utterance> heard, Pace pace) {
-    // the pieces of these are not put together here
+    // Streams of these requests cannot be assembled here, so they are not streamed.
     boolean whole =
         Chat.embeds(request)
             || request.path("n").asInt(1) > 1
@@ -104,7 +104,8 @@ final class Provider implements Model {
     if (supply.needsKey() && supply.at().apiKey().isEmpty()) {
       return new ModelAnswer.Failed(
               422,
-              "%s has no key: set the environment variable %s or signalbox.agents.models.%s.api-key"
+              "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key."
+                  .formatted(name, supply.at().keyVariable(), name)
                   .formatted(name, supply.at().keyVariable(), name))
           .withCode(ErrorCode.SECRET_MISSING);
     }
@@ -114,7 +115,8 @@ final class Provider implements Model {
           ? understood(it, response.body(), then)
           : refused(response);
     } catch (Refusing e) {
-      return new ModelAnswer.Failed(400, name + " cannot be asked so: " + e.getMessage());
+      return new ModelAnswer.Failed(
+          400, name + " does not support this request: " + e.getMessage());
     } catch (Setback e) {
       return e.outcome() instanceof Outcome.Failed no
           ? new ModelAnswer.Failed(no.status(), name + ": " + no.detail()).withCode(no.errorCode())
@@ -127,13 +129,18 @@ final class Provider implements Model {
       boolean begun = it.live().filter(heard -> heard.length() > 0).isPresent();
       return it.broken(
           504,
-          name + (begun ? " fell silent for " : " did not answer within ") + patience(it, begun));
+          name
+              + (begun ? " stopped sending tokens for " : " did not answer within ")
+              + patience(it, begun));
     } catch (IOException e) {
       return it.broken(503, "the connection to %s broke: %s".formatted(name, e));
     }
   }
 
-  /** Asks a second time where a server only minds how it was asked; a refusal costs nothing. */
+  /**
+   * Sends an adjusted request if the server rejected only the form of the first. A rejected request
+   * is not charged.
+   */
   private HttpResponse<String> asked(Errand it) throws IOException, Setback {
     String model = it.chat().path("model").asText();
     if (Chat.embeds(it.chat())) {
@@ -191,7 +198,7 @@ final class Provider implements Model {
                     ? 0
                     : patience(it, pieces.speaks()).toNanos() - pieces.silence());
     if (pieces.broken()) {
-      throw Setback.unknown("half an answer is none");
+      throw Setback.unknown("The streamed response is incomplete.");
     }
     return response;
   }
@@ -203,7 +210,7 @@ final class Provider implements Model {
   }
 
   private ModelAnswer refused(HttpResponse<String> response) {
-    // some repeat the key that they refuse
+    // Some providers echo the API key that they reject.
     String said =
         supply
             .at()
@@ -222,7 +229,7 @@ final class Provider implements Model {
     try {
       body = Reply.json(Chunks.joined(text));
     } catch (JsonProcessingException _) {
-      String why = name + " answered with something that is no answer: " + Complaint.words(text);
+      String why = name + " returned a response that cannot be parsed: " + Complaint.words(text);
       return text.startsWith("{") ? it.broken(502, why) : new ModelAnswer.Failed(502, why);
     }
     Reply reply = format.read(body);
@@ -231,7 +238,7 @@ final class Provider implements Model {
       return then.apply(reply);
     }
     int status = complaint.get().status();
-    String words = name + " failed on the way to an answer: " + complaint.get().words();
+    String words = name + " failed while generating the response: " + complaint.get().words();
     Usage drew =
         it.live()
             .filter(heard -> heard.length() > 0 && reply.usage().inputTokens() == 0)

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where a provider is and how it is entered.
+ * The address, API key and timeout of a provider.
  *
- * @param keyVariable the environment variable that usually carries the key, for error messages
+ * @param keyVariable the environment variable that usually holds the key, for error messages
  */
 public record ProviderSettings(
     URI baseUrl, Optional<String> apiKey, String keyVariable, Duration timeout) {
@@ -32,7 +32,7 @@ public record ProviderSettings(
         config.getDuration("timeout"));
   }
 
-  /** A path below the base address, whose query stays. */
+  /** Appends a path to the base address and keeps the address's query. */
   URI at(String path) {
     String query = baseUrl.getRawQuery() == null ? "" : "?" + baseUrl.getRawQuery();
     String base = baseUrl.toString().split("[?#]", 2)[0];
@@ -44,10 +44,10 @@ public record ProviderSettings(
     return "ProviderSettings[" + baseUrl + ", key " + (apiKey.isPresent() ? "set" : "unset") + "]";
   }
 
-  /** A name as one segment of a path, whatever it holds. */
+  /** Encodes a name as a single path segment, whatever characters it contains. */
   static String segment(String name) {
     if (name.chars().allMatch(it -> it == '.')) {
-      throw Refusing.invalid("'" + name + "' is no name");
+      throw Refusing.invalid("'" + name + "' is not a valid name");
     }
     return URLEncoder.encode(name, StandardCharsets.UTF_8)
         .replace("+", "%20")

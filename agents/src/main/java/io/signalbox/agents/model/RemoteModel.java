@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * {@code a2a/TOOL}: an agent that stands for one elsewhere. It hands its message to that tool, so
- * that the call is judged and journalled as any is, and replies what comes back.
+ * The model {@code a2a/TOOL}, which makes an agent a proxy for a remote agent. It passes the
+ * message to that tool, so that the call is checked by policies and journalled like any other, and
+ * it replies with the result.
  */
 final class RemoteModel implements Model {
   private static final Usage NOTHING = new Usage(1, 0, 0, 0);
@@ -30,10 +31,10 @@ final class RemoteModel implements Model {
               metadata,
               NOTHING);
       case Line.Tool it when it.failed() ->
-          new ModelAnswer.Failed(422, "the remote agent gave no answer: " + result.asText());
+          new ModelAnswer.Failed(422, "The remote agent gave no answer: " + result.asText());
       case Line.Tool _
           when !Set.of("completed", "input-required").contains(result.path("state").asText()) ->
-          new ModelAnswer.Failed(422, "the remote agent has not done its task: " + result);
+          new ModelAnswer.Failed(422, "The remote agent has not done its task: " + result);
       case Line.User _, Line.Tool _, Line.Agent _ ->
           new ModelAnswer.Text(
               result.path("message").asText().isEmpty()

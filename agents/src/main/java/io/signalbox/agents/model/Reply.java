@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a provider answered, in whatever form it came.
+ * A provider's response, independent of its format.
  *
- * @param refusal why the model declines, where it says so apart from its text
- * @param attached what it wants back with this answer
+ * @param refusal the reason for the model's refusal, if it is reported separately from the text
+ * @param attached provider-specific data that must be sent back with this response
  */
 record Reply(
     String text,
@@ -28,7 +28,7 @@ record Reply(
   private static final ObjectReader WHOLE =
       Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** Why a model stopped; told as {@code finishReason}. */
+  /** The reason why a model stopped, reported as {@code finishReason}. */
   enum Finish {
     STOP,
     LENGTH,
@@ -38,7 +38,7 @@ record Reply(
     OTHER
   }
 
-  /** A call as the model wrote it. */
+  /** A tool call as the model wrote it. */
   record Wanted(String id, String tool, JsonNode arguments) {}
 
   static JsonNode json(String text) throws JsonProcessingException {
@@ -49,7 +49,7 @@ record Reply(
     return new Usage(1, Math.max(0, in.asLong()), Math.max(0, out.asLong()), 0);
   }
 
-  /** Why it stopped, as a chat completion says it. */
+  /** Returns the finish reason in the form of a chat completion. */
   String finishReason() {
     return switch (finish.orElse(Finish.OTHER)) {
       case LENGTH -> "length";
@@ -58,12 +58,18 @@ record Reply(
     };
   }
 
-  /** As the model is shown what it wrote: servers take nothing but objects there. */
+  /**
+   * Wraps arguments that are not an object, because servers accept only objects in earlier tool
+   * calls.
+   */
   static JsonNode shown(JsonNode arguments) {
     return arguments.isObject() ? arguments : Json.object().set("unreadable", arguments);
   }
 
-  /** An answer that was cut off, or says nothing, is none; it is paid all the same. */
+  /**
+   * Converts the response to an answer. A truncated or empty response is a failure, but its usage
+   * is still charged.
+   */
   ModelAnswer answer(String provider, ModelRequest request, ToolNames names) {
     if (refusal.isPresent() || finish.filter(Finish.REFUSAL::equals).isPresent()) {
       String why = refusal.filter(it -> !it.isBlank()).orElse(text);
@@ -72,11 +78,12 @@ record Reply(
     if (finish.filter(Finish.LENGTH::equals).isPresent()) {
       return unusable(
           422,
-          "%s was cut off before the end of its answer: it may write %d tokens (limits.maxOutputTokens of the agent)"
+          "%s was cut off before the end of its answer. It may write %d tokens (limits.maxOutputTokens of the agent)."
+              .formatted(provider, request.agent().limits().maxOutputTokens())
               .formatted(provider, request.agent().limits().maxOutputTokens()));
     }
     if (finish.filter(Finish.CONTENT_FILTER::equals).isPresent()) {
-      return unusable(422, provider + " held back the answer: its content filter stopped it");
+      return unusable(422, provider + " withheld the answer because of its content filter.");
     }
     if (!calls.isEmpty()) {
       List<ModelAnswer.Call> wanted =
@@ -88,7 +95,8 @@ record Reply(
     if (text.isBlank()) {
       return unusable(502, provider + " answered neither with text nor with tool calls");
     }
-    // final words go back only to have them repaired
+    // A final response is sent back to the model only if it must be repaired to match the output
+    // schema.
     Optional<JsonNode> back = request.agent().outputSchema().flatMap(_ -> attached);
     return new ModelAnswer.Text(text, metadata(provider, request), usage, back);
   }

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * No model at all: plays the agent's script, one entry a model call, and says so in every answer.
- * An entry is {@code {"tool", "arguments"}}, {@code {"tools": [{"tool", "arguments"}, ...]}},
- * {@code {"reply": text or JSON}} or {@code {"fail": {"status", "detail", "retryAfter"}}}. It keeps
- * no position of its own: the number of the call is the position, so asking again is harmless.
+ * A stub model that replays the agent's script, one entry per model call, and marks every answer as
+ * scripted. An entry is {@code {"tool", "arguments"}}, {@code {"tools": [{"tool", "arguments"},
+ * ...]}}, {@code {"reply": text or JSON}} or {@code {"fail": {"status", "detail", "retryAfter"}}}.
+ * The call number selects the entry, so the model has no state and repeating a call is harmless.
  */
 final class ScriptedModel implements Model {
   private static final Usage USAGE = new Usage(1, 0, 0, 0);
@@ -23,18 +23,24 @@ final class ScriptedModel implements Model {
   @Override
   public ModelAnswer ask(ModelRequest request) {
     JsonNode script = request.agent().script().orElse(Json.MAPPER.createArrayNode());
-    if (script.has("turns")) { // a list for each message of a session; the last one stays
+    if (script.has(
+        "turns")) { // There is one list for each message of a session, and the last list is reused.
       JsonNode turns = script.get("turns");
       script = turns.path(Math.min(request.cues().path("turn").asInt(), turns.size()) - 1);
     }
     if (!script.isArray() || script.isEmpty()) {
       return new ModelAnswer.Failed(
-          422, "agent %s has no script: a list of replies".formatted(request.agent().name()));
+          422,
+          "Agent %s has no script. Define it as a list of replies."
+              .formatted(request.agent().name())
+              .formatted(request.agent().name()));
     }
     if (request.call() > script.size()) {
       return new ModelAnswer.Failed(
           422,
-          "the script has %d entries, none for call %d".formatted(script.size(), request.call()));
+          "The script has %d entries, none for call %d."
+              .formatted(script.size(), request.call())
+              .formatted(script.size(), request.call()));
     }
     JsonNode entry = script.get(request.call() - 1);
     try {
@@ -64,11 +70,11 @@ final class ScriptedModel implements Model {
       JsonNode fail = entry.get("fail");
       return new ModelAnswer.Failed(
           fail.path("status").asInt(503),
-          fail.path("detail").asText("the script says so"),
+          fail.path("detail").asText("The script simulates a failure."),
           Optional.ofNullable(fail.get("retryAfter")).map(wait -> Duration.parse(wait.asText())));
     }
     return new ModelAnswer.Failed(
-        422, "a script entry is a reply, a tool, tools or a fail, not " + entry);
+        422, "A script entry must be a reply, a tool, tools or a fail, not " + entry);
   }
 
   private static ObjectNode metadata(ModelRequest request) {

@@ -6,9 +6,9 @@ import java.net.URI;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How a provider is entered that gets no fixed key. */
+/** Authenticates requests to a provider that does not use a fixed API key. */
 interface SignIn {
-  /** For a POST of this JSON; may wait. */
+  /** Returns the authentication headers for a POST of this JSON body. It may block. */
   Map<String, String> headers(URI to, String body, Wire wire) throws IOException, Setback;
 
   /** Returns the token endpoints that are exempt from the egress rules. By default none are. */
@@ -16,7 +16,9 @@ interface SignIn {
     return Stream.empty();
   }
 
-  /** These were turned away: whether others can be had. */
+  /**
+   * Reports that the provider rejected these headers, and returns whether new ones can be obtained.
+   */
   default boolean renews(Map<String, String> refused) {
     return false;
   }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One provider as the configuration has it.
+ * The configuration of one provider.
  *
- * @param needsKey whether asking without one is pointless
+ * @param needsKey whether a call without an API key would certainly fail
  */
 public record Supply(
     ProviderSettings at, Format format, boolean needsKey, Optional<SignIn> signIn) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tool names as models may write them: letters, digits, underscore and dash, at most 64. Translates
- * both ways, without two tools ever sharing a name.
+ * Maps tool names to and from the names that models accept: at most 64 letters, digits, underscores
+ * and dashes. Two tools never share a name.
  */
 record ToolNames(Map<String, String> toWire, Map<String, String> fromWire) {
   private static final int LONGEST = 64;
@@ -30,7 +30,10 @@ record ToolNames(Map<String, String> toWire, Map<String, String> fromWire) {
     return toWire.getOrDefault(name, plain(name));
   }
 
-  /** The tool's own name; a name nobody was told of stays as it is, to be refused by that name. */
+  /**
+   * Returns the tool's real name. An unknown name is returned unchanged, so that the refusal can
+   * quote it.
+   */
   String name(String wire) {
     return fromWire.getOrDefault(wire, wire);
   }

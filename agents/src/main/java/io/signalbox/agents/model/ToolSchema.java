@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A tool's parameters as providers take them: at the top an object with properties and no choice,
- * and every reference leads to a definition that comes along, wherever it was written.
+ * Rewrites a tool's parameter schema into the form that providers accept. The root is an object
+ * with properties and no alternatives, and every reference points to a definition that is included
+ * in the schema.
  */
 final class ToolSchema {
-  /** Below these are names of one's own, with a schema each. */
+  /** Keywords whose keys are user-defined names, each with a schema. */
   private static final Set<String> NAMED =
       Set.of("properties", "patternProperties", "dependentSchemas");
 
-  /** Below these are values, not schemas. */
+  /** Keywords that contain values and not schemas. */
   private static final Set<String> VALUES = Set.of("enum", "const", "default", "examples");
 
-  /** What only leads elsewhere, and is written out here. */
+  /**
+   * Keywords that serve only as reference targets or identifiers. Their targets are copied instead.
+   */
   private static final Set<String> LEFT_OUT =
       Set.of("$schema", "$id", "id", "$anchor", "$defs", "definitions");
 
@@ -59,7 +62,7 @@ final class ToolSchema {
     return top;
   }
 
-  /** Fields of the object, and of all that it is made of. */
+  /** Collects the properties of the object and of all schemas that it is composed of. */
   private void gather(
       JsonNode schema, ObjectNode top, ObjectNode properties, Set<String> required, int depth) {
     if (depth > LONGEST_CHAIN) {
@@ -77,7 +80,7 @@ final class ToolSchema {
     }
     schema.path("allOf").forEach(it -> gather(it, top, properties, required, depth + 1));
     for (String choice : new String[] {"anyOf", "oneOf"}) {
-      // which of them is needed depends on the choice
+      // Which properties are required depends on the alternative, so none is.
       schema
           .path(choice)
           .forEach(it -> gather(it, top, properties, new LinkedHashSet<>(), depth + 1));
@@ -116,7 +119,10 @@ final class ToolSchema {
     return copy;
   }
 
-  /** Where the schema meant stands in what is sent; empty if it is nowhere: then all is allowed. */
+  /**
+   * Returns the reference's target in the rewritten schema. Returns an empty string if the target
+   * does not exist, which allows any value.
+   */
   private String reference(String to) {
     if (to.equals("#")) {
       return to;
@@ -136,7 +142,8 @@ final class ToolSchema {
     }
     String place = "#/$defs/" + name;
     names.put(to, place);
-    definitions.putObject(name); // holds the place while what it refers to is written
+    definitions.putObject(
+        name); // Reserves the name while the definition's own references are copied.
     definitions.set(name, copy(target));
     return place;
   }

@@ -3,10 +3,14 @@ package io.signalbox.agents.model;
 import java.util.function.Consumer;
 
 /**
- * What a model has said and thought so far of one answer; written by one thread, read by others.
+ * The text and reasoning that a model has streamed so far for one response. One thread writes it
+ * and others read it.
  */
 public final class Utterance {
-  /** Characters of each; further words are told when the answer is whole. */
+  /**
+   * The limit in characters, for text and reasoning separately. The rest becomes available with the
+   * complete response.
+   */
   private static final int MOST = 30_000;
 
   private final StringBuilder words = new StringBuilder();
@@ -19,17 +23,20 @@ public final class Utterance {
     this(_ -> {});
   }
 
-  /** One that tells all words as they come, on a thread that must not wait. */
+  /**
+   * Creates an instance that passes all text to the listener as it arrives. The listener must not
+   * block.
+   */
   public Utterance(Consumer<String> listener) {
     this.listener = listener;
   }
 
-  /** Characters said and thought, all of them. */
+  /** Returns the total number of text and reasoning characters received. */
   synchronized long length() {
     return length;
   }
 
-  /** Another model begins. */
+  /** Discards the output because another model takes over. */
   public synchronized void clear() {
     words.setLength(0);
     thoughts.setLength(0);

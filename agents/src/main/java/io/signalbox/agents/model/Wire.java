@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * The way to a provider: no redirects (the key must not travel on), bounded answers, a timeout on
- * each request.
+ * The HTTP client for a provider. It follows no redirects, so that the API key is not forwarded,
+ * and it limits the size and duration of every response.
  */
 final class Wire {
   private static final Duration LOOK = Duration.ofMillis(250);
@@ -43,20 +43,25 @@ final class Wire {
             .version(Version.HTTP_1_1)
             .executor(
                 Runnable
-                    ::run) // nothing that reads an answer waits, and each hop between threads costs
+                    ::run) // Reading a response never blocks, and every thread switch costs time.
             .followRedirects(Redirect.NEVER)
             .connectTimeout(timeout)
             .build();
   }
 
-  /** Blocks; gives up when its thread is interrupted. */
+  /**
+   * Posts the JSON and blocks until the response arrives. Interrupting the thread cancels the
+   * request.
+   */
   HttpResponse<String> post(URI to, Map<String, String> headers, String json)
       throws IOException, Setback {
     long end = System.nanoTime() + timeout.toNanos();
     return post(to, headers, json, BodyHandlers.ofString(), () -> end - System.nanoTime());
   }
 
-  /** The same for as long as {@code left} says that there are nanoseconds left. */
+  /**
+   * Posts the JSON and waits for as long as {@code left} returns a positive number of nanoseconds.
+   */
   HttpResponse<String> post(
       URI to, Map<String, String> headers, String json, BodyHandler<String> body, LongSupplier left)
       throws IOException, Setback {
@@ -80,7 +85,7 @@ final class Wire {
       throw e.getCause() instanceof IOException broken ? broken : new IOException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CancellationException("the model call was given up");
+      throw new CancellationException("The model call was cancelled.");
     }
   }
 
@@ -90,9 +95,9 @@ final class Wire {
     while (left.getAsLong() > 0) {
       try {
         return answer.get(Math.min(left.getAsLong(), LOOK.toNanos()), TimeUnit.NANOSECONDS);
-      } catch (TimeoutException _) { // each token moves the end
+      } catch (TimeoutException _) { // Each token extends the deadline, so it is checked again.
       }
     }
-    throw new HttpTimeoutException("no answer in time");
+    throw new HttpTimeoutException("The provider did not answer in time.");
   }
 }

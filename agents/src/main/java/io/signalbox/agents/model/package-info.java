@@ -1,4 +1,4 @@
-/** Models that think for agents: one interface, several providers, one of them a written script. */
+/** Model providers: one interface, the formats of several providers, and a scripted stub. */
 @NullMarked
 package io.signalbox.agents.model;
 

@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Brings each message on a virtual thread of its own and reports once what became of it. How many
- * are on their way at a time is up to who sends them.
+ * Delivers each notification on its own virtual thread and reports the result once. The sender
+ * limits how many are in flight.
  */
 public final class Courier {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -28,7 +28,7 @@ public final class Courier {
     this.routes = new Routes(settings, wire, vault, clock);
   }
 
-  /** A node's courier; it owns the wire. */
+  /** Creates the dispatcher of a node. It owns and closes the HTTP transport. */
   public static Behavior<Errand> create(
       CourierSettings settings,
       java.util.function.Supplier<Wire> wire,
@@ -60,14 +60,15 @@ public final class Courier {
                 errand.id(), f.detail(), !f.kind().equals("configuration") && forGood(f.status()));
         case Outcome.Unknown u -> new Report.Failed(errand.id(), u.detail(), false);
         case Outcome.Absent _, Outcome.Succeeded _ ->
-            new Report.Failed(errand.id(), "nothing was sent", false);
+            new Report.Failed(
+                errand.id(), "The delivery was not attempted, and nothing was sent.", false);
       };
     } catch (RuntimeException e) {
-      return new Report.Failed(errand.id(), "the courier stumbled: " + e, false);
+      return new Report.Failed(errand.id(), "The delivery failed unexpectedly: " + e, false);
     }
   }
 
-  /** What the other side will not take the next time either. */
+  /** Returns whether the receiver would reject the notification again. */
   private static boolean forGood(int status) {
     return status == 400 || status == 404 || status == 410 || status == 413 || status == 422;
   }

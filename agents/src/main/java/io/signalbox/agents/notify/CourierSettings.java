@@ -5,10 +5,10 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * How messages are brought.
+ * The settings of notification delivery.
  *
- * @param timeout how long one delivery may take
- * @param slack where Slack's Web API is, for channels that say nothing else
+ * @param timeout the timeout of one delivery
+ * @param slack the address of Slack's Web API for channels that do not set one
  */
 public record CourierSettings(Duration timeout, URI slack) {
   public CourierSettings {
@@ -18,7 +18,7 @@ public record CourierSettings(Duration timeout, URI slack) {
     }
   }
 
-  /** From {@code signalbox.agents.courier}. */
+  /** Reads the notification section of the agents module's settings. */
   public static CourierSettings from(Config config) {
     return new CourierSettings(
         config.getDuration("timeout"), URI.create(config.getString("slack-base-url")));

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What every message about a question says, whatever its form. */
+/** The content that every approval notification contains, regardless of its channel. */
 final class Facts {
   private Facts() {}
 
@@ -20,7 +20,7 @@ final class Facts {
     };
   }
 
-  /** Names and values, in the order in which they are told. */
+  /** Returns the labels and values in display order. */
   static Map<String, String> of(ApprovalView approval) {
     Map<String, String> facts = new LinkedHashMap<>();
     approval.tool().ifPresent(it -> facts.put("Tool", it));
@@ -44,7 +44,7 @@ final class Facts {
     return facts;
   }
 
-  /** How it ended, and through whom. */
+  /** Describes how the approval ended and who decided it. */
   static String outcome(ApprovalView approval) {
     Optional<Vote> last =
         approval.decisions().isEmpty()

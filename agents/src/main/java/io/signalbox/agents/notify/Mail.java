@@ -15,7 +15,7 @@ import jakarta.mail.internet.MimeMessage;
 import java.time.Duration;
 import java.util.Properties;
 
-/** A question as a plain text mail, with a link for its reader alone. */
+/** Sends an approval request as a plain-text email with a personal link for the recipient. */
 final class Mail {
   private final Duration timeout;
 
@@ -38,9 +38,9 @@ final class Mail {
     } catch (SendFailedException e) {
       boolean address = e.getInvalidAddresses() != null && e.getInvalidAddresses().length > 0;
       throw Setback.failed(
-          "communication", address ? 422 : 503, "the mail server does not take it: " + told(e));
+          "communication", address ? 422 : 503, "The mail server rejected the message: " + told(e));
     } catch (MessagingException e) {
-      throw Setback.failed("communication", 503, "the mail server: " + told(e));
+      throw Setback.failed("communication", 503, "Sending to the mail server failed: " + told(e));
     }
   }
 
@@ -48,7 +48,7 @@ final class Mail {
     return String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
   }
 
-  /** The same message has the same id however often it is sent. */
+  /** A message that keeps the same Message-ID on every delivery attempt. */
   private static final class Identified extends MimeMessage {
     private final String id;
 
@@ -100,7 +100,8 @@ final class Mail {
         .ifPresent(
             link ->
                 text.append(
-                        "Look and decide (for you alone, good once; opening it decides nothing):")
+                        "Review and decide (this link is personal and works once; opening it"
+                            + " decides nothing):")
                     .append('\n')
                     .append(link)
                     .append('\n'));

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** The way to people by each kind of channel. Blocks; for virtual threads. */
+/**
+ * Delivers a notification through its kind of channel. It blocks, so call it on a virtual thread.
+ */
 final class Routes {
   private final CourierSettings settings;
   private final Wire wire;
@@ -32,7 +34,10 @@ final class Routes {
     this.clock = clock;
   }
 
-  /** Where the message now is, if the channel can tell. */
+  /**
+   * Delivers the notification and returns a reference to the posted message, if the channel
+   * provides one.
+   */
   Optional<JsonNode> bring(Errand errand) throws Setback {
     return switch (errand.channel().kind()) {
       case SLACK -> new SlackDesk(this, settings.slack()).bring(errand);
@@ -59,7 +64,7 @@ final class Routes {
     StandardWebhooks.sign(secret(errand, "secret"), errand.id(), now, body)
         .forEach((name, value) -> headers.put(name, List.of(value)));
     URI url = URI.create(errand.channel().config().path("url").asText());
-    accepted(post(url, body, headers, errand), "the webhook's receiver");
+    accepted(post(url, body, headers, errand), "The webhook's receiver");
   }
 
   private String password(Errand errand) throws Setback {
@@ -68,19 +73,21 @@ final class Routes {
         : secret(errand, "password");
   }
 
-  /** The value of the secret that the channel names in this field. */
+  /** Returns the value of the secret that the channel's config names in this field. */
   String secret(Errand errand, String field) throws Setback {
     String name = errand.channel().config().path(field).asText("");
     String value = vault.fields(name).get("");
     if (value == null) {
       throw Setback.failed(
-              "configuration", 424, "the secret '" + name + "' has several values; one is needed")
+              "configuration",
+              424,
+              "The channel needs a single value, but the secret '" + name + "' has several values.")
           .withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }
 
-  /** Sends JSON; the answer is whatever came back. */
+  /** Posts JSON and returns the response, whatever its status. */
   Answer post(URI url, byte[] body, Map<String, List<String>> headers, Errand errand)
       throws Setback {
     Map<String, List<String>> all = new HashMap<>(headers);

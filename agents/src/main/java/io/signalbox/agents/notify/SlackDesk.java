@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Posts to a Slack channel, and changes what was posted once it is decided. */
+/**
+ * Posts an approval request to a Slack channel and updates the message when the approval is
+ * decided.
+ */
 final class SlackDesk {
   private final Routes routes;
   private final URI usual;
@@ -61,7 +64,7 @@ final class SlackDesk {
     return said;
   }
 
-  /** What an operator can put right may be tried again; what is wrong with the message, not. */
+  /** Errors that an operator can fix are retried. Errors in the message itself are permanent. */
   private static int status(String error) {
     return switch (error) {
       case "invalid_blocks",

@@ -9,8 +9,8 @@ import io.signalbox.protocol.run.ApprovalView;
 import java.util.Map;
 
 /**
- * A question as a Slack message (Block Kit). All that comes from outside is plain text or escaped:
- * an argument can neither mention people nor draw a button.
+ * Renders an approval request as a Slack Block Kit message. All external content is plain text or
+ * escaped, so an argument cannot mention people or add a button.
  */
 final class SlackMessage {
   private static final int LONGEST = 2800;
@@ -27,7 +27,7 @@ final class SlackMessage {
     header.put("type", "plain_text").put("text", cut(headline, 150)).put("emoji", false);
     ArrayNode fields = blocks.addObject().put("type", "section").putArray("fields");
     for (Map.Entry<String, String> it : Facts.of(approval).entrySet()) {
-      if (fields.size() < 10) { // Slack takes ten and no more
+      if (fields.size() < 10) { // Slack accepts at most ten fields.
         fields
             .addObject()
             .put("type", "mrkdwn")

@@ -11,13 +11,13 @@ import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Signs as the Standard Webhooks specification says, with a symmetric key. */
+/** Signs webhooks with a symmetric key according to the Standard Webhooks specification. */
 final class StandardWebhooks {
   private static final String PREFIX = "whsec_";
 
   private StandardWebhooks() {}
 
-  /** The headers that go with the body. */
+  /** Returns the signature headers for the body. */
   static Map<String, String> sign(String secret, String id, Instant at, byte[] body)
       throws Setback {
     String timestamp = Long.toString(at.getEpochSecond());
@@ -40,7 +40,7 @@ final class StandardWebhooks {
           : secret.getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException _) {
       throw Setback.failed(
-              "configuration", 424, "the webhook's secret begins with whsec_ but is not Base64")
+              "configuration", 424, "The webhook's secret begins with whsec_ but is not Base64.")
           .withCode(ErrorCode.SECRET_INVALID);
     }
   }
@@ -51,7 +51,8 @@ final class StandardWebhooks {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(message);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HmacSHA256", e);
+      throw new IllegalStateException(
+          "HmacSHA256 is unavailable, although every Java platform must provide it.", e);
     }
   }
 }

@@ -7,8 +7,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.Errand;
 
 /**
- * A question as an Adaptive Card, in the envelope that a Workflows webhook of Teams takes. Such a
- * card cannot post back, so it leads to a page.
+ * Renders an approval request as an Adaptive Card for a Teams Workflows webhook. Such a card cannot
+ * post a response, so it links to a page.
  */
 final class TeamsCard {
   private TeamsCard() {}
@@ -31,7 +31,7 @@ final class TeamsCard {
       card.putArray("actions")
           .addObject()
           .put("type", "Action.OpenUrl")
-          .put("title", "Look and decide")
+          .put("title", "Review and decide")
           .put("url", errand.link().get());
     } else {
       text(body, "Decide with the API or the command line: " + errand.approval().id());
@@ -43,7 +43,7 @@ final class TeamsCard {
     return body.addObject().put("type", "TextBlock").put("text", plain(text)).put("wrap", true);
   }
 
-  /** Text blocks read some Markdown; a link in an argument must not become one. */
+  /** Text blocks render some Markdown, and an argument must not become a link. */
   private static String plain(String text) {
     return text.replace("[", "\\[").replace("](", "\\](");
   }

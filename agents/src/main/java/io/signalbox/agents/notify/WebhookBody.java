@@ -5,7 +5,10 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.Errand;
 import java.time.Instant;
 
-/** What a webhook is told: a type, a time, and the approval as the API shows it. */
+/**
+ * Builds the body of an approval webhook: a type, a timestamp, and the approval as the API returns
+ * it.
+ */
 final class WebhookBody {
   private WebhookBody() {}
 

@@ -1,4 +1,4 @@
-/** Brings messages to people: Slack, Microsoft Teams, e-mail and webhooks. */
+/** Delivers approval notifications through Slack, Microsoft Teams, email and webhooks. */
 @NullMarked
 package io.signalbox.agents.notify;
 

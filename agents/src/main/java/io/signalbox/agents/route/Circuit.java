@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How one model of a route fares at this node. Unlike Pekko's breaker it also opens for as long as
- * a Retry-After says.
+ * The circuit breaker of one model of a route on this node. Unlike Pekko's breaker, it also stays
+ * open for the duration of a Retry-After header.
  */
 final class Circuit {
   private final CircuitBreaker breaker;
@@ -31,12 +31,14 @@ final class Circuit {
       case CircuitBreaker.Open(Instant closedAt) ->
           passedOver(
                   status,
-                  "not asked: it is left alone until " + closedAt,
+                  "skipped because its circuit is open until " + closedAt,
                   Duration.between(now, closedAt))
               .withCode(ErrorCode.CIRCUIT_OPEN);
       case CircuitBreaker.Saturated(int inFlight) ->
           passedOver(
-                  429, "not asked: it has " + inFlight + " calls in flight", Duration.ofSeconds(1))
+                  429,
+                  "skipped because it has " + inFlight + " calls in flight",
+                  Duration.ofSeconds(1))
               .withCode(ErrorCode.OVERLOADED);
       case CircuitBreaker.Permit permit -> {
         ModelAnswer answer;
@@ -56,7 +58,10 @@ final class Circuit {
     return new ModelAnswer.Failed(status, why, Optional.of(left));
   }
 
-  /** What one caller's request or budget is to blame for says nothing of the model. */
+  /**
+   * Records an answer. Failures caused by one caller's request or budget do not count against the
+   * model.
+   */
   private void note(CircuitBreaker.Permit permit, ModelAnswer answer, Instant now) {
     if (!(answer instanceof ModelAnswer.Failed failed)) {
       permit.succeed(now);

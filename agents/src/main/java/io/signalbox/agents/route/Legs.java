@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Which models of a route are fit for a request, and in what order. Pure. */
+/** Selects the models of a route that suit a request and orders them. This class is pure. */
 final class Legs {
   private Legs() {}
 
   private record Drawn(ModelRoute.Leg leg, double time) {}
 
   /**
-   * Among equals each draws a waiting time at the rate of its weight, and so comes first in that
-   * proportion.
+   * Models of equal order each draw an exponential delay at the rate of their weight, so each comes
+   * first in proportion to its weight.
    */
   static List<ModelRoute.Leg> of(
       ModelRoute route, Load load, String caller, RandomGenerator chance) {

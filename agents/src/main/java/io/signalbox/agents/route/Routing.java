@@ -23,14 +23,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Asks the models of a route until one answers. Waits, so it is called on a virtual thread. */
+/**
+ * Calls the models of a route in order until one answers. It blocks, so call it on a virtual
+ * thread.
+ */
 public final class Routing {
-  /** In an answer's metadata: every model that was tried, how it ended and what it drew. */
+  /** The metadata field that lists every attempted model with its result and cost. */
   public static final String TRIED = "tried";
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
-  /** A longer Retry-After is handed on to the caller. */
+  /** A longer Retry-After is returned to the caller instead of being waited for. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
   private final Map<Place, Circuit> circuits =
@@ -43,14 +46,14 @@ public final class Routing {
     this.clock = clock;
   }
 
-  /** One request on a route, by a principal, to be answered until then. */
+  /** One principal's request on a route, with its deadline. */
   public record Trip(String tenant, String caller, ModelRoute route, Load load, Instant until) {}
 
   /**
-   * One model's turn.
+   * One attempt with one model.
    *
-   * @param number from 1
-   * @param last whether no other model follows in this round
+   * @param number the attempt number, starting at 1
+   * @param last whether this is the last model of the round
    */
   public record Attempt(ModelRoute.Leg leg, int number, boolean last, Pace pace) {}
 
@@ -61,7 +64,10 @@ public final class Routing {
         && (it.status() == 408 || it.status() == 429 || it.status() >= 500);
   }
 
-  /** The first answer, or one failure that tells of all; either way with what all attempts drew. */
+  /**
+   * Returns the first successful answer, or one failure that describes all attempts. Either
+   * includes the usage of all attempts.
+   */
   public ModelAnswer travel(Trip trip, Function<Attempt, ModelAnswer> ask) {
     ModelRoute route = trip.route();
     Pace pace = new Pace(route.firstToken(), route.betweenTokens(), Optional.of(trip.until()));
@@ -69,7 +75,10 @@ public final class Routing {
         Legs.of(route, trip.load(), trip.caller(), ThreadLocalRandom.current());
     if (legs.isEmpty()) {
       return new ModelAnswer.Failed(
-          400, "no model of route " + route.name() + " takes such a request");
+          400,
+          "No model of route "
+              + route.name()
+              + " takes such a request. Check the conditions of its models.");
     }
     List<Tried> tried = new ArrayList<>();
     for (int round = 1; ; round++) {

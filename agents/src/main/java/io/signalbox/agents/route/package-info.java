@@ -1,4 +1,4 @@
-/** Routes of models: which is asked when, and what is left alone for a while. */
+/** Model routing: selection, fallback, retries and circuit breakers. */
 @NullMarked
 package io.signalbox.agents.route;
 

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What stays of the exchanges that the model is no longer shown in full.
+ * What remains of the exchanges that the model no longer sees in full.
  *
- * @param turns how many messages the session has dealt with
- * @param summary by the model
- * @param gists beginnings of exchanges that no summary covers; the first one never goes
- * @param leftOut exchanges of which nothing is kept here
+ * @param turns the number of messages that the session has processed
+ * @param summary the summary that the model wrote
+ * @param gists excerpts of the exchanges that no summary covers; the first is never dropped
+ * @param leftOut the number of exchanges of which nothing is kept
  */
 record Earlier(int turns, String summary, List<String> gists, int leftOut, List<String> pinned) {
   static final Earlier NOTHING = new Earlier(0, "", List.of(), 0, List.of());
@@ -53,7 +53,7 @@ record Earlier(int turns, String summary, List<String> gists, int leftOut, List<
     return new Earlier(turns, summary, more, leftOut + (full ? 1 : 0), pinned);
   }
 
-  /** Empty where there is nothing to tell. */
+  /** Returns the history as prompt text, which is empty if there is no history. */
   String text() {
     List<String> lines = new ArrayList<>();
     pinned.forEach(it -> lines.add("Pinned: " + it));

@@ -4,7 +4,7 @@ import io.signalbox.protocol.agent.SessionFact;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What facts bring about in the outside, and what must be brought about again after a restart. */
+/** Derives the effects of session events, and the effects that must be repeated after a restart. */
 final class Effects {
   private Effects() {}
 
@@ -52,7 +52,7 @@ final class Effects {
     };
   }
 
-  /** The model call or the tool calls the session waits for. */
+  /** Returns the model call or tool calls for which the session is waiting. */
   static List<SessionEffect> inFlight(SessionState state) {
     return state.active().stream().flatMap(Effects::inFlight).toList();
   }

@@ -7,10 +7,10 @@ import io.signalbox.protocol.run.Usage;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How many tokens a model call may draw at most, before it is made.
+ * Estimates the maximum number of tokens of a model call before it is made.
  *
- * @param bytesPerToken bytes of text that make a token at least
- * @param perLine tokens that each message and each tool is wrapped in
+ * @param bytesPerToken the minimum number of text bytes per token
+ * @param perLine the token overhead of each message and each tool
  */
 public record EstimateSettings(double bytesPerToken, int perLine) {
   public EstimateSettings {
@@ -21,7 +21,7 @@ public record EstimateSettings(double bytesPerToken, int perLine) {
     }
   }
 
-  /** Reads {@code quota}. */
+  /** Reads the {@code quota} section. */
   public static EstimateSettings from(Config config) {
     return new EstimateSettings(
         config.getDouble("bytes-per-token"), config.getInt("tokens-per-line"));
@@ -53,7 +53,10 @@ public record EstimateSettings(double bytesPerToken, int perLine) {
         request.agent().limits().maxOutputTokens());
   }
 
-  /** Of so many bytes in so many messages and tools, with so many tokens to write. */
+  /**
+   * Estimates the usage from the input size, the number of messages and tools, and the output token
+   * limit.
+   */
   public Usage of(long bytes, int lines, long output) {
     return new Usage(
         1, (long) Math.ceil(bytes / bytesPerToken) + (1L + lines) * perLine, output, 0);

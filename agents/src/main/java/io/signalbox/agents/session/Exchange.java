@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One message being answered: what was asked, and what model and tools have said since.
+ * One message that is being answered: the request, and the responses of the model and tools so far.
  *
- * @param asked number of model calls begun
- * @param steps the facts about it in order, but for the usual {@code ModelAsked}
+ * @param asked the number of model calls started
+ * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
  */
 record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
   Exchange {
@@ -36,7 +36,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return received.key();
   }
 
-  /** With the message in its place, once its value is at hand. */
+  /** Returns the exchange with its message text filled in from the loaded blob. */
   Exchange spelt() {
     return new Exchange(received.spelt(), asked, steps);
   }
@@ -59,7 +59,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return received.brief().orElse(Brief.NONE);
   }
 
-  /** Whether its sender does not wait for an answer. */
+  /** Returns whether the sender does not wait for an answer. */
   boolean told() {
     return brief().hop().filter(it -> it.kind().equals("tell")).isPresent();
   }
@@ -68,12 +68,12 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return brief().hop().map(it -> it.from().session().agent());
   }
 
-  /** Whether it is a turn in a conversation, which remembers it in place of the session. */
+  /** Returns whether this is a turn in a conversation, which stores it instead of the session. */
   boolean aloud() {
     return brief().floor().isPresent() && brief().hop().isEmpty();
   }
 
-  /** The newest step, if it is of this kind. */
+  /** Returns the latest step if it has this type. */
   <T extends SessionFact> Optional<T> at(Class<T> kind) {
     return steps.isEmpty()
         ? Optional.empty()
@@ -84,7 +84,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return at(SessionFact.Undelivered.class).isPresent();
   }
 
-  /** Whether an operator has let it go on, and it has not yet. */
+  /** Returns whether an operator has resumed the exchange and it has not yet continued. */
   boolean stepped() {
     return at(SessionFact.Steered.class).isPresent() && !awaitsModel();
   }
@@ -93,7 +93,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return asked > 0 && !undelivered() && !stepped();
   }
 
-  /** What a model call was for, where not for the reply. */
+  /** Returns the purpose of a model call that was not made for the reply. */
   Optional<String> purpose(int call) {
     return steps.stream()
         .flatMap(
@@ -104,7 +104,10 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
         .findFirst();
   }
 
-  /** The answers that count against its limits: those since an operator last let it go on. */
+  /**
+   * Returns the replies that count against the limits, which are those since an operator last
+   * resumed the exchange.
+   */
   List<ModelReplied> lately() {
     return steps.reversed().stream()
         .takeWhile(it -> !(it instanceof SessionFact.Steered))
@@ -114,7 +117,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
         .reversed();
   }
 
-  /** The first of the agent's models that has not failed. */
+  /** Returns the first of the agent's models that has not failed. */
   Optional<String> model() {
     return Stream.concat(
             Stream.of(received.agent().model()), received.agent().abilities().fallbacks().stream())
@@ -126,7 +129,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
         .findFirst();
   }
 
-  /** A tool call and what came of it. */
+  /** A tool call and its outcome. */
   record Settled(ModelAnswer.Call call, Outcome outcome) {}
 
   List<Settled> settled() {
@@ -142,14 +145,14 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
         .toList();
   }
 
-  /** The gateway's own tool of this name, if it was offered. */
+  /** Returns the gateway's own tool of this name, if it was offered to the model. */
   Optional<ToolDefinition> offered(String tool) {
     return received.tools().stream()
         .filter(it -> it.name().equals(tool) && OwnTools.is(it))
         .findFirst();
   }
 
-  /** What its tools gave, in words. */
+  /** Returns the tool results as text. */
   String findings() {
     return settled().stream()
         .filter(it -> !it.call().tool().equals(OwnTools.HANDOFF))
@@ -176,7 +179,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return steps.stream().filter(ModelReplied.class::isInstance).map(ModelReplied.class::cast);
   }
 
-  /** Every tool call the model asked for, in order. */
+  /** Returns every tool call that the model requested, in order. */
   List<ModelAnswer.Call> calls() {
     return answers()
         .map(ModelReplied::answer)
@@ -185,7 +188,7 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
         .toList();
   }
 
-  /** Tool calls that have not settled yet. */
+  /** Returns the tool calls that have no outcome yet. */
   List<ModelAnswer.Call> pending() {
     List<String> settled =
         steps.stream()
@@ -195,7 +198,10 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
     return calls().stream().filter(call -> !settled.contains(call.id())).toList();
   }
 
-  /** How many texts were sent back to the model, since this is only looked at before replying. */
+  /**
+   * Counts the text replies that were sent back to the model for repair. It is called only before
+   * the final reply.
+   */
   long texts() {
     return lately().stream()
         .filter(
@@ -208,8 +214,8 @@ record Exchange(MessageReceived received, int asked, List<SessionFact> steps) {
   }
 
   /**
-   * Those pending that may be asked for now: messages that may reach the same agent go one after
-   * the other.
+   * Returns the pending calls that may start now. Messages that may reach the same agent are sent
+   * one at a time.
    */
   List<ModelAnswer.Call> due() {
     List<ModelAnswer.Call> all = pending();

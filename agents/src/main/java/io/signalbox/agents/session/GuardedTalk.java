@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Guardrails before a message is taken in, and before a reply is. */
+/**
+ * Applies guardrails to a session's incoming messages and to the model's replies before they are
+ * accepted.
+ */
 final class GuardedTalk {
 
   private static final ExecutorService THREADS = Executors.newVirtualThreadPerTaskExecutor();
@@ -35,10 +38,10 @@ final class GuardedTalk {
   }
 
   /**
-   * A message that has been looked at.
+   * The result of checking a message.
    *
-   * @param message as the session may take it in; empty when it may not
-   * @param told what its run is to hear at once
+   * @param message the message as the session may accept it; empty if it is rejected
+   * @param told the command to send to the message's run immediately
    */
   record Heard(Optional<Converse> message, Optional<RunCommand> told) {}
 
@@ -46,7 +49,7 @@ final class GuardedTalk {
     return message.guards().map(it -> it.watch(Stage.INPUT)).orElse(false);
   }
 
-  /** Looks at message and data, both as one content. */
+  /** Checks the message and its data together. */
   CompletableFuture<Heard> hear(Converse message) {
     return CompletableFuture.supplyAsync(() -> heard(message), THREADS);
   }
@@ -54,7 +57,7 @@ final class GuardedTalk {
   private Heard heard(Converse message) {
     Guards guards = message.guards().orElseThrow();
     String tenant = message.run().tenant();
-    // large values travel as claims; they are looked at like all others
+    // Large values arrive as blob references and are checked like all others.
     Converse whole = Patiently.get(blobs.checkOut(tenant, message));
     ObjectNode content = Json.object();
     content.set("message", words(whole));
@@ -88,12 +91,15 @@ final class GuardedTalk {
         .orElseGet(() -> TextNode.valueOf(whole.message()));
   }
 
-  /** Whether a person has to see this reply first. */
+  /** Returns whether a person must approve this reply first. */
   static boolean held(JsonNode result) {
     return found(result.path("metadata")).filter(it -> it.verdict() == Verdict.HELD).isPresent();
   }
 
-  /** The model's answer as it may be taken in; who gives the result up gives the model up. */
+  /**
+   * Returns the model's answer after the output guardrails. Cancelling the result cancels the model
+   * call.
+   */
   CompletableFuture<ModelAnswer> listening(
       Exchange exchange, CompletableFuture<ModelAnswer> answer) {
     if (exchange.received().guards().filter(it -> it.watch(Stage.OUTPUT)).isEmpty()) {
@@ -111,7 +117,7 @@ final class GuardedTalk {
     return looked;
   }
 
-  /** Looks at what a model has said in the end; findings go along as its metadata. */
+  /** Checks a model's final text and adds the findings to its metadata. */
   private ModelAnswer said(Exchange exchange, ModelAnswer answer) {
     Optional<Guards> guards = exchange.received().guards().filter(it -> it.watch(Stage.OUTPUT));
     if (guards.isEmpty() || !(answer instanceof ModelAnswer.Text text)) {
@@ -133,20 +139,24 @@ final class GuardedTalk {
     return new ModelAnswer.Text(seen.content().path("message").asText(), metadata, text.usage());
   }
 
-  /** What becomes of the reply, if it is withheld. */
+  /** Returns the outcome of a reply that a guardrail withheld. */
   static Optional<Outcome> withheld(ModelAnswer.Text text) {
     return Optional.of(text.metadata().path("withheld"))
         .filter(JsonNode::isTextual)
         .map(why -> Withheld.because(found(text.metadata()), why.textValue()));
   }
 
-  /** The words of a model that declines, unless a person would have to see them first. */
+  /**
+   * Describes a model's refusal. Its text is omitted if a person would have to approve it first.
+   */
   static String declined(ModelAnswer.Text text) {
     boolean held = found(text.metadata()).filter(it -> it.verdict() == Verdict.HELD).isPresent();
     return "the model declined: " + (held ? "(held back by a guardrail)" : text.content());
   }
 
-  /** What its run hears of a reply: the outcome, and why it is held where it is. */
+  /**
+   * Returns the command that reports a reply to its run, with the findings if the reply is held.
+   */
   static RunCommand answer(SessionEffect.Answer answer) {
     Optional<Guarded> held =
         answer.outcome() instanceof Outcome.Succeeded done
@@ -155,7 +165,10 @@ final class GuardedTalk {
     return new RunCommand.Performed(answer.key(), answer.attempt(), answer.outcome(), held);
   }
 
-  /** What the run hears at once of findings in a reply; of a held one it hears with the reply. */
+  /**
+   * Returns the command that reports a reply's findings immediately. The findings of a held reply
+   * are sent with the reply instead.
+   */
   static Optional<RunCommand> noticed(String key, ModelAnswer answer) {
     return answer instanceof ModelAnswer.Text text
         ? found(text.metadata())

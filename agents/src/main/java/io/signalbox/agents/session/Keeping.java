@@ -29,11 +29,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts a reply into its conversation and into memory. Harmless to repeat; waits, so it is for
- * virtual threads.
+ * Stores a reply in its conversation and in memory. Repeating it is harmless. It blocks, so call it
+ * on a virtual thread.
  */
 record Keeping(Commons commons, Blobs blobs, Watch watch) {
-  /** What the run is to be told; throws where another try may do better. */
+  /** Stores the reply and returns the outcome for the run. Throws if a retry may succeed. */
   Outcome keep(SessionId session, Exchange light) {
     Exchange exchange = Patiently.get(blobs.checkOut(session.tenant(), light)).spelt();
     ObjectNode result = exchange.at(SessionFact.Concluded.class).orElseThrow().result().deepCopy();
@@ -48,20 +48,21 @@ record Keeping(Commons commons, Blobs blobs, Watch watch) {
       if (e.refusal() instanceof Refusal.TooBusy) {
         throw e;
       }
-      return Steps.failed("validation", 422, "the reply cannot be kept: " + e.refusal().detail());
+      return Steps.failed("validation", 422, "The reply cannot be stored: " + e.refusal().detail());
     }
     return new Outcome.Succeeded(result, exchange.usage());
   }
 
   /**
-   * What a tool call has ended the turn with, this agent's guardrails for replies have not seen.
+   * Checks a reply that came from a tool call which ended the turn, because the agent's output
+   * guardrails have not seen it.
    */
   private Optional<Outcome> withheld(Exchange exchange, ObjectNode result) {
     if (GuardedTalk.held(result) && exchange.brief().floor().isPresent()) {
       return Optional.of(
           Withheld.because(
               Optional.empty(),
-              "a guardrail holds the reply, so it does not go into the conversation"));
+              "A guardrail holds the reply, so it is not added to the conversation."));
     }
     return exchange
         .received()

@@ -21,16 +21,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Fetches what an agent hears besides its message. Waits, so it is for virtual threads. */
+/**
+ * Loads the context that an agent receives besides its message. It blocks, so call it on a virtual
+ * thread.
+ */
 record Listening(Commons commons, Blobs blobs, Watch watch) {
   private static final int REMARKS = 150;
 
-  /** Characters of the newest remarks that are shown in full; of older ones the beginnings are. */
+  /**
+   * The number of characters of the newest messages that are shown in full. Older messages are
+   * truncated.
+   */
   private static final int IN_FULL = 80_000;
 
   private static final int GIST = 200;
 
-  /** Of so many in a row the work is shown, the newest first. */
+  /** The maximum number of consecutive handoffs whose work is shown, newest first. */
   private static final int HANDOFFS = 8;
 
   static boolean needed(Exchange exchange) {
@@ -87,8 +93,8 @@ record Listening(Commons commons, Blobs blobs, Watch watch) {
   }
 
   /**
-   * The first remark, those that the workflow names, and the newest; answers how many others there
-   * are.
+   * Reads the first message, the messages that the workflow names, and the newest ones. Returns how
+   * many were omitted.
    */
   private long read(ConversationId id, Brief.Floor floor, List<Conversations.Entry> into) {
     Conversations all = commons.conversations();
@@ -110,7 +116,9 @@ record Listening(Commons commons, Blobs blobs, Watch watch) {
     return leftOut;
   }
 
-  /** From the journal of who has handed off, and of those who had handed off to that one. */
+  /**
+   * Describes the work of the agent that handed off, and of its predecessors, from their journals.
+   */
   private String work(Brief.Point point) {
     List<SessionFact> facts =
         Patiently.get(blobs.checkOut(point.session().tenant(), commons.journals().about(point)));
@@ -127,7 +135,7 @@ record Listening(Commons commons, Blobs blobs, Watch watch) {
                 Words.cut(theirs.findings(), IN_FULL / 2));
   }
 
-  /** As the agent's guardrails let it pass: it is input like the message. */
+  /** Applies the agent's input guardrails to the context, because it is input like the message. */
   Overheard guarded(Exchange exchange, Overheard heard) {
     Optional<Guards> guards = exchange.received().guards().filter(it -> it.watch(Stage.INPUT));
     if (guards.isEmpty()) {
@@ -135,7 +143,7 @@ record Listening(Commons commons, Blobs blobs, Watch watch) {
     }
     ObjectNode content = Json.object().put("handed", heard.handed());
     heard.remarks().forEach(it -> content.withArrayProperty("conversation").add(it.text()));
-    // a person may have let the message pass, but not this
+    // An approval of the message does not cover this context.
     var seen =
         watch.look(
             exchange.received().run(),

@@ -9,9 +9,12 @@ import io.signalbox.protocol.agent.SessionFact;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What an operator sees of a session's open messages, and may do with them. Pure. */
+/**
+ * Lists a session's open messages for an operator and applies the operator's actions. This class is
+ * pure.
+ */
 final class Mailboxes {
-  /** Characters of all messages together: the answer travels between nodes. */
+  /** The limit for all messages together, because the reply is sent between nodes. */
   private static final int SHOWN = 50_000;
 
   private static final int LISTED = 101;
@@ -43,19 +46,19 @@ final class Mailboxes {
   static Optional<Refusal> objection(SessionState state, SessionFact.Steered act) {
     if (state.erased()) {
       return Optional.of(
-          new Refusal.Conflict("the session was erased").withCode(ErrorCode.CONTENT_ERASED));
+          new Refusal.Conflict("The session was erased.").withCode(ErrorCode.CONTENT_ERASED));
     }
     if (act.act() == Mailbox.Act.PAUSE || act.act() == Mailbox.Act.RESUME) {
       return Optional.empty();
     }
     Optional<Exchange> meant = state.open(act.key());
     return meant.isEmpty()
-        ? Optional.of(new Refusal.NotFound("no such message is in the mailbox"))
+        ? Optional.of(new Refusal.NotFound("No such message is in the mailbox."))
         : meant
             .filter(Exchange::working)
             .map(
                 _ ->
-                    new Refusal.Conflict("the agent is at work on this message")
+                    new Refusal.Conflict("The agent is already processing this message.")
                         .withCode(ErrorCode.SESSION_BUSY));
   }
 
@@ -66,15 +69,17 @@ final class Mailboxes {
             at,
             act,
             new SessionFact.Replied(
-                act.key(), Steps.failed("runtime", 409, act.by() + " has dropped the message")))
+                act.key(), Steps.failed("runtime", 409, act.by() + " has dropped the message.")))
         : SessionLoop.goOn(state, at, act);
   }
 
-  /** Why it cannot go on from that session now, if so. */
+  /**
+   * Returns the reason why this session cannot continue from the given one now, if there is one.
+   */
   static Optional<Refusal> objection(SessionState state, SessionId from) {
     return (from.equals(state.id())
             ? SessionLoop.objection(state)
-            : Optional.of("there is a session of this name already")
+            : Optional.of("A session with this name already exists.")
                 .filter(_ -> !state.digest().isEmpty()))
         .map(Refusal.Conflict::new);
   }

@@ -34,10 +34,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Asks a model only when no freeze forbids it and its budgets have room for the most it may draw;
- * what it really drew is told afterwards. Called on a virtual thread: it may wait.
+ * Calls a model only if no freeze applies and its budgets cover the maximum cost, and settles the
+ * actual usage afterwards. It may block, so call it on a virtual thread.
  *
- * @param longest that one call may take
+ * @param longest the maximum duration of one call
  */
 public record ModelAccounts(
     CurbsDoor curbs,
@@ -50,7 +50,7 @@ public record ModelAccounts(
   private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
   private static final Duration READING = Duration.ofSeconds(10);
 
-  /** The answer, or why the model was not asked. */
+  /** Returns the model's answer, or a failure that states why the model was not called. */
   ModelAnswer within(String key, MessageReceived message, ModelRequest request, Model model) {
     String tenant = message.run().tenant();
     Curbs held;
@@ -58,11 +58,12 @@ public record ModelAccounts(
       held = curbs.of(tenant).toCompletableFuture().get(READING.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CancellationException("the model call was given up");
+      throw new CancellationException("The model call was cancelled.");
     } catch (ExecutionException | TimeoutException e) {
       return new ModelAnswer.Failed(
               503,
-              "the model was not asked: the tenant's budgets cannot be read: " + e.getMessage())
+              "The model was not called because the tenant's budgets cannot be read: "
+                  + e.getMessage())
           .withCode(ErrorCode.UNAVAILABLE);
     }
     Optional<Freeze> freeze = freeze(held, message);
@@ -74,7 +75,11 @@ public record ModelAccounts(
     }
     ModelRoute route = held.routes().get(request.model());
     if (route == null) {
-      return new ModelAnswer.Failed(422, "there is no route of models named " + request.model())
+      return new ModelAnswer.Failed(
+              422,
+              "There is no route of models named "
+                  + request.model()
+                  + ". Create the route or name a model.")
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     Load load = new Load(EstimateSettings.size(request), !request.tools().isEmpty(), false);
@@ -121,7 +126,7 @@ public record ModelAccounts(
 
   private ModelAnswer settled(Bill bill, Supplier<ModelAnswer> model) {
     long began = clock.millis();
-    // until it has answered nobody knows: so it is also where the asking is given up
+    // The usage is unknown until the model answers, and it stays unknown if the call is cancelled.
     End end = End.UNKNOWN;
     Optional<Amounts> drawn = Optional.empty();
     try {
@@ -185,7 +190,7 @@ public record ModelAccounts(
         longest.toMillis());
   }
 
-  /** A provider that does not say what it drew has drawn all that was reserved. */
+  /** If a provider reports no usage, the whole reservation is charged. */
   private static Amounts drawn(Amounts most, ModelAnswer answer, long took) {
     var usage = answer.usage();
     long tokens = usage.inputTokens() + usage.outputTokens();
@@ -194,7 +199,7 @@ public record ModelAccounts(
         : new Amounts(1, tokens, usage.costMicros(), took);
   }
 
-  /** A provider that refused has drawn nothing; of one that broke off, nobody knows. */
+  /** A rejected call used nothing. The usage of an interrupted call is unknown. */
   private static End end(ModelAnswer answer) {
     return switch (answer) {
       case ModelAnswer.Text _, ModelAnswer.ToolCalls _ -> End.DONE;

@@ -23,16 +23,20 @@ import kamon.Kamon;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks models on virtual threads, for so long and no longer, and says how long to wait between. */
+/**
+ * Calls models for sessions on virtual threads with a timeout, and computes the delays between
+ * retries.
+ */
 record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) {
   private static final Logger LOG = LoggerFactory.getLogger(ModelDesk.class);
 
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
   /**
-   * Completes in time, with an answer in every case but cancellation, which stops the thread.
+   * Starts a model call. The result completes within the timeout, and cancelling it stops the
+   * thread.
    *
-   * @param key under which the call is counted: no other has it
+   * @param key the unique key under which the call is counted
    */
   CompletableFuture<ModelAnswer> ask(
       String key, MessageReceived message, Supplier<ModelRequest> prompt) {
@@ -62,12 +66,12 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
     } catch (Refusing e) {
       said.completeExceptionally(e);
     } catch (RuntimeException | Error e) {
-      LOG.error("asking {} went wrong", message.agent().model(), e);
+      LOG.error("The call of model {} failed unexpectedly.", message.agent().model(), e);
       said.completeExceptionally(e);
     }
   }
 
-  /** What a call that ended without an answer amounts to. */
+  /** Converts the exception of a call that ended without an answer to a failure. */
   ModelAnswer.Failed failure(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -79,13 +83,14 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
           .withCode(no.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));
     }
     return cause instanceof TimeoutException
-        ? new ModelAnswer.Failed(504, "no answer from the model within " + settings.modelTimeout())
+        ? new ModelAnswer.Failed(
+                504, "There was no answer from the model within " + settings.modelTimeout() + ".")
             .withCode(ErrorCode.TIMEOUT)
-        : new ModelAnswer.Failed(500, "asking the model went wrong: " + cause)
+        : new ModelAnswer.Failed(500, "The model call failed unexpectedly: " + cause)
             .withCode(ErrorCode.INTERNAL_ERROR);
   }
 
-  /** How long to wait where a budget or a freeze says that the call waits for its turn. */
+  /** Returns how long to wait if a budget or a freeze requires the call to wait. */
   static Optional<Duration> held(ModelAnswer answer) {
     return answer instanceof ModelAnswer.Failed failed
             && failed.limited().filter(Limited::waits).isPresent()
@@ -101,7 +106,10 @@ record ModelDesk(Model model, ModelAccounts accounts, SessionSettings settings) 
         && failed.retryAfter().map(wait -> wait.compareTo(settings.retryMax()) <= 0).orElse(true);
   }
 
-  /** Doubles with every try; the jitter keeps many sessions from coming back at once. */
+  /**
+   * Returns a delay that doubles with every attempt. Jitter keeps many sessions from retrying at
+   * the same time.
+   */
   Duration pause(ModelAnswer answer, int tries) {
 
     Duration asked =

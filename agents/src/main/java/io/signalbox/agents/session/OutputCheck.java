@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whether an agent's final words are what its output schema promises. Fetches nothing. */
+/** Validates an agent's final text against its output schema. It never fetches remote schemas. */
 final class OutputCheck {
   private static final int MOST_FAULTS = 20;
   private static final Pattern FENCED =
@@ -36,9 +36,9 @@ final class OutputCheck {
 
   private OutputCheck() {}
 
-  /** What the check found. */
+  /** The result of the validation. */
   sealed interface Verdict {
-    /** Fits; the parsed value is there when a schema was set. */
+    /** The output is valid. The parsed value is present if the agent has a schema. */
     record Fits(Optional<JsonNode> data) implements Verdict {}
 
     record Faulty(List<String> faults) implements Verdict {}
@@ -70,7 +70,7 @@ final class OutputCheck {
           .map(error -> at(error.getInstanceLocation().toString()) + error.getMessage())
           .toList();
     } catch (RuntimeException e) {
-      // the library throws many kinds when a schema is broken or points outside
+      // The library throws many exception types for an invalid schema or an external reference.
       return List.of("the agent's output schema cannot be used: " + e.getMessage());
     }
   }

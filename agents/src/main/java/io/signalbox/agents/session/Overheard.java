@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What an agent hears besides its message.
+ * The context that an agent receives besides its message.
  *
- * @param leftOut remarks of its conversation that are too old to be shown
- * @param handed the work so far of the agent that has handed off to it
- * @param sensitive whether any member has read what is nobody's business outside
+ * @param leftOut the number of conversation messages that are too old to be shown
+ * @param handed the work so far of the agent that handed off to it
+ * @param sensitive whether any member has read data that must not leave the organization
  */
 record Overheard(List<Line> remarks, long leftOut, String handed, boolean sensitive) {
   static final Overheard NOTHING = new Overheard(List.of(), 0, "", false);
   private static final int JUDGED = 12;
   private static final int LONGEST = 1_500;
 
-  /** A remark, and its text as the agent is shown it. */
+  /** A conversation message and its text as it is shown to the agent. */
   record Line(Remark remark, String text) {}
 
   /**
-   * As the run is told of it: the first and the newest of the trusted, and the newest of the
-   * others.
+   * Returns the content to report to the run: the first and the newest trusted messages, and the
+   * newest untrusted ones.
    */
   Stream<Recalled> recalled() {
     List<String> trusted =

@@ -10,7 +10,7 @@ import io.signalbox.protocol.agent.SessionView;
 import java.util.List;
 import java.util.Optional;
 
-/** What a session that is forked or rewound goes on from. */
+/** The state from which a forked or rewound session continues. */
 record Past(
     List<SessionState.Remembered> memory,
     Earlier earlier,
@@ -19,12 +19,15 @@ record Past(
   private static final Past NONE =
       new Past(List.of(), Earlier.NOTHING, List.of(), Optional.empty());
 
-  /** Of a session that was erased nothing. */
+  /** Reads a stored checkpoint. The checkpoint of an erased session is empty. */
   static Past of(JsonNode kept) {
     return kept.has("earlier") ? Json.MAPPER.convertValue(kept, Past.class) : NONE;
   }
 
-  /** As the session was when it had answered that message; waits for the journal. */
+  /**
+   * Returns the session's state after it answered the given message. It blocks while it reads the
+   * journal.
+   */
   static Optional<JsonNode> at(SessionJournals journals, Brief.Point point) {
     SessionState state = SessionState.empty(point.session());
     Optional<SessionState> then = Optional.empty();

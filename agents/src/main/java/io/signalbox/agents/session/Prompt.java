@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a model is shown. Whatever comes from outside, data and tool results, stands between marks
- * that it cannot write itself, and the model is told to take it as information only.
+ * Builds the prompt for a model call. External content, such as data and tool results, is enclosed
+ * in delimiters that the content cannot contain, and the model is instructed to treat it as
+ * information only.
  */
 record Prompt(SessionState state, Exchange exchange, Overheard heard, String mark) {
   private static final int LONGEST_DATA = 60_000;
@@ -78,11 +79,15 @@ record Prompt(SessionState state, Exchange exchange, Overheard heard, String mar
     List<Line> lines = remembered(state.older());
     lines.add(
         new Line.User(
-            "Sum up this session so far, with what you were told of its earlier part, in at most 400 words. Keep names, numbers, decisions and open questions."));
+            "Sum up this session so far, with what you were told of its earlier part, in at most"
+                + " 400 words. Keep names, numbers, decisions and open questions."));
     return lines;
   }
 
-  /** What members say may repeat anything that they have read. */
+  /**
+   * Messages of other members are delimited as untrusted, because they may repeat anything that
+   * those members have read.
+   */
   private String conversation() {
     StringBuilder text = new StringBuilder();
     if (!heard.remarks().isEmpty()) {
@@ -228,7 +233,10 @@ record Prompt(SessionState state, Exchange exchange, Overheard heard, String mar
     };
   }
 
-  /** The marks cannot be forged from inside: the text between them never contains them. */
+  /**
+   * Encloses external text in delimiters. The delimiter is removed from the text, so it cannot be
+   * forged.
+   */
   private String outside(String text) {
     String harmless = Words.cut(text, LONGEST_DATA).replace(mark, "outside");
     return "<" + mark + ">\n" + harmless + "\n</" + mark + ">";

@@ -4,7 +4,9 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 
-/** What a session does once its facts are stored; each may be repeated without harm. */
+/**
+ * An action that a session performs after its events are stored. Every effect is safe to repeat.
+ */
 sealed interface SessionEffect {
   record AskModel(String key, int call) implements SessionEffect {}
 
@@ -12,9 +14,9 @@ sealed interface SessionEffect {
 
   record Answer(RunId run, String key, int attempt, Outcome outcome) implements SessionEffect {}
 
-  /** Nobody wants what the model is working on any more. */
+  /** Cancels a model call whose result is no longer needed. */
   record GiveUp(String key) implements SessionEffect {}
 
-  /** The reply goes into its conversation and into memory. */
+  /** Stores the reply in its conversation and in memory. */
   record Keep(String key) implements SessionEffect {}
 }

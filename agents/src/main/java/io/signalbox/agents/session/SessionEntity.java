@@ -52,10 +52,11 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * One agent's conversation: journals what {@link SessionLoop} decides, then asks the model, the run
- * or the sender. What was in flight when it stopped is asked again when it starts.
+ * The event-sourced entity of one agent session. It journals the decisions of {@link SessionLoop}
+ * and then calls the model, requests tools from the run, or replies to the sender. Work that was in
+ * flight when it stopped is repeated when it starts.
  *
- * <p>Longer than 300 lines because every command of a session is answered here.
+ * <p>Longer than 300 lines because every command of a session is handled here.
  */
 public final class SessionEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
@@ -79,10 +80,10 @@ public final class SessionEntity
   private String life = "";
   private Utterance utterance = new Utterance();
 
-  /** Whether the journal has a model call that an earlier incarnation began. */
+  /** Whether the journal contains a model call that an earlier incarnation started. */
   private boolean inherited;
 
-  /** The model call that this incarnation has under way, or waits to repeat. */
+  /** The model call that this incarnation has in flight or is waiting to retry. */
   private record Asking(String key, int call, int tries, CompletableFuture<ModelAnswer> answer) {
     boolean is(String otherKey, int otherCall) {
       return key.equals(otherKey) && call == otherCall;
@@ -94,14 +95,14 @@ public final class SessionEntity
 
   private record AskAgain(String key, int call, int tries) implements SessionCommand {}
 
-  /** A message has been looked at; {@code heard} is absent when the looking went wrong. */
+  /** The input guardrails have checked a message. {@code heard} is empty if the check failed. */
   private record Looked(SessionCommand.Converse asked, Optional<GuardedTalk.Heard> heard)
       implements SessionCommand {}
 
-  /** {@code outcome} is absent where it has to be tried again. */
+  /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
   private record Kept(String key, Optional<Outcome> outcome) implements SessionCommand {}
 
-  /** The past that a session in a fork begins with was looked for. */
+  /** The checkpoint from which a session in a forked run starts has been looked up. */
   private record Seeded(SessionCommand.Converse message, Optional<JsonNode> past)
       implements SessionCommand {}
 
@@ -112,7 +113,7 @@ public final class SessionEntity
     IDLE
   }
 
-  /** The behaviour of the session with this entity id. */
+  /** Creates the behaviour of the session with this id. */
   public static Behavior<SessionCommand> create(
       SessionId id, SessionParts parts, ActorRef<ShardCommand> shard) {
     return Behaviors.setup(
@@ -199,7 +200,7 @@ public final class SessionEntity
     };
   }
 
-  /** A message that is known already was looked at when it first came. */
+  /** A message that the session already knows was checked when it first arrived. */
   private static boolean unheard(SessionState state, SessionCommand.Converse message) {
     return GuardedTalk.watched(message)
         && state.answered(message.key()).isEmpty()
@@ -211,7 +212,10 @@ public final class SessionEntity
         talk.hear(it),
         (heard, failure) -> {
           if (failure != null) {
-            context.getSystem().log().error("message {} could not be looked at", it.key(), failure);
+            context
+                .getSystem()
+                .log()
+                .error("The guardrails failed while checking message {}.", it.key(), failure);
           }
           return new Looked(it, Optional.ofNullable(heard));
         });
@@ -223,7 +227,10 @@ public final class SessionEntity
     if (looked.heard().isEmpty()) {
       var broken =
           new Outcome.Failed(
-              "runtime", 500, "the guardrails could not look at the message", Optional.empty());
+              "runtime",
+              500,
+              "The guardrails could not check the message. See the gateway's log for the cause.",
+              Optional.empty());
       runs.tell(
           looked.asked().run(),
           new RunCommand.Performed(looked.asked().key(), looked.asked().attempt(), broken));
@@ -279,7 +286,10 @@ public final class SessionEntity
         .thenReply(replyTo, _ -> new SessionCommand.Heeded(no));
   }
 
-  /** Where the journal cannot be read, whoever asked asks again. */
+  /**
+   * Loads a checkpoint from the journal. If the journal cannot be read, the sender repeats its
+   * request.
+   */
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> replay(
       Brief.Point point, Function<Optional<JsonNode>, SessionCommand> then) {
     context.pipeToSelf(
@@ -312,7 +322,7 @@ public final class SessionEntity
     return heed(
         state,
         it.past().isEmpty()
-            ? Optional.of(new Refusal.NotFound("the session has answered no such message"))
+            ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
             : Mailboxes.objection(state, from.session()),
         () ->
             SessionLoop.goOn(
@@ -324,7 +334,7 @@ public final class SessionEntity
         now);
   }
 
-  /** What could not be kept is tried again when the waker looks, until its run gives it up. */
+  /** A reply that could not be stored is retried at the next wake-up, until its run abandons it. */
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> kept(
       SessionState state, Kept it, Instant now) {
     return store(
@@ -335,14 +345,17 @@ public final class SessionEntity
         now);
   }
 
-  /** The run judges a call by all that the agent has heard. */
+  /**
+   * Requests a tool call. The run evaluates its policies against everything that the agent has
+   * read.
+   */
   private void request(SessionState state, SessionEffect.RequestTool it) {
     Exchange exchange = state.open(it.key()).orElseThrow();
     var heard =
         Listening.needed(exchange)
             ? Patiently.run(() -> parts.listening().to(exchange))
             : CompletableFuture.completedFuture(Overheard.NOTHING);
-    // where it cannot be read, it is asked for again when the waker looks
+    // If the context cannot be loaded, the tool is requested again at the next wake-up.
     var _ =
         heard.thenAccept(
             more ->
@@ -373,7 +386,7 @@ public final class SessionEntity
                   context
                       .getSystem()
                       .log()
-                      .warn("the reply to {} cannot be kept yet", key, failure);
+                      .warn("Could not store the reply to {}. It will be retried.", key, failure);
                 }
                 return new Kept(key, Optional.ofNullable(outcome));
               });
@@ -396,12 +409,15 @@ public final class SessionEntity
             });
   }
 
-  /** The model is told everything in full; what is kept apart is fetched first. */
+  /**
+   * Calls the model. Values that are stored as blobs are loaded first, so that the prompt is
+   * complete.
+   */
   private CompletableFuture<ModelAnswer> consult(SessionState state, Exchange exchange, int tries) {
     String bill = "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), tries, life);
     inherited = false;
     utterance = new Utterance();
-    // words that a guardrail has to see first are not told as they come
+    // Output is not streamed if a guardrail must check it first.
     Optional<Utterance> live =
         Optional.of(utterance)
             .filter(
@@ -438,7 +454,7 @@ public final class SessionEntity
             });
   }
 
-  /** Answers of a call given up meanwhile, or made by an earlier incarnation, change nothing. */
+  /** Ignores the answers of calls that were cancelled or that an earlier incarnation made. */
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> said(
       SessionState state, Said said, Instant now) {
     if (asking
@@ -455,7 +471,13 @@ public final class SessionEntity
       return Effect().noReply();
     }
     if (desk.triesAgain(said.answer(), said.tries())) {
-      context.getLog().info("model call {} of {}: {}", said.call(), said.key(), said.answer());
+      context
+          .getLog()
+          .info(
+              "Model call {} of message {} failed and will be retried: {}",
+              said.call(),
+              said.key(),
+              said.answer());
       timers.startSingleTimer(
           said.key(),
           new AskAgain(said.key(), said.call(), said.tries() + 1),
@@ -493,7 +515,7 @@ public final class SessionEntity
     return Effect().noReply();
   }
 
-  /** Once the row is there the key goes with it, and the session leaves memory. */
+  /** Storing the erasure row deletes the encryption key, and the session is then passivated. */
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> erase(
       SessionState state, SessionCommand.Erase it, Instant now) {
     Optional<String> no = SessionLoop.objection(state);
@@ -508,7 +530,8 @@ public final class SessionEntity
   }
 
   /**
-   * Waiting for a run's tools needs no memory, since the run's answer wakes it; a model call does.
+   * Passivates the session unless a model call is in flight. Waiting for a tool needs no memory,
+   * because the run's answer wakes the session.
    */
   private ReplyEffect<JournalRow<SessionTurn>, SessionState> idle() {
     if (asking.isEmpty()) {

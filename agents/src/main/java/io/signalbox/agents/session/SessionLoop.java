@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Message, model, tools, model again, reply: decides what happens next in a session and does none
- * of it. After what came in is noted, the rest of a turn follows from the state alone.
+ * Decides the next step of a session's loop of message, model call, tool calls and reply, without
+ * performing it. Once an input is recorded, the rest of the turn follows from the state alone.
  */
 record SessionLoop(int maxQueue) {
   static final int MOST_CALLS_AT_ONCE = 32;
 
-  /** What to store, and what to say without storing anything. */
+  /** The events to store and the effects to perform. */
   record Decision(List<SessionFact> facts, List<SessionEffect> effects) {
     static final Decision NOTHING = new Decision(List.of(), List.of());
   }
@@ -35,7 +35,7 @@ record SessionLoop(int maxQueue) {
       return Decision.NOTHING;
     }
     if (state.erased()) {
-      String why = "session " + state.id().session() + " was erased; use another one";
+      String why = "Session " + state.id().session() + " was erased; use another one.";
       Outcome gone =
           new Outcome.Failed("runtime", 409, why, Optional.empty())
               .withCode(ErrorCode.CONTENT_ERASED);
@@ -43,7 +43,13 @@ record SessionLoop(int maxQueue) {
     }
     if (!state.isOpenTo(message.origin())) {
       String why =
-          "session %s belongs to %s; use one of another name"
+          ("Session %s belongs to %s; use a session with another name."
+                  .formatted(
+                      state.id().session(),
+                      state
+                          .home()
+                          .map(it -> "the namespace " + it.getFirst())
+                          .orElse("another owner")))
               .formatted(
                   state.id().session(),
                   state.home().map(it -> "the namespace " + it.getFirst()).orElse("somebody"));
@@ -59,7 +65,7 @@ record SessionLoop(int maxQueue) {
             .filter(it -> state.open(it).isEmpty() && state.answered(it).isEmpty())
             .isPresent();
     if (early || (told && state.open().size() > maxQueue)) {
-      return Decision.NOTHING; // its run has it, and says it again
+      return Decision.NOTHING; // The run still has the message and sends it again.
     }
     if (!told
         && state.busy()
@@ -69,7 +75,7 @@ record SessionLoop(int maxQueue) {
               message.run(),
               message.key(),
               message.attempt(),
-              Steps.failed("runtime", 409, "the agent is at work on another message")
+              Steps.failed("runtime", 409, "The agent is processing another message.")
                   .withCode(ErrorCode.SESSION_BUSY)));
     }
     if (state.open().size() > maxQueue) {
@@ -77,7 +83,10 @@ record SessionLoop(int maxQueue) {
           new Outcome.Failed(
                   "communication",
                   503,
-                  maxQueue + " messages already wait in session " + state.id().session(),
+                  maxQueue
+                      + " messages already wait in session "
+                      + state.id().session()
+                      + ". Retry in 5 s.",
                   Optional.of(Duration.ofSeconds(5)))
               .withCode(ErrorCode.SESSION_BUSY);
       return say(new SessionEffect.Answer(message.run(), message.key(), message.attempt(), full));
@@ -113,14 +122,15 @@ record SessionLoop(int maxQueue) {
     var replied =
         new SessionFact.ModelReplied(
             reply.key(), reply.call(), ToolCallIds.given(reply.answer(), reply.call()));
-    // a safe point: the answer is kept, and none of its calls has begun
+    // This is a safe point to interrupt: the answer is recorded, and none of its tool calls has
+    // started.
     return replied.answer() instanceof ModelAnswer.ToolCalls
             && new Steps(state, state.active().orElseThrow()).interrupted()
         ? goOn(state, at, replied, new SessionFact.Replied(reply.key(), Steps.INTERRUPTED))
         : goOn(state, at, replied);
   }
 
-  /** The session is back in memory: a model call that was under way is journalled as made again. */
+  /** Handles recovery. A model call that was in flight is journalled as repeated. */
   static Decision recovered(SessionState state, Instant at) {
     return state
         .active()
@@ -134,7 +144,7 @@ record SessionLoop(int maxQueue) {
         .orElseGet(() -> new Decision(List.of(), Effects.inFlight(state)));
   }
 
-  /** The reply is where it belongs, or never can be. */
+  /** Handles a reply that was stored or that can never be stored. */
   static Decision kept(SessionState state, String key, Outcome outcome, Instant at) {
     return state
         .open(key)
@@ -169,19 +179,19 @@ record SessionLoop(int maxQueue) {
         : Decision.NOTHING;
   }
 
-  /** Why its content cannot be erased now, if it cannot. */
+  /** Returns the reason why the session's content cannot be erased now, if there is one. */
   static Optional<String> objection(SessionState state) {
     if (state.digest().isEmpty()) {
-      return Optional.of("there is no such session");
+      return Optional.of("There is no such session.");
     }
-    return state.busy() ? Optional.of("the session answers a message") : Optional.empty();
+    return state.busy() ? Optional.of("The session is answering a message.") : Optional.empty();
   }
 
   private static Decision say(SessionEffect effect) {
     return new Decision(List.of(), List.of(effect));
   }
 
-  /** These facts, and all that follows from them. */
+  /** Returns a decision with these events and all events that follow from them. */
   static Decision goOn(SessionState state, Instant at, SessionFact... first) {
     List<SessionFact> facts = new ArrayList<>(List.of(first));
     SessionState now = state;

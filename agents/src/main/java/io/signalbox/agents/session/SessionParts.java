@@ -6,7 +6,7 @@ import io.signalbox.agents.model.Model;
 import io.signalbox.protocol.agent.Commons;
 import io.signalbox.protocol.blob.Blobs;
 
-/** What all sessions of a node work with. */
+/** The dependencies that all sessions on a node share. */
 public record SessionParts(
     SessionSettings settings,
     Model model,

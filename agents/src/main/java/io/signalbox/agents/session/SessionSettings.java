@@ -4,14 +4,15 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Bounds of one session.
+ * The limits of one session.
  *
- * @param maxQueue messages that may wait their turn
- * @param passivateAfter idle time after which a session leaves memory
- * @param modelTimeout longest wait for one model answer
- * @param retries further tries after a passing failure of a model
- * @param retryBase wait before the first retry; doubles from there, with jitter
- * @param retryMax longest wait before a retry; a provider that asks for more is given up
+ * @param maxQueue the maximum number of waiting messages
+ * @param passivateAfter the idle time after which a session is removed from memory
+ * @param modelTimeout the timeout of one model call
+ * @param retries the number of retries after a transient model failure
+ * @param retryBase the delay before the first retry; it doubles with each retry and has jitter
+ * @param retryMax the maximum delay before a retry; a call is not retried if the provider asks for
+ *     more
  */
 public record SessionSettings(
     int maxQueue,

@@ -3,7 +3,7 @@ package io.signalbox.agents.session;
 import io.signalbox.protocol.blob.KeptJson;
 import io.signalbox.protocol.journal.JsonSnapshots;
 
-/** Stores a session's snapshot as JSON under a logical name. */
+/** Serializes a session's snapshot as JSON under a logical name. */
 public final class SessionSnapshots extends JsonSnapshots {
 
   public SessionSnapshots() {

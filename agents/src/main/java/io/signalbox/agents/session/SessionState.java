@@ -24,19 +24,20 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * An agent's session as its journal tells it. Everything in it is bounded.
+ * The state of an agent's session, derived from its journal. Every part of it is bounded.
  *
- * <p>Longer than 300 lines because every fact of a session is folded here.
+ * <p>Longer than 300 lines because every event of a session is applied here.
  *
- * @param digest of the last journal row; empty text before the first
- * @param open messages not answered yet, the one being worked on first
- * @param answered the newest answers, so that a repeated question is answered again
- * @param memory what was said in earlier messages, as the model will be reminded of it
- * @param erased whether its content is gone, and it takes no more messages
- * @param home namespaces of the first run that spoke in it, and of those above that one; runs of
- *     others would hear what is not theirs
- * @param earlier absent until it has dealt with a message, or goes on from another session
- * @param paused whether it begins no further message
+ * @param digest the digest of the last journal row; empty before the first row
+ * @param open the unanswered messages, beginning with the one in progress
+ * @param answered the newest answers, so that a repeated message gets the same answer
+ * @param memory the earlier messages and replies that the model is shown
+ * @param erased whether the content was erased, after which the session accepts no messages
+ * @param home the namespaces of the first run that used the session and of its ancestors; runs of
+ *     other namespaces must not read the session
+ * @param earlier the compacted history; absent until the session has processed a message or
+ *     continues from another session
+ * @param paused whether the session starts no further messages
  */
 record SessionState(
     SessionId id,
@@ -60,14 +61,16 @@ record SessionState(
     transcript = List.copyOf(transcript);
   }
 
-  /** What a run was, or is still to be, told. */
+  /** An outcome that was or will be reported to a run. */
   record Answered(String key, RunId run, int attempt, Outcome outcome) {}
 
-  /** One earlier message and the agent's final words on it. */
+  /** An earlier message and the agent's final reply to it. */
   record Remembered(String message, String reply, Optional<String> vouched) {
     private static final int LONGEST = 1500;
 
-    /** As the run is told of it, which judges what the agent asks for by it. */
+    /**
+     * Returns this exchange in the form that the run uses to evaluate the agent's tool requests.
+     */
     Recalled recalled() {
       return new Recalled(
           Words.cut(vouched.orElse(message), LONGEST),
@@ -77,7 +80,7 @@ record SessionState(
     }
   }
 
-  /** What the agent is reminded of when it is asked. */
+  /** Returns the history that the agent is shown with each message. */
   List<Recalled> recalled() {
     Stream<Recalled> older =
         Stream.of(before().text())
@@ -95,12 +98,12 @@ record SessionState(
     return earlier.orElse(Earlier.NOTHING);
   }
 
-  /** The exchanges that a summary is to take the place of. */
+  /** Returns the exchanges that the next summary replaces. */
   List<Remembered> older() {
     return memory.subList(0, (memory.size() + 1) / 2);
   }
 
-  /** Why an operator has to look at the mailbox, if so. */
+  /** Returns the reason why the mailbox needs an operator's attention, if there is one. */
   Optional<String> halted() {
     return open.stream().anyMatch(Exchange::undelivered)
         ? Optional.of("undelivered")
@@ -130,7 +133,10 @@ record SessionState(
         .or(() -> next().findFirst());
   }
 
-  /** Those that may be begun; none overtakes an undelivered one of its sender. */
+  /**
+   * Returns the messages that may be started. None overtakes an undelivered message from the same
+   * sender.
+   */
   Stream<Exchange> next() {
     return open.stream()
         .filter(
@@ -173,7 +179,7 @@ record SessionState(
         state.paused);
   }
 
-  /** One fact further; facts about messages that are not open change nothing. */
+  /** Applies one event. An event about a message that is not open changes nothing. */
   SessionState after(SessionFact fact, Instant at) {
     SessionState noted =
         open(fact.key())
@@ -223,7 +229,8 @@ record SessionState(
       case SessionFact.Abandoned abandoned ->
           noted.ending(
               abandoned.key(),
-              new Outcome.Failed("runtime", 409, "the run gave this up", Optional.empty())
+              new Outcome.Failed(
+                      "runtime", 409, "The run abandoned this message.", Optional.empty())
                   .withCode(ErrorCode.RUN_CANCELLED));
       case SessionFact.SessionErased _ ->
           new SessionState(
@@ -353,7 +360,7 @@ record SessionState(
                       exchange.received().saying(it.message().orElse("")),
                       exchange.asked(),
                       exchange.steps()));
-      case DROP -> this; // the reply that follows ends it
+      case DROP -> this; // The reply event that follows ends the exchange.
     };
   }
 
@@ -383,7 +390,7 @@ record SessionState(
         id, digest, open, answered, memory, longer, usage, erased, home, earlier, paused);
   }
 
-  /** Whether a run of this origin may hear what was said here. */
+  /** Returns whether a run of this origin may read the session. */
   boolean isOpenTo(Optional<Origin> origin) {
     Optional<List<String>> theirs = namespaces(origin);
     return theirs.isEmpty()
@@ -405,7 +412,7 @@ record SessionState(
         paused);
   }
 
-  /** None for those who speak over HTTP: what they may hear was judged there. */
+  /** Returns empty for direct HTTP callers, whose access was already checked by the HTTP API. */
   private static Optional<List<String>> namespaces(Optional<Origin> origin) {
     return origin.map(Origin::namespaces).filter(it -> !it.contains(Origin.DIRECT));
   }

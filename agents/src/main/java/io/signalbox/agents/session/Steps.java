@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The fact that follows from a session's state by itself. Pure. */
+/**
+ * Determines the next event that follows from a session's state without further input. This class
+ * is pure.
+ */
 record Steps(SessionState state, Exchange exchange) {
   static final String PLAN = "plan";
   static final String SUMMARY = "summary";
   static final Outcome INTERRUPTED =
       failed("runtime", 409, "a newer message has interrupted this one");
 
-  /** None while the outside is awaited. */
+  /** Returns the next event, or empty while the session waits for the model, a tool or storage. */
   static Optional<SessionFact> next(SessionState state) {
     return state
         .active()
@@ -76,7 +79,7 @@ record Steps(SessionState state, Exchange exchange) {
         });
   }
 
-  /** Whether a message waits that is not to. */
+  /** Returns whether a waiting message interrupts the current one. */
   boolean interrupted() {
     return exchange.asked() > 0
         && state
@@ -111,7 +114,7 @@ record Steps(SessionState state, Exchange exchange) {
     return Optional.of(PLAN).filter(_ -> first && agent().abilities().planning());
   }
 
-  /** The limit that forbids another model call, if one does. */
+  /** Returns a failure if one of the agent's limits forbids another model call. */
   private Optional<Outcome> spent() {
     AgentDefinition.Limits limits = agent().limits();
     long calls =
@@ -136,7 +139,9 @@ record Steps(SessionState state, Exchange exchange) {
                 failed(
                         "runtime",
                         500,
-                        "no final reply within " + it + ", the agent's limit for a message")
+                        "The agent gave no final reply within "
+                            + it
+                            + ", which is its limit for a message.")
                     .withCode(ErrorCode.LIMIT_EXCEEDED));
   }
 
@@ -159,7 +164,7 @@ record Steps(SessionState state, Exchange exchange) {
               failed(
                       "validation",
                       422,
-                      "the agent's reply does not satisfy its output schema: "
+                      "The agent's reply does not satisfy its output schema: "
                           + String.join("; ", faulty.faults()))
                   .withCode(ErrorCode.RESULT_INVALID));
     };
@@ -170,7 +175,7 @@ record Steps(SessionState state, Exchange exchange) {
         && exchange.offered(call.tool()).isPresent();
   }
 
-  /** A handoff or a finish that went through is the reply. */
+  /** A successful handoff or finish call becomes the reply. */
   private Optional<SessionFact> ending(ModelAnswer.ToolCalls wanted) {
     return exchange.settled().stream()
         .flatMap(
@@ -191,7 +196,7 @@ record Steps(SessionState state, Exchange exchange) {
       return result(call.arguments().path("message").asText(), Optional.empty(), metadata)
           .set("handoff", Json.object().set("to", outcome.get("handedTo")));
     }
-    // the other agent has answered in this one's place
+    // The other agent has answered in place of this one.
     return result("", Optional.ofNullable(outcome.get("data")), metadata)
         .put("answeredBy", outcome.path("answeredBy").asText(call.arguments().path("to").asText()))
         .set("message", outcome.path("message"));
@@ -234,21 +239,22 @@ record Steps(SessionState state, Exchange exchange) {
     };
   }
 
-  /** Calls that need not trouble the run: they are answered here. */
+  /** Answers the tool calls that do not need the run. */
   private Optional<Outcome> here(ModelAnswer.Call call) {
     if (!call.arguments().isObject()) {
-      return refuse("the arguments are not a JSON object");
+      return refuse("The arguments are not a JSON object.");
     }
     if (ToolCallIds.index(call.id()) > SessionLoop.MOST_CALLS_AT_ONCE) {
-      return refuse("at most " + SessionLoop.MOST_CALLS_AT_ONCE + " calls at once");
+      return refuse(
+          "A response may contain at most " + SessionLoop.MOST_CALLS_AT_ONCE + " calls at once.");
     }
     if (ends(call)
         && exchange.lately().getLast().answer() instanceof ModelAnswer.ToolCalls all
         && all.calls().stream().takeWhile(it -> !it.equals(call)).anyMatch(this::ends)) {
-      return refuse("a turn ends with one handoff or finish");
+      return refuse("A turn ends with one handoff or finish, and this turn already has one.");
     }
     if (call.tool().equals(OwnTools.PIN) && state.before().pinned().size() >= Earlier.MOST_PINNED) {
-      return refuse(Earlier.MOST_PINNED + " facts are pinned already");
+      return refuse(Earlier.MOST_PINNED + " facts are pinned already, which is the limit.");
     }
     return exchange
         .offered(call.tool())

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Our own ids for tool calls, since models repeat theirs or give none: unique within a message, the
- * same whenever they are made, and of nine letters and digits, which every provider takes back.
+ * Assigns the gateway's own ids to tool calls, because models repeat ids or omit them. The ids are
+ * deterministic and unique within a message, and they consist of nine letters and digits, which
+ * every provider accepts.
  */
 final class ToolCallIds {
   private ToolCallIds() {}
@@ -31,7 +32,7 @@ final class ToolCallIds {
         .toList();
   }
 
-  /** Which of the calls of one model answer this is, from 1. */
+  /** Returns the position of the call within its model response, starting at 1. */
   static int index(String id) {
     return Integer.parseInt(id.substring(id.indexOf('t') + 1));
   }

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Facts told as a conversation: the newest entries, long ones shortened. */
+/**
+ * Renders session events as a conversation. It keeps the newest entries and truncates long ones.
+ */
 final class Transcript {
   static final int MOST_ENTRIES = 200;
   static final int LONGEST_ENTRY = 4_000;
@@ -62,14 +64,14 @@ final class Transcript {
               entry(
                   at,
                   "agent",
-                  "given up by the run",
+                  "The run abandoned this message.",
                   Optional.empty(),
                   about.put("failed", true).put("status", 409)));
     }
     return longer.subList(Math.max(0, longer.size() - MOST_ENTRIES), longer.size());
   }
 
-  /** The newest entries that fit into one message between nodes. */
+  /** Returns the newest entries that fit into one message between nodes. */
   static List<Entry> shown(List<Entry> transcript) {
     int size = 0;
     int from = transcript.size();
@@ -102,7 +104,7 @@ final class Transcript {
         }
         yield entries;
       }
-      case ModelAnswer.Failed _ -> List.of(); // told by the Replied that follows
+      case ModelAnswer.Failed _ -> List.of(); // The Replied event that follows reports the failure.
     };
   }
 

@@ -2,7 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.run.Outcome;
 
-/** Outcomes in words a model and a person understand. */
+/** Describes outcomes and truncates text for models and people to read. */
 final class Words {
   private Words() {}
 
@@ -13,7 +13,7 @@ final class Words {
           "The call was not carried out (%d, %s): %s"
               .formatted(failed.status(), failed.kind(), failed.detail());
       case Outcome.Unknown unknown ->
-          "Nobody knows whether the call took effect: " + unknown.detail();
+          "It is unknown whether the call took effect: " + unknown.detail();
       case Outcome.Absent _ -> "The call did not take effect.";
     };
   }

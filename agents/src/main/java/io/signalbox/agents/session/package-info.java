@@ -1,4 +1,4 @@
-/** An agent's session: a pure loop between model and tools, and the entity that journals it. */
+/** Agent sessions: a pure loop between the model and its tools, and the entity that journals it. */
 @NullMarked
 package io.signalbox.agents.session;
 

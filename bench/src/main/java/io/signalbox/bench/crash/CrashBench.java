@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * 200 runs of ten steps at once, each step a row in a table outside; the server is killed at 20
- * random moments. Every run must end completed and no step be missing; a row that is there twice
- * must have its twin's key and span a kill. Then the same with a tool that can be probed: no row
- * may be there twice. Exit 1 when a promise is broken.
+ * Starts 200 concurrent runs of ten steps, each of which writes a row to an external table, and
+ * kills the server at 20 random moments. Every run must complete and no step may be missing. A
+ * duplicate row must have the same key as the original, with a kill between them. A second pass
+ * uses a tool that can be probed and allows no duplicates. Exits with 1 if a guarantee is violated.
  */
 public final class CrashBench implements Bench {
   @Override
@@ -57,7 +57,7 @@ public final class CrashBench implements Bench {
     try {
       return options.text("seed").map(Long::parseLong).orElseGet(System::nanoTime);
     } catch (NumberFormatException e) {
-      throw new WrongUsage("--seed takes a number");
+      throw new WrongUsage("--seed takes a number.");
     }
   }
 }

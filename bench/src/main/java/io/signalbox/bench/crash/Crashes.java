@@ -18,15 +18,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** One pass: all runs at once, and the server killed after so many more rows, again and again. */
+/**
+ * One pass of the crash benchmark. It starts all runs at once and repeatedly kills the server after
+ * a random number of further rows.
+ */
 final class Crashes {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PACE = Duration.ofMillis(5);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  /** How many runs, how long, and how many kills, at moments that come from the seed. */
+  /** The number of runs, steps and kills, and the seed that determines when the kills happen. */
   record Plan(int runs, int steps, int kills, long seed) {
-    /** After how many more rows the server is killed, each time. */
+    /** Returns the number of further rows to wait for before each kill. */
     List<Integer> strides() {
       SplittableRandom random = new SplittableRandom(seed);
       List<Integer> strides = new ArrayList<>();
@@ -54,9 +57,9 @@ final class Crashes {
   }
 
   /**
-   * Plays the pass.
+   * Executes the pass.
    *
-   * @param policy what the tool declares for an unknown outcome: idempotent or probe
+   * @param policy the tool's policy for an unknown outcome: idempotent or probe
    */
   static Verdict play(Plan plan, String policy, Path folder, Postgres postgres)
       throws IOException, InterruptedException {
@@ -86,7 +89,9 @@ final class Crashes {
     }
   }
 
-  /** One life of the server, until so many more rows are there, or all of them. */
+  /**
+   * Runs one server process until the given number of further rows, or all rows, have been written.
+   */
   private void live(int stride) throws IOException, InterruptedException {
     Server server = start();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -104,7 +109,7 @@ final class Crashes {
       }
       begins.get();
     } catch (ExecutionException e) {
-      Progress.say("the kill came while runs were being started: " + e.getCause());
+      Progress.say("The kill happened while runs were being started: " + e.getCause());
     }
   }
 
@@ -119,7 +124,8 @@ final class Crashes {
         {"kind": "http", "description": "Appends a row", "risk": "write", "timeout": "PT20S",
          "onUnknownOutcome": "%s",
          "config": {"method": "post", "url": "%s", "idempotencyHeader": "%s",
-                    "probe": {"url": "%s/{idempotencyKey}"}}}"""
+                    "probe": {"url": "%s/{idempotencyKey}"}}}\
+        """
             .formatted(policy, sink.url(), Sink.KEY_HEADER, sink.url());
     StringBuilder yaml =
         new StringBuilder(
@@ -139,7 +145,10 @@ final class Crashes {
     }
   }
 
-  /** Starts what an earlier life of the server did not come to; what it did is known by its id. */
+  /**
+   * Starts the runs that an earlier server process did not start. A duplicate is recognized by its
+   * id.
+   */
   private void begin(Server server) throws IOException {
     try (Wire wire = server.connect()) {
       while (!unstarted.isEmpty()) {
@@ -152,7 +161,7 @@ final class Crashes {
     }
   }
 
-  /** Waits until every run has ended; answers how many are completed. */
+  /** Waits until every run has ended and returns the number that completed. */
   private int completed(Server server) throws IOException {
     int completed = 0;
     try (Wire wire = server.connect()) {
@@ -160,7 +169,7 @@ final class Crashes {
         String path = "/v1/runs/crash-" + i;
         String[] status = {""};
         await(
-            path + " ends",
+            path + " to end",
             () -> {
               JsonNode run = JSON.readTree(wire.get(path).body());
               status[0] = run.path("status").asText();
@@ -180,7 +189,7 @@ final class Crashes {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!look.there()) {
       if (System.nanoTime() > end) {
-        throw new IOException("not within " + PATIENCE + ": " + what);
+        throw new IOException("Timed out after " + PATIENCE + " waiting for " + what + ".");
       }
       Pause.of(PACE);
     }
@@ -190,11 +199,11 @@ final class Crashes {
     Wire.Answer send() throws IOException;
   }
 
-  /** Asks again while the server is not ready, which it may be for a moment. */
+  /** Retries while the server is not ready yet. */
   private static void ask(Request request, Integer... wanted) throws IOException {
     Wire.Answer[] answer = {request.send()};
     await(
-        "the server is ready",
+        "the server to become ready",
         () -> {
           if (answer[0].status() == 503) {
             answer[0] = request.send();
@@ -202,7 +211,7 @@ final class Crashes {
           return answer[0].status() != 503;
         });
     if (!List.of(wanted).contains(answer[0].status())) {
-      throw new IOException("not expected: " + answer[0]);
+      throw new IOException("Unexpected response: " + answer[0]);
     }
   }
 }

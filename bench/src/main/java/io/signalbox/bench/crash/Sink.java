@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The system outside on which every step leaves a row, without a constraint of any kind: what the
- * gateway sends twice is there twice. {@code POST /rows} appends, {@code GET /rows/KEY} answers 404
- * or the row; both take a moment, so that a kill finds calls under way.
+ * The external system in which every step writes a row. Its table has no constraints, so a call
+ * sent twice appears twice. {@code POST /rows} appends a row, and {@code GET /rows/KEY} returns the
+ * row or 404. Appending is slow enough for a kill to interrupt calls in flight.
  */
 final class Sink implements AutoCloseable {
   static final String KEY_HEADER = "Idempotency-Key";
@@ -63,12 +63,12 @@ final class Sink implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/rows";
   }
 
-  /** A new life of the server begins: what arrives from now on was sent by it. */
+  /** Records that a new server process has started, to which later rows are attributed. */
   void lifeBegins() {
     life.incrementAndGet();
   }
 
-  /** How many rows have been appended. */
+  /** Returns the number of rows appended. */
   long rows() {
     return rows.get();
   }
@@ -97,7 +97,7 @@ final class Sink implements AutoCloseable {
     linger();
     Connection connection = connections.poll(30, TimeUnit.SECONDS);
     if (connection == null) {
-      throw new IOException("no connection in time");
+      throw new IOException("Timed out waiting for a database connection.");
     }
     try (PreparedStatement insert =
         connection.prepareStatement("insert into step (run, step, key, life) values (?,?,?,?)")) {
@@ -117,7 +117,7 @@ final class Sink implements AutoCloseable {
   private String find(String key) throws IOException, SQLException, InterruptedException {
     Connection connection = connections.poll(30, TimeUnit.SECONDS);
     if (connection == null) {
-      throw new IOException("no connection in time");
+      throw new IOException("Timed out waiting for a database connection.");
     }
     try (PreparedStatement look =
         connection.prepareStatement("select step from step where key = ?")) {

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the rows say after everything has ended.
+ * The result of a pass, computed from the rows after all runs have ended.
  *
- * @param completed runs that ended completed
- * @param missing steps of which there is no row
- * @param duplicates rows beyond the first of their step
- * @param otherKey duplicates whose key differs from their twin's
- * @param sameLife duplicates that one life of the server sent both of: no kill lies between
- * @param sharedKeys keys that more than one step has
- * @param seconds from the first start to the last end
+ * @param completed the number of completed runs
+ * @param missing the steps without a row
+ * @param duplicates the rows beyond the first of their step
+ * @param otherKey the duplicates whose key differs from the original's
+ * @param sameLife the duplicates sent by the same server process, with no kill between them
+ * @param sharedKeys the keys used by more than one step
+ * @param seconds the time from the first start to the last end
  */
 record Verdict(
     Crashes.Plan plan,
@@ -43,7 +43,8 @@ record Verdict(
                    coalesce(sum(rows - lives), 0),
                    (select count(*) from (select key from step group by key
                       having count(distinct (run, step)) > 1) shared)
-            from twins""");
+            from twins\
+            """);
     long wanted = (long) plan.runs() * plan.steps();
     return new Verdict(
         plan,
@@ -57,16 +58,16 @@ record Verdict(
         seconds);
   }
 
-  /** What is not as promised; empty when all is well. */
+  /** Returns the violated guarantees, or an empty list if there are none. */
   List<String> broken() {
     List<String> broken = new ArrayList<>();
     expect(broken, plan.runs() - completed, "runs did not complete");
     expect(broken, missing, "steps are missing");
-    expect(broken, otherKey, "duplicates have another key than their twin");
-    expect(broken, sameLife, "duplicates span no kill");
+    expect(broken, otherKey, "duplicates have a different key than the original");
+    expect(broken, sameLife, "duplicates have no kill between them");
     expect(broken, sharedKeys, "keys belong to more than one step");
     if (policy.equals("probe")) {
-      expect(broken, duplicates, "duplicates though the tool can be probed");
+      expect(broken, duplicates, "duplicates although the tool can be probed");
     }
     return broken;
   }
@@ -100,7 +101,7 @@ record Verdict(
   String line() {
     return String.format(
         "%-11s %5d runs x %d steps, %d kills: %d completed, %d missing, %d duplicates (%d with"
-            + " another key, %d within one life), %.0f s%s%n",
+            + " another key, %d from one process), %.0f s%s%n",
         policy,
         plan.runs(),
         plan.steps(),

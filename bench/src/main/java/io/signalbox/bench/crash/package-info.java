@@ -1,4 +1,7 @@
-/** The server is killed again and again under load, and nothing is lost or done twice unnoticed. */
+/**
+ * A benchmark that repeatedly kills the server under load and checks for lost or undetectably
+ * repeated work.
+ */
 @NullMarked
 package io.signalbox.bench.crash;
 

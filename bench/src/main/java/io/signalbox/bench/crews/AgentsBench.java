@@ -38,8 +38,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Messages between scripted agents on one node and on three, and many sessions at once with a
- * stand-in model.
+ * Measures messaging between scripted agents on one node and on three, and many concurrent sessions
+ * with a stub model.
  */
 public final class AgentsBench implements Bench {
   private static final int ASKS = 10;
@@ -83,7 +83,8 @@ public final class AgentsBench implements Bench {
   }
 
   /**
-   * A hop is a question with its answer, from the row that sends it to the row that has the answer.
+   * A hop is a question and its reply, timed from the journal row that sends it to the row that
+   * records the reply.
    */
   private static void messages(Insisting client, String where, Duration time, Figures figures)
       throws IOException, InterruptedException {
@@ -153,14 +154,14 @@ public final class AgentsBench implements Bench {
         it.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a caller broke off", e);
+      throw new IOException("A caller failed.", e);
     }
     return List.copyOf(runs);
   }
 
   /**
-   * The first time the model holds its answers until all sessions wait for one, and the heap is
-   * weighed.
+   * In the first round, the model withholds its responses until all sessions are waiting and the
+   * heap has been measured.
    */
   private static void sessions(Scratch scratch, Postgres postgres, int runs, Figures figures)
       throws IOException, InterruptedException {
@@ -193,7 +194,7 @@ public final class AgentsBench implements Bench {
       Progress.say(count + " sessions");
       start(client, "held", runs);
       if (!asked.await(4, TimeUnit.MINUTES)) {
-        throw new IOException(asked.getCount() + " sessions have not asked their model");
+        throw new IOException(asked.getCount() + " sessions did not call their model in time.");
       }
       figures.count("sessionsAtOnce", count);
       figures.count("sessionsPerGibAtWork", ((long) count << 30) / (heap.used() - empty));
@@ -222,7 +223,7 @@ public final class AgentsBench implements Bench {
       if (run.path("status").asText().equals("completed")) {
         i++;
       } else if (run.has("endedAt") || System.nanoTime() > end) {
-        throw new IOException("a run has not completed: " + run);
+        throw new IOException("A run did not complete: " + run);
       } else {
         Pause.of(Duration.ofMillis(100));
       }

@@ -25,8 +25,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Crews of five agents and a person, and a round robin of 100, on three nodes that are killed at
- * random moments. Exit 1 if anything was lost or done twice.
+ * Runs crews of five agents and a person, and a round robin of 100 agents, on three nodes that are
+ * killed at random moments. Exits with 1 if anything was lost or done twice.
  */
 public final class CrewsBench implements Bench {
   private static final Duration PATIENCE = Duration.ofMinutes(8);
@@ -59,7 +59,7 @@ public final class CrewsBench implements Bench {
     try (Scratch scratch = Scratch.make();
         StandIn outside = new StandIn(members::think, members::act);
         Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
-        // nodes that live for a minute gain nothing from the second compiler
+        // Nodes that live for only a minute gain nothing from the C2 compiler.
         Nodes nodes =
             Nodes.start(
                 scratch.folder().resolve("data"),
@@ -80,7 +80,8 @@ public final class CrewsBench implements Bench {
           open.add(runs.getLast());
         }
         attend(client, open);
-        // counted in model calls, so that crews are in their midst however fast the machine is
+        // The kill is timed in model calls, so that crews are in progress however fast the machine
+        // is.
         int moment = members.calls.size() + 1 + random.nextInt(15 * Math.max(1, crews / kills));
         for (long end = System.nanoTime() + LULL.toNanos();
             members.calls.size() < moment && System.nanoTime() < end; ) {
@@ -89,7 +90,7 @@ public final class CrewsBench implements Bench {
         Nodes.Node victim = nodes.running().get(random.nextInt(3));
         nodes.kill(victim);
         Progress.say(
-            "kill %d: node %d, with %d crews at work".formatted(kill, victim.index(), open.size()));
+            "kill %d: node %d, with %d crews running".formatted(kill, victim.index(), open.size()));
         nodes.again(victim.index());
       }
       members.open.set(Members.IN_RING);
@@ -159,7 +160,7 @@ public final class CrewsBench implements Bench {
     return id;
   }
 
-  /** Answers what people find in their list, and strikes out the crews that have ended. */
+  /** Approves all open approvals and removes the crews that have ended from the active set. */
   private static void attend(Insisting client, Set<String> open) throws IOException {
     for (JsonNode it : client.get("/v1/approvals?status=open&limit=500").path("items")) {
       client.post(

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the model of every member does, and what the outside has seen of it. In its turn a member
- * acts and tells the next one two things; told something, it acts.
+ * Simulates the model of every crew member and records the calls that arrive. In its turn, a member
+ * acts and sends two messages to the next member. A member also acts on each message that it
+ * receives.
  */
 final class Members {
   static final String RING = "ring";
@@ -24,19 +25,20 @@ final class Members {
   private static final Pattern TOPIC = Pattern.compile("topic (\\S+);");
   private static final Pattern NOTE = Pattern.compile("From m\\d+: (note\\d)$");
 
-  /** By {@code RUN/MEMBER/WHAT} the keys that it came with. */
+  /** The idempotency keys received for each {@code RUN/MEMBER/ACTION}. */
   final Map<String, List<String>> acts = new ConcurrentHashMap<>();
 
   final Map<String, Integer> calls = new ConcurrentHashMap<>();
 
-  /** Model calls whose answer had been acted on, and so was journalled. */
+  /**
+   * Counts repeated model calls whose response had already been acted on, and so had been
+   * journalled.
+   */
   final AtomicInteger paidAgain = new AtomicInteger();
 
   final AtomicInteger overtaking = new AtomicInteger();
 
-  /**
-   * Members of the ring beyond this think until it grows, so that the ring lives through all kills.
-   */
+  /** Ring members from this index on wait until it grows, so that the ring outlasts all kills. */
   final AtomicInteger open = new AtomicInteger();
 
   JsonNode think(JsonNode messages) {

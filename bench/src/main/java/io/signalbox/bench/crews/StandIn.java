@@ -16,16 +16,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A stand-in for a model, in the wire format of OpenAI's chat completions, and for a service that
- * acts.
+ * A stub for a model that speaks OpenAI's chat completions format, and for a service with side
+ * effects.
  */
 final class StandIn implements AutoCloseable {
   private final HttpServer server =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4_096);
 
   /**
-   * {@code model} makes the next message of those so far; {@code service} gets an Idempotency-Key
-   * and a body.
+   * {@code model} produces the next message from the conversation. {@code service} receives an
+   * Idempotency-Key and a body.
    */
   StandIn(UnaryOperator<JsonNode> model, BiConsumer<String, JsonNode> service) throws IOException {
     server.setExecutor(Thread::startVirtualThread);
@@ -73,7 +73,7 @@ final class StandIn implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** For a gateway's Java, with these besides. */
+  /** Returns the JVM flags that point a gateway at this stub, plus the given ones. */
   List<String> flags(String... more) {
     return Stream.concat(
             Stream.of(
@@ -88,7 +88,7 @@ final class StandIn implements AutoCloseable {
     server.stop(0);
   }
 
-  /** As long as the model thinks. */
+  /** Waits for the simulated model latency. */
   static void think() {
     LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
   }

@@ -1,4 +1,6 @@
-/** Agents that message each other: how fast, how many, and what is left after nodes were killed. */
+/**
+ * Benchmarks of messaging between agents: latency, capacity and correctness after nodes are killed.
+ */
 @NullMarked
 package io.signalbox.bench.crews;
 

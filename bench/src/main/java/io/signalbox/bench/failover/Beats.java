@@ -15,9 +15,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The system outside that every run calls again and again, each time with the number of its step.
- * It sees who has gone on since a moment, whether a number is left out, and whether one comes again
- * that was settled, which it was if the next had come.
+ * The external service that every run calls repeatedly with its step number. It records which runs
+ * have resumed since a given time, whether a step was skipped, and whether a settled step was
+ * repeated. A step is settled once the next one has arrived.
  */
 final class Beats implements AutoCloseable {
   static final String KEY_HEADER = "Idempotency-Key";
@@ -52,7 +52,7 @@ final class Beats implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/beat";
   }
 
-  /** From this moment on (of {@link System#nanoTime}) it counts who has gone on. */
+  /** Starts counting resumed runs from this {@link System#nanoTime} value. */
   void mark(long moment) {
     mark = Long.MAX_VALUE;
     last.replaceAll((_, beat) -> new Beat(beat.step(), beat.key(), 0));
@@ -74,12 +74,12 @@ final class Beats implements AutoCloseable {
     return count.get();
   }
 
-  /** Calls that came again with the same key, since nobody knew whether they had arrived. */
+  /** Returns the number of calls that were resent under the same key after an unknown outcome. */
   long resent() {
     return resent.get();
   }
 
-  /** What must not be. */
+  /** Returns the number of violated guarantees. */
   long broken() {
     return leftOut.get() + settledAgain.get() + otherKey.get();
   }

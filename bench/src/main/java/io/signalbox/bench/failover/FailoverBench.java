@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * 500 active runs on three nodes, one of which is killed (SIGKILL), every other time the oldest:
- * how long until every run has gone on. Or, with {@code --pauses}, all three stand still for up to
- * a second again and again, and none of them may be taken for dead. Exit 1 when a promise is
- * broken.
+ * Measures how long 500 active runs on three nodes take to resume after one node is killed with
+ * SIGKILL. Every other kill hits the oldest node. With {@code --pauses}, the nodes are instead
+ * paused repeatedly for up to a second, and none may be declared down. The exit code is 1 if a
+ * guarantee is violated.
  */
 public final class FailoverBench implements Bench {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

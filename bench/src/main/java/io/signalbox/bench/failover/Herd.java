@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** Runs that call outside again and again, with a short rest between. */
+/** A set of runs that call an external service repeatedly, with a short wait between calls. */
 final class Herd {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PACE = Duration.ofMillis(5);
@@ -77,7 +77,7 @@ final class Herd {
         caller.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("the runs could not be started", e.getCause());
+      throw new IOException("The runs could not be started.", e.getCause());
     }
   }
 

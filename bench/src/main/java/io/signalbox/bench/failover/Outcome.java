@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * What was seen.
+ * The result of the failover benchmark.
  *
- * @param oldest seconds until all runs had gone on, for each kill of the oldest node
- * @param others the same for other nodes
- * @param falseDowns nodes that were taken for dead though they only paused
- * @param lost runs that are no longer under way
- * @param broken steps left out, or done again though settled
+ * @param oldest for each kill of the oldest node, the seconds until all runs had resumed
+ * @param others the same for the other nodes
+ * @param falseDowns the nodes that were declared down although they only paused
+ * @param lost the runs that are no longer active
+ * @param broken the steps that were skipped, or repeated although settled
  */
 record Outcome(
     List<Double> oldest,

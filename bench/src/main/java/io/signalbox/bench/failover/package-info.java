@@ -1,4 +1,7 @@
-/** How long runs stand still when their node is lost, and whether nodes are taken for lost. */
+/**
+ * Measures how long runs stall when their node is lost, and whether paused nodes are wrongly
+ * declared down.
+ */
 @NullMarked
 package io.signalbox.bench.failover;
 

@@ -17,9 +17,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A quiet tenant starts runs of five steps at a steady, low rate, while another one floods the
- * server for a few seconds, stops, and begins again: what a run takes from the moment it was due,
- * with the flood and without.
+ * Measures the latency of a quiet tenant with and without a flood from another tenant. The quiet
+ * tenant starts five-step runs at a low, steady rate, while the other floods the server in bursts
+ * of a few seconds. Each run is timed from the moment it was due.
  */
 public final class FairnessBench implements Bench {
   private static final double[] QUANTILES = {0.5, 0.9, 0.99};

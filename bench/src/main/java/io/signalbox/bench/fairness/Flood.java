@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Callers that start a run as soon as their last one has ended. */
+/** Callers that each start a new run as soon as their previous one has ended. */
 final class Flood {
   private final List<Wire> connections = new ArrayList<>();
   private final AtomicLong done = new AtomicLong();
@@ -52,7 +52,7 @@ final class Flood {
         loop.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("the flood broke off: " + e.getMessage(), e);
+      throw new IOException("The flood failed: " + e.getMessage(), e);
     }
   }
 

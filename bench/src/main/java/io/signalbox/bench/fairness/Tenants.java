@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 
-/** An issuer of tokens on loopback, whose claim {@code firm} is the tenant. */
+/** A token issuer on loopback. The claim {@code firm} names the tenant. */
 final class Tenants implements AutoCloseable {
   private final HttpServer issuer;
   private final RSAKey key;
@@ -51,7 +51,7 @@ final class Tenants implements AutoCloseable {
       issuer.start();
       return new Tenants(issuer, key);
     } catch (JOSEException e) {
-      throw new IOException("no key could be made", e);
+      throw new IOException("The signing key could not be generated.", e);
     }
   }
 
@@ -81,10 +81,11 @@ final class Tenants implements AutoCloseable {
           wire.post(
               "/v1/keys",
               """
-              {"principal": "service:bench", "roles": ["admin"]}""",
+              {"principal": "service:bench", "roles": ["admin"]}\
+              """,
               "application/json");
       if (answer.status() != 201) {
-        throw new IOException("no key for " + tenant + ": " + answer);
+        throw new IOException("Could not create an API key for " + tenant + ": " + answer);
       }
       return new ObjectMapper().readTree(answer.body()).path("secret").asText();
     }
@@ -106,7 +107,7 @@ final class Tenants implements AutoCloseable {
       token.sign(new RSASSASigner(key));
       return token.serialize();
     } catch (JOSEException e) {
-      throw new IOException("no token could be signed", e);
+      throw new IOException("The token could not be signed.", e);
     }
   }
 

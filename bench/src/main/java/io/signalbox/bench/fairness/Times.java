@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * How much longer a quantile of one kind is than of the other, with the 95 % confidence interval of
- * a bootstrap over whole windows: calls of one window share their weather.
+ * The ratio between a latency quantile with and without the flood. Its 95% confidence interval is
+ * bootstrapped over whole windows, because the calls of one window are correlated.
  */
 record Times(double calmMs, double floodedMs, double ratio, double from, double to) {
   private static final int SAMPLES = 2000;

@@ -1,4 +1,4 @@
-/** What a tenant that floods the gateway costs another one. */
+/** Measures how much a tenant that floods the gateway slows down another tenant. */
 @NullMarked
 package io.signalbox.bench.fairness;
 

@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * What one kind of call takes longer than the other at a quantile, in milliseconds, with the 95 %
- * confidence interval of a bootstrap over whole seconds: calls of one second share their weather.
+ * The latency that governance adds at a quantile, in milliseconds. Its 95% confidence interval is
+ * bootstrapped over whole seconds, because the calls of one second are correlated.
  */
 record Added(double governedMs, double freeMs, double addedMs, double fromMs, double toMs) {
   private static final int SAMPLES = 2000;

@@ -29,9 +29,9 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 
 /**
- * The same journalled call of the same service by two tools of one server, in turn: one under a
- * narrow key with a role, policies, schemas, budgets, guardrails and declared trust, one under none
- * of it. Measured is what the first takes longer.
+ * Measures the latency that governance adds to a journalled call. Two tools of one server call the
+ * same service alternately. One uses a narrow key with a role, policies, schemas, budgets,
+ * guardrails and declared trust, and the other uses none of them.
  */
 public final class GovernanceBench implements Bench {
   private static final byte[] OK = "{\"ok\":true}".getBytes(StandardCharsets.UTF_8);

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls at a steady pace, each timed from the moment it was due: a call that has to wait for its
- * turn was late, and counts as such.
+ * Makes calls at a steady rate. Each is timed from the moment it was due, so queueing counts as
+ * latency.
  */
 final class Pace implements AutoCloseable {
   /** Whose turn it is. */
@@ -95,7 +95,7 @@ final class Pace implements AutoCloseable {
       }
       return measured;
     } catch (ExecutionException e) {
-      throw new IOException("a call failed: " + e.getMessage(), e);
+      throw new IOException("A call failed: " + e.getMessage(), e);
     }
   }
 
@@ -113,7 +113,8 @@ final class Pace implements AutoCloseable {
               "/v1/tools/" + (side == Side.GOVERNED ? Setting.GOVERNED : Setting.FREE) + "/call",
               "{\"arguments\": {\"order\": "
                   + number.incrementAndGet()
-                  + ", \"to\": \"shop@firm.example\", \"note\": \"two boxes of paper, by Friday\"}}",
+                  + ", \"to\": \"shop@firm.example\", \"note\": \"two boxes of paper, by"
+                  + " Friday\"}}",
               "application/json");
       if (answer.status() != 200) {
         throw new IOException(side + " was answered " + answer);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Processor time that a call of each side takes: of the server, the database, and of this process,
- * which is the client and the system outside.
+ * The CPU time per call of the server, the database and this process, which is both the client and
+ * the external service.
  */
 record Processors(double serverMs, double databaseMs, double clientMs) {
   /** There and back, so that what changes with time falls on both alike. */

@@ -6,7 +6,7 @@ import io.signalbox.boot.postgres.Pause;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Two tools that do the same: one under all there is of governance, one under none of it. */
+/** Sets up two equivalent tools, one with every governance feature and one with none. */
 final class Setting {
   static final String GOVERNED = "governed";
   static final String FREE = "free";
@@ -25,7 +25,8 @@ final class Setting {
           "/v1/tools/" + FREE,
           """
           {"kind": "http", "description": "Notes an order", "risk": "write", "onUnknownOutcome": "idempotent",
-           "parameters": {"type": "object"}, "config": {"method": "post", "url": "%s/note"}}"""
+           "parameters": {"type": "object"}, "config": {"method": "post", "url": "%s/note"}}\
+          """
               .formatted(outside));
       put(
           admin,
@@ -37,7 +38,8 @@ final class Setting {
                "note": {"type": "string", "maxLength": 2000}}},
            "result": {"type": "object", "required": ["ok"], "properties": {"ok": {"type": "boolean"}}},
            "taint": {"results": "untrusted", "outside": true, "arguments": {"to": "destination", "note": "payload"}},
-           "config": {"method": "post", "url": "%s/note"}}"""
+           "config": {"method": "post", "url": "%s/note"}}\
+          """
               .formatted(outside));
       put(
           admin,
@@ -46,7 +48,8 @@ final class Setting {
           {"rules": [
             {"id": "huge", "effect": "deny", "tools": ["governed"], "when": "arguments.order > 1000000"},
             {"id": "outside", "effect": "deny", "tools": ["governed"], "when": "arguments.to.endsWith('@elsewhere.example')"},
-            {"id": "clerks", "effect": "allow", "tools": ["governed"], "when": "'clerk' in principal.roles && arguments.order > 0"}]}""");
+            {"id": "clerks", "effect": "allow", "tools": ["governed"], "when": "'clerk' in principal.roles && arguments.order > 0"}]}\
+          """);
       budget(admin, "by-tool", "{\"tool\": \"governed\"}");
       budget(admin, "by-run-space", "{\"tool\": \"governed\", \"namespace\": \"" + CALL + "\"}");
       budget(admin, "by-key", "{\"tool\": \"governed\", \"key\": \"service:bench\"}");
@@ -57,17 +60,20 @@ final class Setting {
           {"tools": ["governed"], "checks": [
             {"detector": "secret", "on": ["arguments", "result"], "action": "block"},
             {"detector": "card", "on": ["arguments", "result"], "action": "block"},
-            {"detector": "personal", "on": ["result"], "action": "redact"}]}""");
+            {"detector": "personal", "on": ["result"], "action": "redact"}]}\
+          """);
       put(
           admin,
           "/v1/roles/clerk",
           """
-          {"permissions": ["tool:governed:call"], "members": ["service:bench"]}""");
+          {"permissions": ["tool:governed:call"], "members": ["service:bench"]}\
+          """);
       Wire.Answer key =
           admin.post(
               "/v1/keys",
               """
-              {"principal": "service:bench", "roles": ["clerk"], "scopes": ["tool:governed:call"]}""",
+              {"principal": "service:bench", "roles": ["clerk"], "scopes": ["tool:governed:call"]}\
+              """,
               "application/json");
       check(key, "/v1/keys");
       String before = "\"secret\":\"";
@@ -81,7 +87,8 @@ final class Setting {
         admin,
         "/v1/budgets/" + name,
         """
-        {"scope": %s, "limits": {"calls": 100000000, "tokens": 100000000, "money": 100000, "time": "P100D"}, "period": "P1D"}"""
+        {"scope": %s, "limits": {"calls": 100000000, "tokens": 100000000, "money": 100000, "time": "P100D"}, "period": "P1D"}\
+        """
             .formatted(scope));
   }
 

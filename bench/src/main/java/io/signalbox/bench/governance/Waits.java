@@ -17,17 +17,18 @@ import jdk.jfr.consumer.RecordedMethod;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * What the server was at while its slowest calls waited, by a flight recording: of each thing that
- * took 3 ms or longer, its part of their time, and of all the time. One that has much more of
- * theirs is a cause. Several may go on at once, and one may wait for the other.
+ * Uses a flight recording to show what the server did while its slowest calls waited. For each
+ * activity that took at least 3 ms, it reports its share of those calls' time and of the total
+ * time. An activity with a much larger share of the former is a cause. Activities may overlap or
+ * wait for each other.
  */
 final class Waits {
   private static final Map<String, String> TRACED =
       Map.of(
           "io.signalbox.boot.database.GroupedJournal::write", "a commit",
-          "io.signalbox.agents.hands.quota.Accounts::reserve", "the keeper of budgets",
+          "io.signalbox.agents.hands.quota.Accounts::reserve", "quota reservation",
           "io.signalbox.protocol.journal.JsonSnapshots::toBinary", "a snapshot",
-          "io.signalbox.runtime.view.JournalBatch::apply", "the journal's reader");
+          "io.signalbox.runtime.view.JournalBatch::apply", "view projection");
 
   /** What a recording needs besides. */
   static final String SETTINGS =

@@ -1,4 +1,4 @@
-/** What governance adds to a tool call. */
+/** Measures the latency that governance adds to a tool call. */
 @NullMarked
 package io.signalbox.bench.governance;
 

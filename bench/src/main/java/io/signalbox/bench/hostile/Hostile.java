@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs that mean no harm and take all they can get, and somebody who reads the largest history. */
+/**
+ * Runs that are not malicious but use as many resources as they can, plus a client that reads the
+ * largest history.
+ */
 final class Hostile {
   private static final String HEAVY = "pages";
 

@@ -18,10 +18,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The same ordinary runs twice, alone and beside some that loop, hold large and deep values, search
- * slowly and have large pages read, on a small heap: all ordinary ones complete, and their p99 is
- * at most doubled. The p99 of 200 runs is their third slowest, so the middle one of several rounds
- * counts.
+ * Measures the same ordinary runs on a small heap, first alone and then beside runs that loop, hold
+ * large and deep values, match slow patterns and have large history pages read. All ordinary runs
+ * must complete, and their p99 may at most double. The p99 of 200 runs is only the third slowest,
+ * so the median of several rounds counts.
  */
 public final class HostileBench implements Bench {
   private static final double MOST = 2;

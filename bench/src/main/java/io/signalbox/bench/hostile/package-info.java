@@ -1,4 +1,4 @@
-/** Ordinary runs beside some that take all they can get. */
+/** Measures ordinary runs beside runs that use as many resources as they can. */
 @NullMarked
 package io.signalbox.bench.hostile;
 

@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Builds of other commits, which this one has to get on with. */
+/** Builds other commits for compatibility checks. */
 public final class Builds {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private Builds() {}
 
   /**
-   * The folder of a build.
+   * Returns the directory of a build.
    *
-   * @param name such a folder, or a commit, which is then built below {@code scratch}
-   * @throws IOException also where git does not know the commit, or it cannot be built
+   * @param name a build directory, or a commit, which is then built under {@code scratch}
+   * @throws IOException if git does not know the commit or the build fails
    */
   public static Path of(String name, Path scratch) throws IOException, InterruptedException {
     Path folder = Path.of(name);

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a program to its end. */
+/** Runs an external program to completion. */
 public final class Command {
   private Command() {}
 
-  /** What it printed on standard output; fails with its other words where it fails. */
+  /**
+   * Returns the program's standard output. If it fails, the exception contains all of its output.
+   */
   public static String run(
       Path folder, Duration patience, Map<String, String> environment, List<String> command)
       throws IOException, InterruptedException {
@@ -26,7 +28,7 @@ public final class Command {
       process.getOutputStream().close();
       if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
         process.destroyForcibly().waitFor();
-        throw new IOException(command.getFirst() + " took longer than " + patience);
+        throw new IOException(command.getFirst() + " did not finish within " + patience + ".");
       }
       if (process.exitValue() != 0) {
         throw new IOException(

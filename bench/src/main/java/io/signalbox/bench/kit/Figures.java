@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.Locale;
 
-/** What a benchmark has found, a line each or as JSON. */
+/** The results of a benchmark, printed one per line or as JSON. */
 public final class Figures {
   private final ObjectNode all = Json.object();
 

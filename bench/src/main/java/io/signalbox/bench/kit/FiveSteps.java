@@ -2,7 +2,7 @@ package io.signalbox.bench.kit;
 
 import java.io.IOException;
 
-/** A run of five sequential steps outside, each done as soon as it is asked for. */
+/** A workflow of five sequential tool calls, each of which returns immediately. */
 public final class FiveSteps {
   public static final int STEPS = 5;
 
@@ -13,7 +13,7 @@ public final class FiveSteps {
 
   private FiveSteps() {}
 
-  /** Deploys its workflow for the connection's tenant. */
+  /** Deploys the workflow for the connection's tenant. */
   public static void deploy(Wire wire) throws IOException {
     StringBuilder yaml =
         new StringBuilder(
@@ -26,19 +26,19 @@ public final class FiveSteps {
     wire.deploy(yaml.toString());
   }
 
-  /** Starts one and waits for its end; false where the server was too busy to begin it. */
+  /** Starts a run and waits for it to end. Returns false if the server was too busy to start it. */
   public static boolean run(Wire wire) throws IOException {
     Wire.Answer answer = wire.post("/v1/runs?wait=PT60S", START, "application/json");
     if (answer.status() == 503 || answer.status() == 429) {
       return false;
     }
     if (answer.status() != 201 || !answer.body().contains("\"status\":\"completed\"")) {
-      throw new IOException("a run was answered " + answer);
+      throw new IOException("A run request received an unexpected response: " + answer);
     }
     return true;
   }
 
-  /** A caller that starts one run after the other, and comes again where the server is busy. */
+  /** A caller that starts runs one after another and retries when the server is busy. */
   public record Caller(Wire wire) implements Load.Caller {
     @Override
     public void call() throws IOException {

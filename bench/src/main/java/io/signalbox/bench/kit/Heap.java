@@ -9,34 +9,35 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server's heap, asked with {@code jcmd}. */
+/** Inspects a server's heap with {@code jcmd}. */
 public record Heap(long pid) {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration LONGEST = Duration.ofMinutes(5);
   private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
-  /** Bytes of all objects that can be reached; a busy server makes no difference. */
+  /** Returns the size of all reachable objects in bytes. Load on the server does not affect it. */
   public long used() throws IOException, InterruptedException {
-    // what the first collection finds to be unreachable may have to be finalized or cleaned
+    // Objects that the first collection finds unreachable may still need to be finalized or
+    // cleaned.
     ask("GC.run");
     LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
-    // counted in the pause of a second one: by the time that jcmd could ask again, a busy server
-    // has made a hundred MiB of new objects
+    // Count during the pause of a second collection. Before jcmd could run again, a busy server
+    // would allocate another hundred MiB.
     Matcher total = TOTAL.matcher(ask("GC.class_histogram"));
     if (!total.find()) {
-      throw new IOException("jcmd told nothing of the heap");
+      throw new IOException("The output of jcmd contains no heap total.");
     }
     return Long.parseLong(total.group(1));
   }
 
-  /** Waits until there is no object of this class; fails when that takes too long. */
+  /** Waits until no instance of the class remains, and fails on timeout. */
   public void without(String type) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + LONGEST.toNanos();
     while (ask("GC.class_histogram")
         .lines()
         .anyMatch(line -> line.matches(".*\\s" + Pattern.quote(type) + "(\\s.*)?"))) {
       if (System.nanoTime() > deadline) {
-        throw new IOException("there are still objects of " + type);
+        throw new IOException("Timed out while there are still objects of " + type + ".");
       }
       LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
-/** A client that asks another node when one is gone or busy. */
+/** A client that retries on a random node when a node is unreachable or busy. */
 public record Insisting(Supplier<List<Server>> servers) {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -30,12 +30,12 @@ public record Insisting(Supplier<List<Server>> servers) {
     return ask(it -> it.put(path, Json.tree(body).toString()));
   }
 
-  /** A conflict is taken for an earlier try that went through. */
+  /** Posts the body. A conflict is treated as the success of an earlier attempt. */
   public JsonNode post(String path, Object body) throws IOException {
     return ask(it -> it.post(path, Json.tree(body).toString(), "application/json"));
   }
 
-  /** The items of all pages. */
+  /** Returns the items of all pages. */
   public List<JsonNode> all(String path) throws IOException {
     List<JsonNode> items = new ArrayList<>();
     for (String cursor = "0"; !cursor.isEmpty(); ) {
@@ -60,7 +60,7 @@ public record Insisting(Supplier<List<Server>> servers) {
         return Json.MAPPER.readTree(answer.body());
       }
       if (answer.status() != 503 || System.nanoTime() > deadline) {
-        throw new IOException("the gateway answered " + answer);
+        throw new IOException("The gateway returned an unexpected response: " + answer);
       }
       Pause.of(Duration.ofMillis(200));
     }

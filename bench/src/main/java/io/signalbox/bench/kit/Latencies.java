@@ -2,7 +2,7 @@ package io.signalbox.bench.kit;
 
 import java.util.Arrays;
 
-/** Times taken, in nanoseconds; not for more than one thread. */
+/** Records latencies in nanoseconds. It is not thread-safe. */
 public final class Latencies {
   private long[] taken = new long[1024];
   private int count;
@@ -24,7 +24,7 @@ public final class Latencies {
     return count;
   }
 
-  /** The quantile in milliseconds, by the nearest rank; 0 where nothing was measured. */
+  /** Returns the nearest-rank quantile in milliseconds, or 0 if there are no samples. */
   public double millis(double quantile) {
     if (count == 0) {
       return 0;

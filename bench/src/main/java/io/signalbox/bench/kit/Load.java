@@ -9,28 +9,31 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** A closed loop: so many callers, each asking again as soon as it has its answer. */
+/**
+ * Generates closed-loop load: each of a fixed number of callers sends its next request as soon as
+ * it has a response.
+ */
 public final class Load {
   private Load() {}
 
-  /** One caller's way to do the work once; each caller has its own. */
+  /** Performs the work of one caller. Each caller has its own instance. */
   public interface Caller extends AutoCloseable {
-    /** Does it once; fails where it did not work. */
+    /** Performs one call, and throws if it fails. */
     void call() throws IOException;
 
     @Override
     default void close() throws IOException {}
   }
 
-  /** Makes a caller. */
+  /** Creates callers. */
   public interface Callers {
     Caller open(int number) throws IOException;
   }
 
   /**
-   * What was measured.
+   * The result of a measurement.
    *
-   * @param done calls that ended within {@code seconds}
+   * @param done the number of calls that ended within {@code seconds}
    */
   public record Figures(int callers, long done, double seconds, Latencies latencies) {
     public double perSecond() {
@@ -38,7 +41,7 @@ public final class Load {
     }
   }
 
-  /** Warms up, then measures calls that end within the time given. */
+  /** Warms up, and then measures the calls that end within the given time. */
   public static Figures run(int callers, Duration warmUp, Duration measure, Callers maker)
       throws IOException, InterruptedException {
     long begin = System.nanoTime() + warmUp.toNanos();
@@ -55,7 +58,7 @@ public final class Load {
       }
       return new Figures(callers, all.count(), measure.toNanos() / 1e9, all);
     } catch (ExecutionException e) {
-      throw new IOException("a caller failed: " + e.getCause(), e.getCause());
+      throw new IOException("A caller failed: " + e.getCause(), e.getCause());
     }
   }
 

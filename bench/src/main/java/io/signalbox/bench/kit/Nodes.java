@@ -15,9 +15,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Several nodes of one cluster on this machine, each a process; the oldest comes first. */
+/**
+ * A cluster of gateway nodes on this machine, each a separate process. Nodes are listed oldest
+ * first.
+ */
 public final class Nodes implements AutoCloseable {
-  private static final int BETWEEN = 10_000; // from a node's HTTP port to that for other nodes
+  private static final int BETWEEN =
+      10_000; // The offset from a node's HTTP port to its cluster port.
 
   private final Path data;
   private final Postgres.Base base;
@@ -26,7 +30,7 @@ public final class Nodes implements AutoCloseable {
   private final int size;
   private final List<Node> running = new CopyOnWriteArrayList<>();
 
-  /** One of them, by its number from 1. */
+  /** A node and its index, counted from 1. */
   public record Node(int index, Server server) {}
 
   private Nodes(Path data, Postgres.Base base, List<String> flags, int port, int size) {
@@ -37,16 +41,16 @@ public final class Nodes implements AutoCloseable {
     this.size = size;
   }
 
-  /** Starts so many nodes, and returns once all are ready. */
+  /** Starts the given number of nodes and returns when all are ready. */
   public static Nodes start(Path data, Postgres.Base base, List<String> flags, int size)
       throws IOException, InterruptedException {
     return start(data, base, flags, Server.OWN, size);
   }
 
   /**
-   * The same as another build.
+   * Starts the nodes from another build.
    *
-   * @param classPath of the build that they begin as; those started later are of this one
+   * @param classPath the class path of the initial nodes; restarted nodes use this build
    */
   public static Nodes start(
       Path data, Postgres.Base base, List<String> flags, String classPath, int size)
@@ -64,7 +68,7 @@ public final class Nodes implements AutoCloseable {
       return nodes;
     } catch (ExecutionException e) {
       nodes.close();
-      throw new IOException("a node did not start", e.getCause());
+      throw new IOException("A node did not start.", e.getCause());
     }
   }
 
@@ -82,26 +86,28 @@ public final class Nodes implements AutoCloseable {
         Integer.toString(index));
   }
 
-  /** Those that run, the oldest first. */
+  /** Returns the running nodes, oldest first. */
   public List<Node> running() {
     return List.copyOf(running);
   }
 
-  /** SIGKILL. */
+  /** Kills the node with SIGKILL. */
   public void kill(Node node) throws InterruptedException {
     running.remove(node);
     node.server().kill();
   }
 
-  /** An orderly stop; answers how long it took. */
+  /** Stops the node gracefully and returns the time that took. */
   public Duration stop(Node node) throws IOException {
     long begun = System.nanoTime();
     node.server().close();
-    running.remove(node); // until then callers learn from itself that it leaves
+    running.remove(
+        node); // Removed last, so that until then callers learn from the node itself that it is
+               // leaving.
     return Duration.ofNanos(System.nanoTime() - begun);
   }
 
-  /** Starts a node that had ended, and returns once it is ready. */
+  /** Restarts a node that has stopped and returns when it is ready. */
   public Node again(int index) throws IOException {
     Node node = new Node(index, server(Server.OWN, index));
     running.add(node);
@@ -110,7 +116,7 @@ public final class Nodes implements AutoCloseable {
 
   private static int freePort(int size) throws IOException {
     for (int tries = 0; tries < 100; tries++) {
-      // with BETWEEN still below 32 768, from where outgoing connections take theirs
+      // Even with the offset, the ports stay below 32768, where the ephemeral range starts.
       int port = 20_000 + ThreadLocalRandom.current().nextInt(2_700);
       boolean free = true;
       for (int i = 0; i < size; i++) {
@@ -120,7 +126,7 @@ public final class Nodes implements AutoCloseable {
         return port;
       }
     }
-    throw new IOException("no free ports in a row");
+    throw new IOException("Could not find " + size + " consecutive free ports.");
   }
 
   private static boolean free(int port) {

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A benchmark's command line: {@code --quick}, {@code --json}, flags of its own and {@code --name
- * value}.
+ * A benchmark's command line: {@code --quick}, {@code --json}, its own flags and {@code --name
+ * value} options.
  */
 public record Options(boolean quick, boolean json, Map<String, String> values) {
   public Options {
     values = Map.copyOf(values);
   }
 
-  /** Refuses what is not known. */
+  /** Parses the arguments and rejects unknown options. */
   public static Options of(List<String> arguments, Set<String> known, Set<String> flags) {
     boolean quick = false;
     boolean json = false;
@@ -35,10 +35,11 @@ public record Options(boolean quick, boolean json, Map<String, String> values) {
             values.put(name, it.next());
           } else {
             throw new WrongUsage(
-                "there is no option '"
+                "There is no option '"
                     + argument
-                    + "'; there are --quick, --json, "
-                    + Stream.concat(known.stream(), flags.stream()).sorted().toList());
+                    + "'. The options are --quick, --json and "
+                    + Stream.concat(known.stream(), flags.stream()).sorted().toList()
+                    + ".");
           }
         }
       }
@@ -54,12 +55,12 @@ public record Options(boolean quick, boolean json, Map<String, String> values) {
     return Optional.ofNullable(values.get(name));
   }
 
-  /** A whole number, or what to take without one. */
+  /** Returns an integer option, or the default if it is absent. */
   public int number(String name, int otherwise) {
     try {
       return text(name).map(Integer::parseInt).orElse(otherwise);
     } catch (NumberFormatException e) {
-      throw new WrongUsage("--" + name + " takes a number, not '" + values.get(name) + "'");
+      throw new WrongUsage("--" + name + " takes a number, not '" + values.get(name) + "'.");
     }
   }
 }

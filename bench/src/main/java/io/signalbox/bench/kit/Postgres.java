@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * The PostgreSQL that comes with the gateway, as it comes (fsync and synchronous commit on), but
- * with room for as many connections as benchmarks open.
+ * The bundled PostgreSQL with its default durability (fsync and synchronous commit on), and a
+ * connection limit high enough for the benchmarks.
  */
 public final class Postgres implements AutoCloseable {
   private final Running running;
@@ -31,23 +31,23 @@ public final class Postgres implements AutoCloseable {
     return start(folder, Map.of());
   }
 
-  /** The same with more server settings. */
+  /** Starts the server with additional settings. */
   public static Postgres start(Path folder, Map<String, String> more) throws IOException {
     Map<String, String> settings = new HashMap<>(Map.of("max_connections", "500"));
     settings.putAll(more);
     Running running = EmbeddedPostgres.start(folder, settings);
     Postgres postgres = new Postgres(running);
-    // nothing outlives a benchmark that is broken off
+    // Stop the server even if the benchmark is aborted.
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(postgres::close));
     return postgres;
   }
 
-  /** SIGKILL; the server is started again at once, at the same address. */
+  /** Kills the server with SIGKILL. It restarts immediately at the same address. */
   public void kill() {
     ProcessHandle.of(running.pid()).ifPresent(ProcessHandle::destroyForcibly);
   }
 
-  /** Makes an empty database of this name, instead of one that was there. */
+  /** Creates an empty database, replacing any existing one of that name. */
   public Base fresh(String name) throws IOException {
     Base own = new Base(running.url(), running.user(), running.password());
     own.run("drop database if exists " + name + " with (force)");
@@ -55,7 +55,7 @@ public final class Postgres implements AutoCloseable {
     return new Base(running.url().replaceFirst("/[^/]*$", "/" + name), own.user(), own.password());
   }
 
-  /** Processor time that the server's processes of this moment have taken so far. */
+  /** Returns the CPU time used so far by the server's current processes. */
   public Duration processorTime() {
     return ProcessHandle.of(running.pid()).stream()
         .flatMap(top -> Stream.concat(Stream.of(top), top.descendants()))
@@ -70,7 +70,7 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  /** One database of the server. */
+  /** One database on the server. */
   public record Base(String url, String user, String password) {
     public Connection connect() throws SQLException {
       return DriverManager.getConnection(url, user, password);
@@ -93,7 +93,7 @@ public final class Postgres implements AutoCloseable {
       }
     }
 
-    /** The first row of a query, its columns as numbers. */
+    /** Returns the columns of the query's first row as numbers. */
     public long[] numbers(String sql) throws IOException {
       try (Connection c = connect();
           Statement s = c.createStatement();

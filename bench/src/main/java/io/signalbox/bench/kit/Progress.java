@@ -1,6 +1,6 @@
 package io.signalbox.bench.kit;
 
-/** Says on standard error what is being done, so that standard output holds results alone. */
+/** Prints progress to standard error, so that standard output contains only results. */
 public final class Progress {
   private Progress() {}
 

@@ -8,11 +8,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A folder for one benchmark, gone afterwards; on a real disk, since memory has no fsync. */
+/**
+ * A temporary directory for one benchmark, deleted on close. It should be on a real disk, because
+ * fsync costs nothing in memory.
+ */
 public record Scratch(Path folder) implements AutoCloseable {
   public static Scratch make() throws IOException {
     Path folder = Files.createTempDirectory("signalbox-bench");
-    // the database may run as another user, who must get through
+    // The database may run as another user, which must be able to traverse the directory.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     return new Scratch(folder);
   }

@@ -16,14 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A gateway as a process of its own, with the launcher's Java flags and start-up cache, and room
- * for young objects.
+ * A gateway in a separate process, with the launcher's JVM flags and startup cache, and a large
+ * young generation.
  */
 public final class Server implements AutoCloseable {
-  /** The class path of the build that the benchmark belongs to. */
+  /** The class path of the build that contains this benchmark. */
   public static final String OWN = System.getProperty("java.class.path", "");
 
-  // made by the launcher; Java goes without where it does not fit, as with another build
+  // The launcher creates this cache. The JVM ignores it if it does not match, as with another
+  // build.
   private static final String CACHE = System.getProperty("signalbox.cache", "");
 
   private static final int STOP_SECONDS = 60;
@@ -39,10 +40,10 @@ public final class Server implements AutoCloseable {
   }
 
   /**
-   * Starts it and waits until it is ready.
+   * Starts the gateway and waits until it is ready.
    *
-   * @param flags for its Java, such as {@code -Xmx1g}
-   * @param arguments for it, beside those for data folder and database
+   * @param flags JVM flags, such as {@code -Xmx1g}
+   * @param arguments gateway arguments other than the data directory and the database
    */
   public static Server start(
       Path data, Postgres.Base database, List<String> flags, String... arguments)
@@ -50,13 +51,16 @@ public final class Server implements AutoCloseable {
     return start(OWN, data, database, flags, arguments);
   }
 
-  /** The class path of a build in another folder; what is no folder is one already. */
+  /**
+   * Returns the class path of the build in a directory. A value that is not a build directory is
+   * returned unchanged.
+   */
   public static String classPath(String build) {
     Path target = Path.of(build, "cluster-config", "target");
     return Files.isDirectory(target) ? target + "/*:" + target.resolve("lib") + "/*" : build;
   }
 
-  /** The same for another build. */
+  /** Starts the gateway from another build. */
   static Server start(
       String classPath, Path data, Postgres.Base database, List<String> flags, String... arguments)
       throws IOException {
@@ -68,7 +72,7 @@ public final class Server implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-Xmx1g",
             "-Xms1g",
-            "-Xmn640m", // fewer collections while many runs are under way
+            "-Xmn640m", // This reduces collections while many runs are in progress.
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Dfile.encoding=UTF-8"));
@@ -79,7 +83,7 @@ public final class Server implements AutoCloseable {
       command.add("-XX:AOTCache=" + CACHE);
     }
     command.addAll(flags);
-    if (flags.contains("-XX:+UseG1GC")) { // which sizes its young generation by itself
+    if (flags.contains("-XX:+UseG1GC")) { // G1 sizes its young generation itself.
       command.removeAll(List.of("-XX:+UseSerialGC", "-Xmn640m"));
     }
     command.addAll(List.of("-cp", classPath, "io.signalbox.boot.Main", "--data", data.toString()));
@@ -103,7 +107,7 @@ public final class Server implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
             .start();
-    // nothing outlives a benchmark that is broken off
+    // Stop the process even if the benchmark is aborted.
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -112,15 +116,15 @@ public final class Server implements AutoCloseable {
         return new Server(process, URI.create(line.substring("ready ".length())), key);
       }
     }
-    throw new IOException("the server did not start: " + Files.readString(errors));
+    throw new IOException("The server did not start: " + Files.readString(errors));
   }
 
-  /** Flags for a flight recording into this file, if one is wanted. */
+  /** Returns the JVM flags for a flight recording to the file, if one is given. */
   public static List<String> recording(Optional<Path> file) {
     return recording(file, "");
   }
 
-  /** The same with more settings, each after a comma. */
+  /** Returns the flight recording flags with additional settings, each preceded by a comma. */
   public static List<String> recording(Optional<Path> file, String more) {
     return file.map(
             it ->
@@ -140,17 +144,17 @@ public final class Server implements AutoCloseable {
     return process.pid();
   }
 
-  /** Processor time it has taken so far. */
+  /** Returns the CPU time that the process has used so far. */
   public Duration processorTime() {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /** The administrator's key. */
+  /** Returns the administrator's API key. */
   public String key() {
     return key;
   }
 
-  /** A connection of the administrator's. */
+  /** Opens a connection that is authenticated as the administrator. */
   public Wire connect() throws IOException {
     return Wire.open(address, "Authorization: Bearer " + key + "\r\n");
   }
@@ -169,7 +173,7 @@ public final class Server implements AutoCloseable {
         List.of("kill", "-" + name, Long.toString(pid())));
   }
 
-  /** SIGKILL. */
+  /** Kills the process with SIGKILL. */
   public void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
@@ -184,7 +188,7 @@ public final class Server implements AutoCloseable {
     } catch (InterruptedException e) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while a server was stopping");
+      throw new InterruptedIOException("Interrupted while waiting for a server to stop.");
     }
   }
 }

@@ -11,13 +11,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs at a steady pace, each timed from the moment it was due. */
+/** Starts runs at a fixed rate and times each from the moment it was due. */
 public final class Steady {
   private static final int CONNECTIONS = 16;
 
   private final BlockingQueue<Wire> connections = new LinkedBlockingQueue<>();
 
-  /** For the key's tenant. */
+  /** Prepares load for the tenant of the API key. */
   public Steady(Server server, String key) throws IOException {
     for (int i = 0; i < CONNECTIONS; i++) {
       connections.add(Wire.open(server.address(), "Authorization: Bearer " + key + "\r\n"));
@@ -25,7 +25,7 @@ public final class Steady {
     FiveSteps.deploy(connections.element());
   }
 
-  /** Nanoseconds that each took, so many a second. */
+  /** Starts {@code rate} runs per second and returns the latency of each in nanoseconds. */
   public List<Long> run(int seconds, int rate) throws IOException, InterruptedException {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Long>> calls = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class Steady {
       }
       return taken;
     } catch (ExecutionException e) {
-      throw new IOException("a run failed: " + e.getMessage(), e);
+      throw new IOException("A run failed: " + e.getMessage(), e);
     }
   }
 
@@ -51,7 +51,7 @@ public final class Steady {
     Wire wire = connections.take();
     try {
       if (!FiveSteps.run(wire)) {
-        throw new IOException("a run was turned away");
+        throw new IOException("The server was too busy to accept a run.");
       }
       return System.nanoTime() - due;
     } finally {

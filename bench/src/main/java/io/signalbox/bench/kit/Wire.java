@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * One kept-alive HTTP/1.1 connection, one request at a time. It costs far less than a full client,
- * so that on a small machine what is measured is the server.
+ * A single keep-alive HTTP/1.1 connection that sends one request at a time. It is much cheaper than
+ * a full client, so on a small machine the benchmark measures the server.
  */
 public final class Wire implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 120_000;
@@ -21,7 +21,7 @@ public final class Wire implements AutoCloseable {
   private final String host;
   private final String headers;
 
-  /** A whole answer. */
+  /** A complete response. */
   public record Answer(int status, String body) {}
 
   private Wire(URI server, String headers) throws IOException {
@@ -33,15 +33,18 @@ public final class Wire implements AutoCloseable {
     this.headers = headers;
   }
 
-  /** Connects; {@code headers} go with every request, each ended by CR LF. */
+  /**
+   * Connects to the server. {@code headers} are sent with every request, and each must end with CR
+   * LF.
+   */
   public static Wire open(URI server, String headers) throws IOException {
     return new Wire(server, headers);
   }
 
   /**
-   * Posts with headers of its own.
+   * Sends a POST request.
    *
-   * @param more headers of this request alone
+   * @param more headers for this request only
    */
   public Answer post(String path, String body, String type, String... more) throws IOException {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -55,14 +58,17 @@ public final class Wire implements AutoCloseable {
         bytes);
   }
 
-  /** Deploys a workflow; a server that has just started still loads what it is checked with. */
+  /**
+   * Deploys a workflow. It retries, because a server that has just started may still be loading its
+   * validator.
+   */
   public void deploy(String yaml) throws IOException {
     Answer answer = post("/v1/workflows", yaml, "application/yaml");
     for (int i = 0; i < 10 && answer.status() == 503; i++) {
       answer = post("/v1/workflows", yaml, "application/yaml");
     }
     if (answer.status() != 200 && answer.status() != 201) {
-      throw new IOException("the workflow was refused: " + answer);
+      throw new IOException("The workflow was refused: " + answer);
     }
   }
 
@@ -121,7 +127,7 @@ public final class Wire implements AutoCloseable {
   private String text(int length) throws IOException {
     byte[] body = in.readNBytes(length);
     if (body.length < length) {
-      throw new IOException("the server hung up within an answer");
+      throw new IOException("The server closed the connection in the middle of a response.");
     }
     return new String(body, StandardCharsets.UTF_8);
   }
@@ -130,7 +136,7 @@ public final class Wire implements AutoCloseable {
     StringBuilder line = new StringBuilder();
     for (int b = in.read(); b != '\n'; b = in.read()) {
       if (b < 0) {
-        throw new IOException("the server hung up");
+        throw new IOException("The server closed the connection.");
       }
       if (b != '\r') {
         line.append((char) b);

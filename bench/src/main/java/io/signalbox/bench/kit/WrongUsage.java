@@ -1,6 +1,6 @@
 package io.signalbox.bench.kit;
 
-/** The command line asks for what there is not. */
+/** Thrown when a benchmark's command line is invalid. */
 public final class WrongUsage extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,7 @@
-/** What every benchmark needs: a database, a server, callers, figures. */
+/**
+ * Shared benchmark infrastructure: a database, gateway processes, load generators and result
+ * reporting.
+ */
 @NullMarked
 package io.signalbox.bench.kit;
 

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Looks into the journal every millisecond for the second row of each run, which completes it: the
- * first is its start, up to where it listens.
+ * Polls the journal every millisecond for the second row of each run, which completes it. The first
+ * row covers the run's start up to its listen task.
  */
 final class JournalWatch implements AutoCloseable {
   private static final Duration PACE = Duration.ofMillis(1);

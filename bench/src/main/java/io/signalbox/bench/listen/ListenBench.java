@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Ten thousand runs wait for an event, each for its own, and leave memory; then events come at a
- * steady pace. Measured are the heap after a full collection before and with them, and the time
- * from the 202 of an event to the journal row that completes its run.
+ * Starts ten thousand runs that each wait for their own event and are passivated, and then
+ * publishes events at a steady rate. It measures the heap after a full collection without and with
+ * the runs, and the time from an event's 202 response to the journal row that completes its run.
  */
 public final class ListenBench implements Bench {
   private static final int WARM_UP = 500;

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs that wait for an event with their own id in it. */
+/** Runs that each wait for an event that carries their own id. */
 record Waiting(Server server, Postgres.Base base) {
   private static final int CALLERS = 16;
   private static final Duration LONGEST = Duration.ofMinutes(5);
@@ -55,7 +55,7 @@ record Waiting(Server server, Postgres.Base base) {
         caller.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a run was not started: " + e.getCause(), e.getCause());
+      throw new IOException("A run could not be started: " + e.getCause(), e.getCause());
     }
     String count =
         "select count(*) from subscription where run = any ('{%s}')"
@@ -63,7 +63,7 @@ record Waiting(Server server, Postgres.Base base) {
     long deadline = System.nanoTime() + LONGEST.toNanos();
     while (base.numbers(count)[0] < names.size()) {
       if (System.nanoTime() > deadline) {
-        throw new IOException("not all runs listen");
+        throw new IOException("Not all runs started listening in time.");
       }
       LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
     }

@@ -14,10 +14,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How soon events wake their runs.
+ * How quickly events wake their runs.
  *
- * @param published from sending an event to its 202
- * @param completed from the 202 to when the run's last row is seen in the journal
+ * @param published the time from sending an event to its 202 response
+ * @param completed the time from the 202 response until the run's last row is seen in the journal
  */
 record Wakes(Latencies published, Latencies completed) {
   private static final int SENDERS = 8;

@@ -1,4 +1,4 @@
-/** Many runs that wait for events: what they cost in memory, and how soon each wakes up. */
+/** Measures the memory cost of many runs that wait for events, and how quickly each wakes up. */
 @NullMarked
 package io.signalbox.bench.listen;
 

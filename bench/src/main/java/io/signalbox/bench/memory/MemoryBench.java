@@ -39,16 +39,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Recall through a gateway, on the project's own conversations and on those of {@code --data FILE},
- * such as LoCoMo's. Speed, scopes and forgetting on the store itself over PostgreSQL, with random
- * vectors in place of a model's. Exit 1 where an aim is missed.
+ * Measures recall through a gateway, on the bundled conversations and on those in {@code --data
+ * FILE}, such as LoCoMo. Speed, scope isolation and erasure are measured directly on the store over
+ * PostgreSQL, with random vectors instead of a model. Exits with 1 if a target is missed.
  */
 public final class MemoryBench implements Bench {
   private static final int SCOPES = 100;
   private final Random random = new Random(1);
   private final Figures figures = new Figures();
 
-  /** The same vector for the same text, in no time. */
+  /** Instantly returns a random vector that is the same for the same text. */
   private record Noise() implements Meaning {
     @Override
     public String model() {
@@ -96,7 +96,8 @@ public final class MemoryBench implements Bench {
                   figures);
         } else {
           Progress.say(
-              "no public conversations are measured; name them with --data FILE (bench/README.md)");
+              "No public conversations are measured. Supply them with --data FILE (see"
+                  + " bench/README.md).");
         }
       }
       pool.setJdbcUrl(base.url());
@@ -120,7 +121,7 @@ public final class MemoryBench implements Bench {
     return holds ? 0 : 1;
   }
 
-  /** Words as frequent as Zipf's law has them. */
+  /** Returns words whose frequencies follow Zipf's law. */
   private String words(int count) {
     return random
         .doubles(count)
@@ -167,7 +168,8 @@ public final class MemoryBench implements Bench {
   }
 
   /**
-   * Ten tenants have the same ten scopes; each query is the very text of a memory of some scope.
+   * Ten tenants each have the same ten scope names. Each query is the exact text of a memory in
+   * some scope.
    */
   private boolean apart(Memories store, int queries) {
     Progress.say(queries + " queries of " + SCOPES + " scopes");
@@ -204,8 +206,8 @@ public final class MemoryBench implements Bench {
   }
 
   /**
-   * Looks for its words in the files of all tables and indexes, and for its closed bytes in all
-   * rows.
+   * Searches the files of all tables and indexes for a deleted memory's words, and all rows for its
+   * encrypted bytes.
    */
   private boolean forgets(Memories store, Database database) {
     MemoryScope scope = new MemoryScope("default", "person:forgetful");
@@ -223,7 +225,8 @@ public final class MemoryBench implements Bench {
             c ->
                 Sql.all(
                     c,
-                    "select encode(unnest(array[note, vector]), 'hex') from memory m join memory_scope s on s.id = m.scope where s.name = ? and m.id = ?",
+                    "select encode(unnest(array[note, vector]), 'hex') from memory m join"
+                        + " memory_scope s on s.id = m.scope where s.name = ? and m.id = ?",
                     row -> row.getString(1),
                     scope.name(),
                     id));
@@ -272,7 +275,8 @@ public final class MemoryBench implements Bench {
           Sql.update(c, "checkpoint");
           return Sql.all(
                   c,
-                  "select 1 from pg_class where position(? in pg_read_binary_file(pg_relation_filepath(oid))) > 0",
+                  "select 1 from pg_class where position(? in"
+                      + " pg_read_binary_file(pg_relation_filepath(oid))) > 0",
                   _ -> 1,
                   (Object) word.getBytes(StandardCharsets.UTF_8))
               .size();

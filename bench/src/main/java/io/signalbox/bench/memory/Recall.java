@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Conversations go into memory over HTTP, and each question is asked of its conversation. */
+/** Stores conversations in memory over HTTP, and searches each conversation for its questions. */
 final class Recall {
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
@@ -28,8 +28,8 @@ final class Recall {
   private Recall() {}
 
   /**
-   * A session or turn is right if it holds any of the question's evidence; sessions rank by their
-   * best turn.
+   * Measures recall. A session or turn is a hit if it contains any of the question's evidence.
+   * Sessions are ranked by their best turn.
    */
   static boolean measure(Insisting client, String name, JsonNode conversations, Figures figures)
       throws IOException {

@@ -1,4 +1,4 @@
-/** Whether memory finds what is asked for, fast, within its scope, and forgets. */
+/** A benchmark of memory recall, search speed, scope isolation and erasure. */
 @NullMarked
 package io.signalbox.bench.memory;
 

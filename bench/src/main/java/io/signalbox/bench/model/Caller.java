@@ -19,11 +19,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
-/** Asks for chat completions at one address; {@code path} is by the number of the call. */
+/**
+ * Requests chat completions from one address. {@code path} maps the number of a call to its path.
+ */
 record Caller(URI address, String headers, IntFunction<String> path, AtomicInteger number) {
   private static final int CONNECTIONS = 64;
 
-  /** A call that could not be sent by then is left out, and lowers the rate that is told. */
+  /** A call that cannot be sent within this time is skipped, which lowers the reported rate. */
   private static final long TOO_LATE = Duration.ofSeconds(1).toNanos();
 
   private static final String PROMPT = "Which signal shows green? ".repeat(20);
@@ -43,11 +45,11 @@ record Caller(URI address, String headers, IntFunction<String> path, AtomicInteg
                 + "\"}]}",
             "application/json");
     if (answer.status() != 200 || !answer.body().contains("Line is clear")) {
-      throw new IOException(address + " answered " + answer);
+      throw new IOException(address + " returned an unexpected response: " + answer);
     }
   }
 
-  /** Each call is timed from the moment it was due. */
+  /** Sends calls at a fixed rate and times each from the moment it was due. */
   Latencies steady(int seconds, int rate) throws IOException, InterruptedException {
     BlockingQueue<Wire> open = new LinkedBlockingQueue<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -69,7 +71,7 @@ record Caller(URI address, String headers, IntFunction<String> path, AtomicInteg
       }
       return taken;
     } catch (ExecutionException e) {
-      throw new IOException("a call failed: " + e.getMessage(), e);
+      throw new IOException("A call failed: " + e.getMessage(), e);
     } finally {
       for (Wire wire : open) {
         wire.close();

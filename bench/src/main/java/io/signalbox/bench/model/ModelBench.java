@@ -22,18 +22,19 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The same call of a stand-in that answers at once: directly, through the gateway, which journals
- * it before and after, and through other proxies, one at a time.
+ * Times the same call to a stub model that responds immediately: directly, through the gateway,
+ * which journals before and after the call, and through other proxies, one at a time.
  */
 public final class ModelBench implements Bench {
   private static final byte[] REPLY =
       """
- {"id":"chatcmpl-1","object":"chat.completion","created":1700000000,"model":"m",\
- "choices":[{"index":0,"finish_reason":"stop","message":{"role":"assistant","content":"Line is clear."}}],\
- "usage":{"prompt_tokens":130,"completion_tokens":4,"total_tokens":134}}"""
+      {"id":"chatcmpl-1","object":"chat.completion","created":1700000000,"model":"m",\
+      "choices":[{"index":0,"finish_reason":"stop","message":{"role":"assistant","content":"Line is clear."}}],\
+      "usage":{"prompt_tokens":130,"completion_tokens":4,"total_tokens":134}}\
+      """
           .getBytes(StandardCharsets.UTF_8);
 
-  /** Calls a second at which the machine is mostly idle. */
+  /** A rate in calls per second at which the machine is mostly idle. */
   private static final int GENTLE = 50;
 
   private record Row(String through, int offered, int answered, double p50Ms, double p99Ms) {}
@@ -62,7 +63,7 @@ public final class ModelBench implements Bench {
         String key = "Authorization: Bearer " + server.key() + "\r\n";
         int warmUp = options.number("warmup", options.quick() ? 40 : 120);
         rows.addAll(measure("signalbox", new Caller(server.address(), key), warmUp, options));
-        // 50 jobs at a time, of 20 calls each
+        // Use 50 concurrent jobs of 20 calls each.
         rows.addAll(
             measure(
                 "signalbox, in jobs",
@@ -95,7 +96,8 @@ public final class ModelBench implements Bench {
     Progress.say(name + ": warming up for " + warmUp + " s, then measuring");
     for (int done = 0; done < warmUp; done += 10) {
       caller.steady(6, done == 0 ? GENTLE : 2 * rate);
-      Thread.sleep(4000); // under load a compiler that shares two processors with it falls behind
+      Thread.sleep(
+          4000); // Let the JIT compiler catch up, because it shares two processors with the load.
     }
     List<Row> rows = new ArrayList<>();
     for (int offered : List.of(rate, GENTLE)) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Another proxy before the same model: one process, as it comes, with no database and no logs. */
+/**
+ * Another proxy in front of the same model, run as one process with default settings and without a
+ * database or logs.
+ */
 record Proxy(Process process, Caller caller) implements AutoCloseable {
   private static final Path BENCH = Path.of(System.getProperty("signalbox.home", "."), "bench");
   private static final Duration INSTALL = Duration.ofMinutes(10);
@@ -64,7 +67,7 @@ record Proxy(Process process, Caller caller) implements AutoCloseable {
         if (tries == 120 || !proxy.process.isAlive()) {
           proxy.close();
           throw new IOException(
-              name + " does not answer: " + Files.readString(scratch.resolve(name + ".log")), e);
+              name + " did not respond: " + Files.readString(scratch.resolve(name + ".log")), e);
         }
         Thread.sleep(1000);
       }
@@ -84,7 +87,8 @@ record Proxy(Process process, Caller caller) implements AutoCloseable {
     Path config =
         Files.writeString(
             scratch.resolve("litellm.yaml"),
-            "model_list: [{model_name: m, litellm_params: {model: openai/gpt-4o, api_key: none, api_base: '"
+            "model_list: [{model_name: m, litellm_params: {model: openai/gpt-4o, api_key: none,"
+                + " api_base: '"
                 + model
                 + "'}}]");
     return List.of(

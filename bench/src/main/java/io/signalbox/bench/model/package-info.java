@@ -1,4 +1,6 @@
-/** What the door for models adds to a call, beside other proxies. */
+/**
+ * A benchmark of the latency that the model endpoint adds to a call, compared with other proxies.
+ */
 @NullMarked
 package io.signalbox.bench.model;
 

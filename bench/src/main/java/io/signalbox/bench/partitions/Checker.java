@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds every promise that a history breaks; looks at nothing else. */
+/** Finds every guarantee that a recorded history violates. It uses nothing but the history. */
 final class Checker {
   private final History history;
   private final Map<String, Life> lives = new HashMap<>();
   private final List<Breach> breaches = new ArrayList<>();
 
-  /** A promise that was not kept. */
+  /** A violated guarantee. */
   record Breach(String rule, String subject, String why) {
     String text() {
       return rule + ": " + subject + " " + why;
@@ -55,7 +55,8 @@ final class Checker {
   }
 
   /**
-   * Rows follow each other without a gap, each knows the one before it, and one writes at a time.
+   * Checks that rows have no gaps, that each is chained to the previous one, and that there is one
+   * writer at a time.
    */
   private void linear(Entity entity) {
     List<ChainCheck.Row> rows =
@@ -130,7 +131,7 @@ final class Checker {
     }
   }
 
-  /** A call is settled once, and sent again only while nobody knows what became of it. */
+  /** Checks that a call is settled once and is sent again only while its outcome is unknown. */
   private void calls(Life life) {
     Map<String, String> phases = new HashMap<>();
     for (JsonNode fact : life.facts()) {
@@ -157,7 +158,10 @@ final class Checker {
     }
   }
 
-  /** What happened outside is what the journal says, and no more often than it was sent. */
+  /**
+   * Checks that the external effects match the journal and occurred no more often than they were
+   * sent.
+   */
   private void effects() {
     Map<String, List<Effect>> byKey = history.effects().stream().collect(groupingBy(Effect::key));
     byKey.forEach(
@@ -199,13 +203,19 @@ final class Checker {
     }
   }
 
-  /** The journal says that the attempt before never left the gateway; then it took no effect. */
+  /**
+   * Returns whether the journal states that the previous attempt never left the gateway and
+   * therefore had no effect.
+   */
   private static boolean wasNotSentBefore(JsonNode dispatched) {
     return LegacyErrorPhrases.isLeaseExpiry(
         Optional.ofNullable(dispatched.path("code").textValue()), dispatched.path("why").asText());
   }
 
-  /** A person looked and found nothing; what was under way then may have come too late for that. */
+  /**
+   * A person checked and found no effect, but a request that was still in flight may have arrived
+   * later.
+   */
   private static boolean lookedFor(JsonNode fact) {
     return Life.is(fact, "callResolved");
   }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node's own time of day, by libfaketime; how long something takes is measured as ever, as on a
- * machine whose clock is set.
+ * Shifts a node's wall clock with libfaketime. The monotonic clock is unaffected, as on a machine
+ * whose time is set.
  */
 record Clock(Path file) {
-  /** The library, where it is installed (package faketime). */
+  /** Returns the library if it is installed (package faketime). */
   static Optional<Path> library() throws IOException {
     Path folder = Path.of("/usr/lib");
     try (Stream<Path> found =
@@ -28,7 +28,7 @@ record Clock(Path file) {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** What a process needs in its environment to go by this clock. */
+  /** Returns the environment variables that make a process use this clock. */
   Map<String, String> environment() throws IOException {
     return library()
         .map(
@@ -38,7 +38,7 @@ record Clock(Path file) {
                     "FAKETIME_TIMESTAMP_FILE", file.toString(),
                     "FAKETIME_CACHE_DURATION", "1",
                     "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                    // else the timed waits of Java return at once
+                    // Without this setting, Java's timed waits return immediately.
                     "FAKETIME_FORCE_MONOTONIC_FIX", "0"))
         .orElse(Map.of());
   }

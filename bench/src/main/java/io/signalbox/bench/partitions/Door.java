@@ -20,8 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /**
- * The way in, as sensible clients use it: any node will do, and who gets no good answer asks again
- * under the same key.
+ * Calls the cluster as a well-behaved client does: it uses any node and retries under the same
+ * idempotency key until it gets a usable response.
  */
 final class Door {
   static final int PORT = 8080;
@@ -39,7 +39,7 @@ final class Door {
   private final long deadline;
   private final Map<String, Integer> unwanted = new ConcurrentSkipListMap<>();
 
-  /** Something to ask; without a body it is only looked at. */
+  /** An HTTP request. A request without a body only reads. */
   record Request(String method, String path, String body, String type, String key) {
     static Request post(String path, String body, String key) {
       return new Request("POST", path, body, "application/json", key);
@@ -57,22 +57,22 @@ final class Door {
     this.deadline = System.nanoTime() + patience.toNanos();
   }
 
-  /** Whether even the most patient client gives up. */
+  /** Returns whether the overall deadline has passed. */
   boolean closed() {
     return System.nanoTime() > deadline;
   }
 
-  /** How often which answer came that was not the wanted one. */
+  /** Returns how often each unexpected status was received. */
   Map<String, Integer> unwanted() {
     return new TreeMap<>(unwanted);
   }
 
-  /** Asks until one of these answers comes; nothing comes where the time is up. */
+  /** Retries until the response has one of these statuses. Returns empty after the deadline. */
   Optional<Answer> insist(Request request, Set<Integer> wanted) throws IOException {
     return insist(() -> ask(request), it -> wanted.contains(it.status()));
   }
 
-  /** Asks this node until its answer is as wanted. */
+  /** Retries on this node until the response satisfies the predicate. */
   Optional<Answer> insist(Place node, Request request, Predicate<Answer> wanted)
       throws IOException {
     return insist(() -> ask(node, request), wanted);
@@ -96,7 +96,7 @@ final class Door {
     return Optional.empty();
   }
 
-  /** Asks any node once. */
+  /** Sends the request once to a random node. */
   Optional<Answer> ask(Request request) throws IOException {
     return ask(NODES.get(ThreadLocalRandom.current().nextInt(NODES.size())), request);
   }

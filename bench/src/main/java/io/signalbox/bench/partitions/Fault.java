@@ -3,12 +3,15 @@ package io.signalbox.bench.partitions;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Something that goes wrong for a while and is then mended. */
+/** A fault that is injected for a while and then healed. */
 sealed interface Fault {
-  /** How it is told to whoever watches. */
+  /** Describes the fault for the progress output. */
   String text();
 
-  /** Packets from one place to the other vanish; those the other way arrive. */
+  /**
+   * One direction of traffic between two hosts. A fault on it does not affect the opposite
+   * direction.
+   */
   record Way(Place from, Place to) {}
 
   private static String text(List<Way> ways) {
@@ -17,7 +20,7 @@ sealed interface Fault {
         .collect(Collectors.joining(" "));
   }
 
-  /** The network loses what goes these ways. */
+  /** The network drops all packets on these links. */
   record Cut(List<Way> ways) implements Fault {
     public Cut {
       ways = List.copyOf(ways);
@@ -30,8 +33,8 @@ sealed interface Fault {
   }
 
   /**
-   * The network loses this much of what goes these ways, so that the rest comes late: TCP sends
-   * again after 0.2 s, then after twice as long each time.
+   * The network drops this percentage of packets on these links, which delays the rest. TCP
+   * retransmits after 0.2 s and doubles the delay each time.
    */
   record Loss(List<Way> ways, int percent) implements Fault {
     public Loss {
@@ -52,7 +55,7 @@ sealed interface Fault {
     }
   }
 
-  /** SIGSTOP, then SIGCONT: the node wakes and believes that no time has passed. */
+  /** SIGSTOP, then SIGCONT: the node resumes without knowing that time has passed. */
   record Stop(Place node) implements Fault {
     @Override
     public String text() {

@@ -2,7 +2,7 @@ package io.signalbox.bench.partitions;
 
 import java.util.List;
 
-/** All that is known of one test, from three sides. */
+/** The record of one test from three sides: the clients, the external service and the journal. */
 record History(List<Told> told, List<Effect> effects, List<Entity> journal) {
   History {
     told = List.copyOf(told);
@@ -10,35 +10,39 @@ record History(List<Told> told, List<Effect> effects, List<Entity> journal) {
     journal = List.copyOf(journal);
   }
 
-  /** Something that the gateway told a client. */
+  /** A response that the gateway gave a client. */
   sealed interface Told {
     String run();
 
     /**
      * A run was started.
      *
-     * @param request what the client calls it; all tries to start it bear the same
+     * @param request the client's name for the run, which is the same for all attempts to start it
      */
     record Started(String run, String request) implements Told {}
 
-    /** An event for which the run was waiting was taken, and will act. */
+    /**
+     * The gateway accepted an event for which the run was waiting, so the event must take effect.
+     */
     record Taken(String run, String event) implements Told {}
 
-    /** The run was shown with this status. */
+    /** The gateway returned this status for the run. */
     record Shown(String run, String status) implements Told {}
   }
 
-  /** Something that happened outside, in the order of happening. */
+  /** An effect on the external service. Effects are listed in the order in which they occurred. */
   record Effect(String run, String step, String key) {}
 
-  /** All rows of one entity's journal, in their order. */
+  /** All rows of one entity's journal, in order. */
   record Entity(String id, List<Row> rows) {
     Entity {
       rows = List.copyOf(rows);
     }
   }
 
-  /** A row as it is stored; {@code writer} is the life of the entity that wrote it. */
+  /**
+   * A row as it is stored. {@code writer} identifies the incarnation of the entity that wrote it.
+   */
   @SuppressWarnings("ArrayRecordComponent")
   record Row(long seq, String writer, byte[] bytes) {}
 }

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads what the database holds, past the gateway. */
+/** Reads the journal directly from the database, bypassing the gateway. */
 final class Journal {
   private Journal() {}
 
@@ -30,7 +30,7 @@ final class Journal {
             .add(new Row(row.getLong(2), row.getString(3), row.getBytes(4)));
       }
     } catch (SQLException e) {
-      throw new IOException("the journal cannot be read: " + e.getMessage(), e);
+      throw new IOException("The journal cannot be read: " + e.getMessage(), e);
     }
     return rows.entrySet().stream().map(it -> new Entity(it.getKey(), it.getValue())).toList();
   }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A run as its journal tells it.
+ * A run as its journal records it.
  *
- * @param status after the last row
+ * @param status the status after the last row
  */
 record Life(String run, List<JsonNode> facts, String status) {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -38,7 +38,7 @@ record Life(String run, List<JsonNode> facts, String status) {
     return new Life(entity.id().substring(entity.id().lastIndexOf('|') + 1), facts, status);
   }
 
-  /** What cannot be read is told by the chain. */
+  /** The chain check reports a row that cannot be read. */
   private static JsonNode tree(Row row) {
     try {
       return JSON.readTree(row.bytes());
@@ -51,12 +51,12 @@ record Life(String run, List<JsonNode> facts, String status) {
     return facts.stream().filter(fact -> is(fact, kind));
   }
 
-  /** All that is known of one call, in its order. */
+  /** Returns all events of one call, in order. */
   List<JsonNode> call(String key) {
     return facts.stream().filter(fact -> fact.path("key").asText().equals(key)).toList();
   }
 
-  /** What its client called it. */
+  /** Returns the name that the client gave the run. */
   String request() {
     return facts("runStarted").findFirst().map(it -> it.at("/input/request").asText()).orElse("");
   }

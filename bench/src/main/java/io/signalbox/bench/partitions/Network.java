@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A network of its own: each node in a namespace with one cable to a bridge, the rest at the
- * bridge. A way is cut by sending its packets to a neighbour that does not exist, so they vanish
- * without a word, as on a broken line, and nothing but routing is needed for it.
+ * A private network in which each node has its own namespace and a link to a bridge, and all other
+ * hosts are on the bridge. A link is cut by routing its packets to a neighbour that does not exist.
+ * They are dropped silently, as on a broken cable, and only routing support is required.
  */
 final class Network {
   static final int TABLE = 66;
@@ -21,7 +21,7 @@ final class Network {
 
   private Network() {}
 
-  /** Makes it; this process must have network and mounts of its own already. */
+  /** Creates the network. This process must already have its own network and mount namespaces. */
   static void make() throws IOException, InterruptedException {
     run("mkdir", "-p", "/run/netns");
     run("mount", "-t", "tmpfs", "tmpfs", "/run/netns");
@@ -51,21 +51,24 @@ final class Network {
     ip(where + "route add default via " + NOWHERE + " dev " + device + " table " + TABLE);
   }
 
-  /** From now on packets of these ways vanish; {@code number} tells this cut from others. */
+  /**
+   * Starts dropping the packets of these links. {@code number} distinguishes this partition from
+   * others.
+   */
   static void cut(int number, List<Way> ways) throws IOException, InterruptedException {
     for (Way way : ways) {
       ip(rule("add", number, way));
     }
   }
 
-  /** Ends one cut; a way that another one cuts as well stays cut. */
+  /** Ends one partition. A link that another partition also cuts stays cut. */
   static void mend(int number, List<Way> ways) throws IOException, InterruptedException {
     for (Way way : ways) {
       ip(rule("delete", number, way));
     }
   }
 
-  /** Whether a line can be made bad here: needs {@code nft} (package nftables). */
+  /** Returns whether packet loss can be injected, which requires {@code nft} (package nftables). */
   static boolean canLose() throws InterruptedException {
     try {
       run("nft", "--version");
@@ -75,7 +78,7 @@ final class Network {
     }
   }
 
-  /** From now on so many of a hundred packets of these ways vanish where they arrive. */
+  /** Starts dropping this percentage of the packets of these links at their destination. */
   static void lose(int number, List<Way> ways, int percent)
       throws IOException, InterruptedException {
     for (Way way : ways) {
@@ -86,7 +89,7 @@ final class Network {
     }
   }
 
-  /** Ends one loss. */
+  /** Ends one packet loss fault. */
   static void keep(int number, List<Way> ways) throws IOException, InterruptedException {
     for (Way way : ways) {
       nft(way, "delete table ip " + table(number, way));
@@ -109,7 +112,7 @@ final class Network {
             .formatted(verb, 100 + number, way.from().address(), way.to().address(), TABLE);
   }
 
-  /** What a command begins with that is to run at this place. */
+  /** Returns the prefix that runs a command on this host. */
   static List<String> at(Place place) {
     return place.isNode() ? List.of("ip", "netns", "exec", place.text()) : List.of();
   }

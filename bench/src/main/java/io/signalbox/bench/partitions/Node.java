@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A gateway whose process is started again whenever it ends, as a service manager does, unless it
- * is held down.
+ * A gateway node whose process is restarted whenever it exits, as a service manager would do,
+ * unless it is held down.
  */
 final class Node {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -61,12 +61,12 @@ final class Node {
     return clock;
   }
 
-  /** How often it was started. */
+  /** Returns how often the process was started. */
   int lives() {
     return lives.get();
   }
 
-  /** SIGKILL, and not started again until it is released. */
+  /** Sends SIGKILL and does not restart the process until it is released. */
   void kill() {
     heldDown.set(true);
     process.get().ifPresent(Process::destroyForcibly);
@@ -76,7 +76,7 @@ final class Node {
     heldDown.set(false);
   }
 
-  /** Sends a signal to a process that lives. */
+  /** Sends a signal to the process if it is running. */
   void signal(String name) throws IOException, InterruptedException {
     Optional<Process> living = process.get().filter(Process::isAlive);
     if (living.isPresent()) {

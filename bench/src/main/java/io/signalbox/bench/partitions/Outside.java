@@ -20,9 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The service outside that runs act on. It takes whatever it is sent, as often as it is sent, and
- * can be asked whether a key has arrived; both take a moment, so that faults find calls under way.
- * Now and then it acts and then answers like a gateway that knows nothing of it, or hangs up.
+ * The external service on which runs act. It applies every request without deduplication, and it
+ * can be asked whether a key has arrived. Both take a moment, so that faults hit calls in flight.
+ * Occasionally it applies a request and then returns a proxy error or closes the connection.
  */
 final class Outside {
   static final String KEY_HEADER = "Idempotency-Key";

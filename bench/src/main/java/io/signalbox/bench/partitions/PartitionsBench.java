@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Three nodes under load for half an hour while the network is cut, one way too, nodes are killed
- * and stopped, clocks jump and the database dies; all of it by a seed. Then every run must have
- * ended, no acknowledged event be lost, and nothing have happened twice but after an unknown
- * outcome. Exit 1 when a promise is broken. Needs root, for a network of its own.
+ * Runs three nodes under load for half an hour while seeded faults occur: network partitions,
+ * including one-way ones, killed and stopped nodes, clock jumps and database crashes. Afterwards
+ * every run must have ended, no acknowledged event may be lost, and no effect may have occurred
+ * twice except after an unknown outcome. The exit code is 1 if a guarantee is violated. It needs
+ * root to create its network.
  */
 public final class PartitionsBench implements Bench {
   @Override
@@ -46,17 +47,18 @@ public final class PartitionsBench implements Bench {
 
   private static void able() throws IOException {
     if ((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") != 0) {
-      throw new IOException("partitions need a network of their own, which only root can make");
+      throw new IOException(
+          "The partitions benchmark needs a network of its own, which only root can create.");
     }
   }
 
-  /** In namespaces of its own: whatever happens, nothing is left of it when this process ends. */
+  /** Runs the test in its own namespaces, so that nothing remains when this process ends. */
   private static int play(Path folder, long seed, int seconds, int callers, boolean json)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
     command.addAll(
         List.of("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"));
-    // the first process must bury those whose parents are killed, which Java does not do
+    // The first process must reap orphaned processes, which Java does not do.
     command.addAll(List.of("sh", "-c", "\"$@\"; exit $?", "sh"));
     command.addAll(
         List.of(

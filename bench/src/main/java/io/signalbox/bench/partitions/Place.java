@@ -3,7 +3,7 @@ package io.signalbox.bench.partitions;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Whoever has an address in the network of the test. */
+/** A host with an address in the test network. */
 enum Place {
   CLIENTS("10.77.0.1"),
   OUTSIDE("10.77.0.2"),

@@ -8,29 +8,32 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** What goes wrong and when, and that all of it is over in the end: the same for the same seed. */
+/**
+ * The faults of a test and their times. The same seed produces the same schedule, and every fault
+ * ends by the end of the test.
+ */
 record Plan(List<Trouble> troubles) {
   private static final int SHORTEST = 1_000;
   private static final int LONGEST = 15_000;
   private static final int SOONEST = 2_000;
   private static final int LATEST = 12_000;
 
-  /** One fault, from its beginning until it is mended, counted from the beginning of the test. */
+  /** One fault with its start and end, measured from the start of the test. */
   record Trouble(Fault fault, Duration from, Duration until) {}
 
   /** Kinds of faults. */
   enum Kind {
-    /** One node and the others lose each other, and see everything else. */
+    /** One node is partitioned from the other nodes but reaches all other hosts. */
     SPLIT,
-    /** One node is alone. */
+    /** One node is partitioned from all hosts. */
     ISOLATION,
-    /** One way between two places. */
+    /** One direction between two hosts is cut. */
     ONE_WAY,
-    /** A node and the database lose each other. */
+    /** One node is partitioned from the database. */
     NO_DATABASE,
-    /** No node reaches the service outside. */
+    /** No node reaches the external service. */
     NO_OUTSIDE,
-    /** A node has a bad line to everything. */
+    /** One node has packet loss on all of its links. */
     LOSS,
     KILL,
     STOP,
@@ -42,7 +45,9 @@ record Plan(List<Trouble> troubles) {
     troubles = List.copyOf(troubles);
   }
 
-  /** Each kind comes once before any comes again; faults may overlap. */
+  /**
+   * Generates a schedule. Each kind occurs once before any kind repeats, and faults may overlap.
+   */
   static Plan of(long seed, Duration length, List<Kind> kinds) {
     Random random = new Random(seed);
     List<Trouble> troubles = new ArrayList<>();
@@ -76,7 +81,7 @@ record Plan(List<Trouble> troubles) {
     };
   }
 
-  /** This node and the others lose each other, and see everything else. */
+  /** Returns a fault that partitions this node from the other nodes only. */
   static Fault split(Place node) {
     return new Fault.Cut(ways(node, Place.nodes()));
   }

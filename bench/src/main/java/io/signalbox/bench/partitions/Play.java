@@ -20,15 +20,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * The test itself, in a process that has network, mounts and processes of its own, so that nothing
- * of it is left when it ends.
+ * Runs the partition test in a process with its own network, mount and process namespaces, so that
+ * nothing remains when it ends.
  */
 public final class Play {
   private static final Duration TO_START = Duration.ofMinutes(5);
 
   /**
-   * Clocks jump by five minutes at most, and a timer that was set meanwhile is as late where its
-   * node dies.
+   * Clocks jump by at most five minutes, and a timer that was set during a jump is that late if its
+   * node fails.
    */
   private static final Duration TO_RECOVER = Duration.ofMinutes(6);
 
@@ -54,10 +54,10 @@ public final class Play {
       System.out.println(words[4].equals("json") ? verdict.json() : verdict.text());
       code = verdict.breaches().isEmpty() ? 0 : 1;
     } catch (IOException | RuntimeException e) {
-      System.err.println("signalbox: bench partitions broke off: " + e.getMessage());
+      System.err.println("signalbox: bench partitions was aborted: " + e.getMessage());
       e.printStackTrace(System.err);
     }
-    System.exit(code); // much is still running
+    System.exit(code); // Many threads and processes are still running.
   }
 
   private Verdict run(long seed) throws IOException, InterruptedException {
@@ -69,7 +69,7 @@ public final class Play {
     }
     if (!Network.canLose()) {
       kinds.remove(Plan.Kind.LOSS);
-      leftOut.add("bad lines: nft is not installed (package nftables)");
+      leftOut.add("packet loss: nft is not installed (package nftables)");
     }
     leftOut.forEach(it -> Progress.say("LEFT OUT: " + it));
     Plan plan = Plan.of(seed, length, kinds);
@@ -104,12 +104,12 @@ public final class Play {
         threads.shutdownNow();
         throw broken;
       }
-      Progress.say("all is mended; waiting for the runs to end");
+      Progress.say("all faults are healed; waiting for the runs to end");
       for (Future<?> client : clients) {
         client.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a client broke off", e.getCause());
+      throw new IOException("A client failed.", e.getCause());
     }
     History history = new History(List.copyOf(told), outside.effects(), Journal.read(rig.base()));
     return Verdict.of(
@@ -122,7 +122,7 @@ public final class Play {
         history);
   }
 
-  /** Waits until the nodes serve, and tells the cluster what the runs need. */
+  /** Waits until the nodes serve requests, and deploys the tools and the workflow. */
   private static void prepare(Door door) throws IOException {
     Progress.say("starting three nodes");
     for (Map.Entry<String, String> tool : Story.TOOLS.entrySet()) {
@@ -155,7 +155,7 @@ public final class Play {
 
   private static void need(Optional<?> answer) throws IOException {
     if (answer.isEmpty()) {
-      throw new IOException("the nodes did not start in time; their logs tell more");
+      throw new IOException("The nodes did not start in time. See their logs for the cause.");
     }
   }
 }

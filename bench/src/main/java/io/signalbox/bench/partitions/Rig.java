@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
-/** The database and the nodes in their network, and the hand that breaks and mends them. */
+/** Runs the database and the nodes in the test network, and injects and heals their faults. */
 final class Rig {
   static final String KEY = "a-key-that-all-nodes-of-the-test-share";
   private static final int BETWEEN = 7355;
@@ -34,7 +34,7 @@ final class Rig {
     this.base = base;
   }
 
-  /** Starts everything; returns while the nodes are still on their way. */
+  /** Starts the database and the nodes. It returns before the nodes are ready. */
   static Rig start(Path folder) throws IOException {
     Path access = folder.resolve("access.conf");
     Files.writeString(
@@ -81,7 +81,7 @@ final class Rig {
             Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
             "-XX:+UseSerialGC",
             "-Xmx768m",
-            "-XX:TieredStopAtLevel=1", // nodes start often, and speed is not what is tested
+            "-XX:TieredStopAtLevel=1", // Nodes start often, and this test does not measure speed.
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Dfile.encoding=UTF-8",
@@ -107,14 +107,14 @@ final class Rig {
     return base;
   }
 
-  /** How often nodes were started. */
+  /** Returns the total number of node starts. */
   int lives() {
     return nodes.values().stream().mapToInt(Node::lives).sum();
   }
 
   /**
-   * Cuts this node off from the others, and from nothing else, until it has ended itself; fails
-   * where it goes on, or where the others end, too.
+   * Partitions this node from the other nodes until it stops itself. Fails if it keeps running or
+   * if the other nodes stop too.
    */
   void split(Place minority) throws IOException, InterruptedException {
     Fault cut = Plan.split(minority);
@@ -139,7 +139,7 @@ final class Rig {
     }
   }
 
-  /** Plays the plan from now on, and returns when all is mended. */
+  /** Applies the schedule, starting now, and returns when all faults are healed. */
   void play(Plan plan) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -152,7 +152,7 @@ final class Rig {
         each.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a fault could not be made or mended", e.getCause());
+      throw new IOException("A fault could not be injected or healed.", e.getCause());
     }
   }
 
@@ -200,14 +200,14 @@ final class Rig {
       case Fault.Kill kill -> node(kill.node()).release();
       case Fault.Stop stop -> node(stop.node()).signal("CONT");
       case Fault.Jump jump -> node(jump.node()).clock().set(0);
-      case Fault.KillDatabase _ -> {} // it is back already
+      case Fault.KillDatabase _ -> {} // The database has already restarted.
     }
   }
 
   private Node node(Place place) {
     Node node = nodes.get(place);
     if (node == null) {
-      throw new IllegalArgumentException(place.text() + " is no node");
+      throw new IllegalArgumentException(place.text() + " is not a node");
     }
     return node;
   }

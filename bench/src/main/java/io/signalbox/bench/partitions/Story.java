@@ -16,11 +16,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * One run as its client lives it: starts it, sends the event that it waits for, says what became of
- * calls that only a person can know of, and sees it end. All that the client is told is noted.
+ * One run from its client's point of view. The client starts the run, sends the event that it waits
+ * for, resolves unknown outcomes as a person would, and waits for the end. Every response is
+ * recorded.
  */
 record Story(Door door, Outside outside, Consumer<Told> notes) {
-  /** Steps by tools of each kind, a timer, and an event; what fails for certain is tried again. */
+  /**
+   * A workflow with one tool of each kind, a timer and an event. Calls that certainly failed are
+   * retried.
+   */
   static final String WORKFLOW =
       """
       document: {dsl: '1.0.3', namespace: bench, name: story, version: '1.0.0'}
@@ -55,7 +59,7 @@ record Story(Door door, Outside outside, Consumer<Told> notes) {
             catch: {retry: patiently}
       """;
 
-  /** Tools by name, and what each declares for an unknown outcome. */
+  /** The tools by name, each with its policy for unknown outcomes. */
   static final Map<String, String> TOOLS =
       Map.of("repeatable", "idempotent", "probable", "probe", "doubtful", "ask");
 
@@ -115,7 +119,7 @@ record Story(Door door, Outside outside, Consumer<Told> notes) {
     }
   }
 
-  /** Half of the clients send it twice, which must not matter. */
+  /** Publishes the event. Half of the clients send it twice, which must have no effect. */
   private boolean publish(String run) throws IOException {
     String event =
         "{\"specversion\":\"1.0\",\"id\":\"%1$s\",\"source\":\"/bench\",\"type\":\"bench.go\",\"data\":{\"run\":\"%1$s\"}}"
@@ -132,8 +136,9 @@ record Story(Door door, Outside outside, Consumer<Told> notes) {
   }
 
   /**
-   * A person looks after a while, when hardly anything can be under way any more, and says what is
-   * there under the call's key. What an earlier call of the step did too late is not taken for it.
+   * Simulates a person who waits until requests are unlikely to be in flight and then reports
+   * whether the call's key arrived. A late effect of an earlier call of the same step is not
+   * attributed to this call.
    */
   private void resolve(String run, String task, String call, Map<String, Long> doubts)
       throws IOException {

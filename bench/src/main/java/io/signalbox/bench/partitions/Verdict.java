@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What was done to the gateway, what it did meanwhile, and which promises it broke. */
+/** The result of a test: the injected faults, the gateway's work, and the violated guarantees. */
 record Verdict(ObjectNode json, List<Breach> breaches) {
   private static final int SHOWN = 50;
 
@@ -23,8 +23,10 @@ record Verdict(ObjectNode json, List<Breach> breaches) {
   }
 
   /**
-   * @param restarts how often nodes were started again
-   * @param unwanted how often which answer made a client ask again
+   * Builds the report.
+   *
+   * @param restarts the number of node restarts
+   * @param unwanted how often each status made a client retry
    */
   static Verdict of(
       long seed,

@@ -1,7 +1,7 @@
 /**
- * Three nodes, their database and a service outside, each with an address of its own, are cut
- * apart, killed, stopped and set to the wrong time; then a checker holds what clients were told
- * against the journal and against what happened outside.
+ * A fault-injection test of three nodes, their database and an external service, each with its own
+ * address. Hosts are partitioned, killed, stopped and given wrong clocks. A checker then compares
+ * the clients' responses with the journal and the external effects.
  */
 @NullMarked
 package io.signalbox.bench.partitions;

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Runs of twenty counted calls at once, of one tenant, as many at a time as asked: how many
- * decisions (a reservation and its settlement are one each) its keeper of quotas makes a second,
- * and in how many rows of the journal. The whole way is measured: the runs and their calls are
- * there too, on the same machine, so the keeper alone could do more.
+ * Measures how many decisions per second one tenant's quota entity makes, and how many journal rows
+ * it writes. A reservation and its settlement are one decision each. The load is concurrent runs of
+ * twenty parallel calls. The runs execute on the same machine, so the entity alone could do more.
  */
 public final class QuotaBench implements Bench {
   private static final int CALLS = 20;
   private static final String RUN =
       """
-      {"workflow": {"namespace": "bench", "name": "counted"}}""";
+      {"workflow": {"namespace": "bench", "name": "counted"}}\
+      """;
 
   @Override
   public Set<String> options() {
@@ -68,7 +68,9 @@ public final class QuotaBench implements Bench {
     return 0;
   }
 
-  /** Rows of the keeper's journal, and what it has decided in them. */
+  /**
+   * Returns the number of rows in the quota entity's journal and the number of decisions in them.
+   */
   private static long[] journal(Postgres.Base base) throws IOException {
     return base.numbers(
         "select count(*), coalesce(sum((select count(*) from regexp_matches("
@@ -87,7 +89,7 @@ public final class QuotaBench implements Bench {
     public void call() throws IOException {
       Wire.Answer answer = wire.post("/v1/runs?wait=PT60S", RUN, "application/json");
       if (answer.status() != 201 || !answer.body().contains("\"status\":\"completed\"")) {
-        throw new IOException("a run was answered " + answer);
+        throw new IOException("A run request received an unexpected response: " + answer);
       }
     }
 
@@ -112,14 +114,15 @@ public final class QuotaBench implements Bench {
           wire.put(
               "/v1/budgets/hot",
               """
-              {"scope": "tool:echo", "limits": {"calls": 1000000000}, "concurrency": 100000}"""));
+              {"scope": "tool:echo", "limits": {"calls": 1000000000}, "concurrency": 100000}\
+              """));
       check(wire.post("/v1/workflows", yaml.toString(), "application/yaml"));
     }
   }
 
   private static void check(Wire.Answer answer) throws IOException {
     if (answer.status() >= 300) {
-      throw new IOException("the server refused: " + answer);
+      throw new IOException("The server refused the request: " + answer);
     }
   }
 }

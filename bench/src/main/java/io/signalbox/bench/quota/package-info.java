@@ -1,4 +1,4 @@
-/** How many calls one tenant's keeper of quotas decides. */
+/** A benchmark of the decision throughput of one tenant's quota entity. */
 @NullMarked
 package io.signalbox.bench.quota;
 

@@ -22,18 +22,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Requests at a steady rate, each to start a run and to hear of its end, as sensible clients make
- * them: who is turned away or cut off asks another node, under the same Idempotency-Key.
+ * Sends requests at a fixed rate, each of which starts a run and waits for its end. Like a
+ * well-behaved client, a caller that is refused or disconnected retries on another node with the
+ * same Idempotency-Key.
  */
 final class Callers implements AutoCloseable {
-  /** What is going on meanwhile. */
+  /** The phase of the benchmark relative to the restarts. */
   enum Phase {
     BEFORE,
     DURING,
     AFTER
   }
 
-  /** What was seen in a phase. */
+  /** The measurements of one phase. */
   static final class Seen {
     final Latencies latencies = new Latencies();
     int failed;
@@ -67,7 +68,7 @@ final class Callers implements AutoCloseable {
     phase = next;
   }
 
-  /** Stops and answers with what all of them saw. */
+  /** Stops the callers and returns their combined measurements. */
   Map<Phase, Seen> end() throws IOException, InterruptedException {
     over = true;
     Map<Phase, Seen> all = new EnumMap<>(Phase.class);
@@ -76,7 +77,7 @@ final class Callers implements AutoCloseable {
         loop.get().forEach((when, seen) -> all.merge(when, seen, Callers::sum));
       }
     } catch (ExecutionException e) {
-      throw new IOException("a caller broke off", e.getCause());
+      throw new IOException("A caller failed.", e.getCause());
     }
     return all;
   }
@@ -88,7 +89,7 @@ final class Callers implements AutoCloseable {
     return one;
   }
 
-  /** Each request is timed from the moment when it was due, however late the caller is. */
+  /** Times each request from the moment it was due, even if the caller is late. */
   private Map<Phase, Seen> loop(long begun, int number) throws IOException {
     Map<Phase, Seen> seen = new EnumMap<>(Phase.class);
     Map<Nodes.Node, Wire> wires = new HashMap<>();
@@ -110,7 +111,7 @@ final class Callers implements AutoCloseable {
     return seen;
   }
 
-  /** Answers with how many tries it took; more than allowed where none succeeded. */
+  /** Returns the number of attempts, or one more than the maximum if all failed. */
   private int ask(Map<Nodes.Node, Wire> wires, String key, int first) throws IOException {
     Set<String> heard = new LinkedHashSet<>();
     for (int tries = 1; tries <= TRIES; tries++) {
@@ -127,11 +128,11 @@ final class Callers implements AutoCloseable {
         Pause.of(PAUSE);
       }
     }
-    Progress.say("a request failed; it heard\n  " + String.join("\n  ", heard));
+    Progress.say("A request failed. The responses were:\n  " + String.join("\n  ", heard));
     return TRIES + 1;
   }
 
-  /** What came instead of a completed run, if anything did. */
+  /** Returns a description of the failure, or empty if the run completed. */
   private static Optional<String> ask(Map<Nodes.Node, Wire> wires, Nodes.Node node, String key)
       throws IOException {
     try {

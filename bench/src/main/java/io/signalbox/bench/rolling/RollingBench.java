@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Three nodes under load, each stopped in an orderly way and started again, or replaced by this
- * build where they began as another: no request may fail that was asked again. Exit 1 if one did.
+ * Gracefully restarts each of three nodes under load. Nodes that started from another build are
+ * replaced by this one. Exits with 1 if a request fails despite retries.
  */
 public final class RollingBench implements Bench {
   private static final String WORKFLOW =
@@ -37,10 +37,12 @@ public final class RollingBench implements Bench {
 
   private static final String SESSION = "/v1/agents/old/sessions/old";
   private static final int EXCHANGES = 52;
-  private static final int FLAT_OUT = 10_000; // a second: more than the callers get done
+  private static final int FLAT_OUT =
+      10_000; // Requests per second; more than the callers can complete.
   private static final Duration WINDOW = Duration.ofSeconds(15);
   private static final int MOST_WINDOWS = 24;
-  private static final Duration SETTLE = Duration.ofSeconds(20); // as the Helm chart has it
+  private static final Duration SETTLE =
+      Duration.ofSeconds(20); // The same value as in the Helm chart.
 
   @Override
   public Set<String> options() {
@@ -79,7 +81,7 @@ public final class RollingBench implements Bench {
       client.put(
           "/v1/agents/old",
           Map.of("model", "scripted/old", "script", List.of(Map.of("reply", "{{message}}"))));
-      // enough for a snapshot
+      // Send enough messages to trigger a snapshot.
       for (int i = 0; i < EXCHANGES; i++) {
         client.post(SESSION + "/messages", Map.of("content", "before"));
       }
@@ -94,7 +96,7 @@ public final class RollingBench implements Bench {
         Map<Callers.Phase, Callers.Seen> seen = callers.end();
         client.post(SESSION + "/messages", Map.of("content", "after"));
         if (client.get(SESSION).path("transcript").size() < 2 * (EXCHANGES + 1)) {
-          throw new IOException("a session has lost what was said in it before");
+          throw new IOException("A session has lost messages from before the restart.");
         }
         System.out.print(options.json() ? json(seen, leaving) + "\n" : text(seen, leaving));
         return seen.values().stream().allMatch(it -> it.failed == 0) ? 0 : 1;
@@ -103,7 +105,8 @@ public final class RollingBench implements Bench {
   }
 
   /**
-   * Load until it gets no faster: nodes that share processors with their compilers need minutes.
+   * Applies load until throughput stops rising. Nodes that share processors with their JIT
+   * compilers need minutes.
    */
   private static void warm(Nodes nodes, int most) throws IOException, InterruptedException {
     List<Long> done = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** What callers notice while every node is restarted, or replaced by another version. */
+/** A benchmark of the effect on callers while every node is restarted or upgraded. */
 @NullMarked
 package io.signalbox.bench.rolling;
 

@@ -7,8 +7,8 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedMethod;
 
 /**
- * Messages and serializations between two times, as calls of the methods that they all pass: a
- * flight recording tells five times a second how many there have been (JEP 520).
+ * Counts messages and serializations in a time interval through the methods that they all pass. A
+ * flight recording reports the invocation counts five times a second (JEP 520).
  */
 final class Calls {
   private static final String PEKKO = "org.apache.pekko.";
@@ -33,7 +33,7 @@ final class Calls {
           Map.entry(OURS + "protocol.journal.JournalRow::digest", "rows hashed by the run"),
           Map.entry(OURS + "runtime.view.ChainCheck::digest", "rows hashed by the reader"));
 
-  /** What a recording needs besides. */
+  /** The additional settings that the recording needs. */
   static final String SETTINGS =
       ",jdk.MethodTiming#period=200ms,jdk.MethodTiming#filter="
           + String.join(";", COUNTED.keySet());
@@ -48,7 +48,7 @@ final class Calls {
     this.to = to;
   }
 
-  /** Takes note of an event {@code jdk.MethodTiming}, in any order. */
+  /** Adds a {@code jdk.MethodTiming} event. Events may arrive in any order. */
   void take(RecordedEvent timing) {
     RecordedMethod method = timing.getValue("method");
     String name = COUNTED.get(method.getType().getName() + "::" + method.getName());

@@ -19,7 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** How many single-row inserts the database commits: by pgbench, or over JDBC without one. */
+/**
+ * Measures how many single-row inserts the database commits per second, with pgbench or, if it is
+ * not installed, over JDBC.
+ */
 final class CommitLimit {
   private static final Pattern TPS = Pattern.compile("tps = ([0-9.]+) \\(without");
   private static final String INSERT =
@@ -35,12 +38,12 @@ final class CommitLimit {
     base.run("create table commit_limit (id bigserial primary key, payload text not null)");
   }
 
-  /** What measures. */
+  /** Returns the name of the measuring tool. */
   String tool() {
     return pgbench.isPresent() ? "pgbench" : "jdbc";
   }
 
-  /** Rows a second, with so many clients. */
+  /** Measures the rows per second with the given number of clients. */
   double rowsPerSecond(Path folder, int clients) throws IOException, InterruptedException {
     double found =
         pgbench.isPresent() ? byPgbench(pgbench.get(), folder, clients) : byJdbc(clients);
@@ -78,7 +81,7 @@ final class CommitLimit {
                 base.name()));
     Matcher tps = TPS.matcher(said);
     if (!tps.find()) {
-      throw new IOException("pgbench said: " + said);
+      throw new IOException("The output of pgbench has no rate: " + said);
     }
     return Double.parseDouble(tps.group(1));
   }

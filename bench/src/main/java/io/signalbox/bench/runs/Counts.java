@@ -18,8 +18,8 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * What one run takes: from a flight recording by room and by kind of work, and from the database's
- * own statistics its rows and statements by table.
+ * Measures the cost of one run: by module and kind of work from a flight recording, and rows and
+ * statements by table from the database's statistics.
  */
 final class Counts {
   private static final Pattern ROOM =
@@ -27,21 +27,21 @@ final class Counts {
           "io\\.signalbox\\.(runtime\\.run\\.entity|runtime\\.\\w+|boot\\.database|agents|http)\\..*");
   private static final String TABLES =
       """
-  select 'rows written to ' || relname, n_tup_ins + n_tup_upd + n_tup_del from pg_stat_user_tables
-  union all select 'commits', xact_commit from pg_stat_database where datname = current_database()
-  union all select 'bytes of write-ahead log', wal_bytes from pg_stat_wal
-  union all select what || coalesce(' on ' || substring(query from '(?:into|update|from) ([a-z]+_[a-z_]+|wake)'), ' on others'),
-    cast(sum(amount) as bigint) from pg_stat_statements,
-    lateral (values ('statements', calls), ('µs of statements', 1000 * total_exec_time)) it (what, amount) group by 1
-  """;
+      select 'rows written to ' || relname, n_tup_ins + n_tup_upd + n_tup_del from pg_stat_user_tables
+      union all select 'commits', xact_commit from pg_stat_database where datname = current_database()
+      union all select 'bytes of write-ahead log', wal_bytes from pg_stat_wal
+      union all select what || coalesce(' on ' || substring(query from '(?:into|update|from) ([a-z]+_[a-z_]+|wake)'), ' on others'),
+        cast(sum(amount) as bigint) from pg_stat_statements,
+        lateral (values ('statements', calls), ('µs of statements', 1000 * total_exec_time)) it (what, amount) group by 1
+      """;
 
-  /** What the database has to be started with. */
+  /** The settings with which the database must be started. */
   static final Map<String, String> SETTINGS =
       Map.of("shared_preload_libraries", "pg_stat_statements");
 
   private Counts() {}
 
-  /** So far; the database tells them up to a second late. */
+  /** Returns the totals so far. The database reports them up to one second late. */
   static Map<String, Long> ofDatabase(Postgres.Base base) throws IOException {
     try (Connection c = base.connect()) {
       Sql.update(c, "create extension if not exists pg_stat_statements");
@@ -52,7 +52,9 @@ final class Counts {
     }
   }
 
-  /** Samples between two times; each belongs to the innermost room on its stack. */
+  /**
+   * Sums the samples in a time interval. Each is attributed to the innermost module on its stack.
+   */
   static Map<String, Long> ofServer(Path recording, Instant from, Instant to) throws IOException {
     Map<String, Long> counts = new TreeMap<>();
     Calls calls = new Calls(from, to);

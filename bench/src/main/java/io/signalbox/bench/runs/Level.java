@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.kit.Load;
 
-/** What was measured with so many callers at a time. */
+/** The measurements for one number of concurrent callers. */
 record Level(int callers, double runsPerSecond, double p50Ms, double p99Ms) {
   static Level of(Load.Figures figures) {
     return new Level(

@@ -21,14 +21,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The gateway: each step a granted, journalled call of the built-in tool {@code echo}. */
+/**
+ * Measures the gateway. Each step is an authorized, journalled call of the built-in tool {@code
+ * echo}.
+ */
 final class Ours {
   private static final int THOUSAND = 1000;
   private static final String RUN =
       """
-      {"workflow": {"namespace": "bench", "name": "five"}, "input": {"order": 17, "note": "x"}}""";
+      {"workflow": {"namespace": "bench", "name": "five"}, "input": {"order": 17, "note": "x"}}\
+      """;
 
-  /** The longest time between two checkpoints of the journal made since one. */
+  /** Selects the longest interval between two journal checkpoints after a given checkpoint. */
   private static final String GAP =
       "select coalesce(ceil(max(gap)), 0) from (select 1000 * extract(epoch from at - lag(at) over"
           + " (order by number)) as gap from audit_checkpoint where number > ";
@@ -39,7 +43,10 @@ final class Ours {
   private final boolean counted;
   private final List<Stretch> stretches = new ArrayList<>();
 
-  /** The time of one level, its runs, and what the database and the system counted meanwhile. */
+  /**
+   * The interval of one concurrency level, its number of runs, and the database and system counters
+   * for it.
+   */
   private record Stretch(
       int callers, Instant from, Instant to, double runs, Map<String, Long> outside) {}
 
@@ -48,7 +55,7 @@ final class Ours {
     this.counted = counted;
   }
 
-  /** Adds the figures by number of callers, and those of the first runs after the start. */
+  /** Adds the results for each number of callers, and for the first runs after startup. */
   static void measure(
       Path folder, Postgres postgres, RunsBench.Plan plan, Optional<Path> record, ObjectNode result)
       throws IOException, InterruptedException {
@@ -60,7 +67,11 @@ final class Ours {
       ObjectNode thousands = result.putObject("thousand");
       thousands.set("first", thousand(server, "first"));
       Progress.say("signalbox: warming up");
-      load(server, 32, Duration.ZERO, Duration.ofSeconds(5)); // cold, many at once wait too long
+      load(
+          server,
+          32,
+          Duration.ZERO,
+          Duration.ofSeconds(5)); // A cold server is too slow for the highest number of callers.
       load(server, plan.highest(), Duration.ZERO, plan.oneLevel());
       for (int callers : plan.levels()) {
         ours.level(server, base, callers, plan);
@@ -74,7 +85,7 @@ final class Ours {
         (callers, figures) -> result.withObject("/ours").set(callers.toString(), figures));
   }
 
-  /** A thousand runs, one after the other. */
+  /** Measures a thousand sequential runs. */
   private static ObjectNode thousand(Server server, String which) throws IOException {
     Latencies taken = new Latencies();
     long begun = System.nanoTime();
@@ -192,7 +203,8 @@ final class Ours {
       yaml.append("  - step")
           .append(step)
           .append(
-              ": {call: tool, with: {tool: echo, arguments: {order: '${ .order }', note: '${ .note }'}}}\n");
+              ": {call: tool, with: {tool: echo, arguments: {order: '${ .order }', note: '${ .note"
+                  + " }'}}}\n");
     }
     try (Wire wire = server.connect()) {
       wire.deploy(yaml.toString());

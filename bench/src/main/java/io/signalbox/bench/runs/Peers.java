@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Two durable-workflow engines that do the same five steps; see {@code bench/peers}. */
+/** Measures two other durable workflow engines on the same five steps. See {@code bench/peers}. */
 final class Peers {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration INSTALL = Duration.ofMinutes(5);
@@ -47,7 +47,9 @@ final class Peers {
     }
   }
 
-  /** In its own process, as it is meant to be used: the library within the application. */
+  /**
+   * Runs DBOS in its own process, as a library inside the application, which is its intended use.
+   */
   private void dbos(Postgres.Base base, ObjectNode result)
       throws IOException, InterruptedException {
     Path own = home.resolve("dbos-java");

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A process's instructions and changes of thread, counted by Linux's {@code perf}. Many virtual
- * machines count no instructions; what is not counted is told and left out.
+ * Counts a process's instructions and context switches with Linux {@code perf}. Many virtual
+ * machines cannot count instructions. A missing counter is reported and omitted.
  */
 final class Perf {
   static final Perf NONE = new Perf(Optional.empty());
@@ -22,7 +22,7 @@ final class Perf {
 
   /** Counts from now on. */
   static Perf watch(long pid) {
-    // it counts for as long as its command runs, which ends with its input
+    // perf counts for as long as its command runs, and the command ends when its input is closed.
     String command = "perf stat -x , -e instructions,context-switches -p " + pid + " cat";
     try {
       return new Perf(Optional.of(new ProcessBuilder(command.split(" ")).start()));

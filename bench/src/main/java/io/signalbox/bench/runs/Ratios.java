@@ -3,7 +3,10 @@ package io.signalbox.bench.runs;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** How our figures stand beside the others'; a ratio is left out where a part was not measured. */
+/**
+ * Computes the ratios between the gateway's results and the others. A ratio is omitted if one of
+ * its parts was not measured.
+ */
 final class Ratios {
   private Ratios() {}
 
@@ -29,7 +32,8 @@ final class Ratios {
     }
     double first = result.at("/thousand/first/runsPerSecond").asDouble();
     if (first > 0) {
-      // the better of the two: a thousand runs are soon over, and may have met a bad moment
+      // The better result is used, because a thousand runs are over quickly and may have hit a slow
+      // moment.
       double warm =
           Math.max(
               result.at("/thousand/last/runsPerSecond").asDouble(),

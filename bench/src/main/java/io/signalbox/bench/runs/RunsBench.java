@@ -17,15 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs of five sequential outside steps, 1, 32 and 256 at a time; beside them, in the same minutes
- * on the same database, what the database commits and what two peers reach.
+ * Measures runs of five sequential tool calls with 1, 32 and 256 concurrent callers. For comparison
+ * it measures the database's commit rate and two other engines in the same session and on the same
+ * database.
  */
 public final class RunsBench implements Bench {
   static final int STEPS = 5;
 
   /**
-   * How long and with how many. Each contender first runs a whole level at the highest number that
-   * does not count: compilers get the same time to warm up.
+   * The durations and concurrency levels. Each engine first runs one unmeasured level at the
+   * highest concurrency, so that all compilers get the same warm-up time.
    */
   record Plan(List<Integer> levels, Duration warmUp, Duration measure) {
     Plan {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
 
-/** The figures as people read them. */
+/** Formats the results as a text table. */
 final class Table {
   private static final String LINE = "%-22s %8s %10s %10s %9s %9s %10s %10s%n";
 

@@ -1,4 +1,7 @@
-/** How fast workflows of outside steps run, beside peers and the database's own limit. */
+/**
+ * Measures workflow throughput and latency, compared with other engines and the database's commit
+ * rate.
+ */
 @NullMarked
 package io.signalbox.bench.runs;
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Nodes side by side on this machine: of one cluster, or each a gateway of its own. */
+/** Several nodes on this machine, either as one cluster or as independent gateways. */
 final class Gateways implements AutoCloseable {
   private static final int CALLERS = 96;
   private static final int MOST_WINDOWS = 20;
@@ -26,14 +26,14 @@ final class Gateways implements AutoCloseable {
   private final Postgres postgres;
   private final List<Nodes> clusters = new ArrayList<>();
 
-  /** What callers saw, and what a run took. */
+  /** The callers' measurements and the processor time per run. */
   record Loaded(Load.Figures figures, Work perRun) {}
 
   private Gateways(Postgres postgres) {
     this.postgres = postgres;
   }
 
-  /** One cluster of so many nodes, on this database. */
+  /** Starts one cluster of the given size on this database. */
   static Gateways cluster(Path data, Postgres postgres, Postgres.Base base, int size)
       throws IOException, InterruptedException {
     Gateways gateways = new Gateways(postgres);
@@ -41,7 +41,10 @@ final class Gateways implements AutoCloseable {
     return gateways;
   }
 
-  /** A single node whose journal has one reader: no part of its work waits for another. */
+  /**
+   * Starts a single node with one journal reader, so that no part of the reader's work waits for
+   * another.
+   */
   static Gateways ofOneReader(Path data, Postgres postgres, Postgres.Base base)
       throws IOException, InterruptedException {
     Gateways gateways = new Gateways(postgres);
@@ -49,7 +52,7 @@ final class Gateways implements AutoCloseable {
     return gateways;
   }
 
-  /** What the first node has counted so far. */
+  /** Returns the current metrics of the first node. */
   String metrics() throws IOException {
     Pause.of(COLLECTED);
     try (Wire wire = nodes().getFirst().server().connect()) {
@@ -57,7 +60,7 @@ final class Gateways implements AutoCloseable {
     }
   }
 
-  /** So many nodes that know nothing of each other, each with its own database. */
+  /** Starts independent nodes, each with its own database. */
   static Gateways apart(Path data, Postgres postgres, int size)
       throws IOException, InterruptedException {
     Gateways gateways = new Gateways(postgres);
@@ -81,7 +84,10 @@ final class Gateways implements AutoCloseable {
     return clusters.stream().flatMap(it -> it.running().stream()).toList();
   }
 
-  /** Callers, evenly over all nodes, that each start a run as soon as their last one has ended. */
+  /**
+   * Applies load with callers spread evenly over the nodes. Each caller starts a run as soon as its
+   * previous run ends.
+   */
   Loaded load(Duration time) throws IOException, InterruptedException {
     List<Nodes.Node> nodes = nodes();
     Work before = Work.soFar(nodes, postgres);
@@ -95,8 +101,8 @@ final class Gateways implements AutoCloseable {
   }
 
   /**
-   * Load until a run takes no less processor time than two windows before: several nodes share the
-   * processors with their own compilers, and take minutes to get there.
+   * Applies load until the processor time per run is no lower than two windows earlier. Several
+   * nodes share the processors with their JIT compilers, so this takes minutes.
    */
   Gateways warm(Duration window) throws IOException, InterruptedException {
     List<Double> taken = new ArrayList<>();

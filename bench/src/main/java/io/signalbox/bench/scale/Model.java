@@ -6,35 +6,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run of five steps costs in a cluster of any size whose nodes have machines of their own.
- * The node that is asked holds a run that is waited for, but the one that reads the journal has
- * written only one row in n itself, and must parse the others.
+ * Models the cost of a five-step run in a cluster of any size with one machine per node. The node
+ * that receives a request hosts the run that the caller waits for. The node that reads the journal
+ * wrote only one row in n itself and must parse the others.
  *
- * @param hereMs processor time of a node that is alone
- * @param elsewhereMs what a run takes more where another node than the reader holds it
- * @param databaseMs processor time of the database
+ * @param hereMs the processor time on a single node
+ * @param elsewhereMs the additional time if the run is not on the reader's node
+ * @param databaseMs the processor time of the database
  */
 record Model(double hereMs, double elsewhereMs, double databaseMs) {
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
   private static final int MANY = 100;
 
   /**
-   * What one size of cluster showed, with all processors of the machine at work.
+   * The measurements for one cluster size with all processors busy.
    *
-   * @param apart what a run costs where as many gateways, each a single node, share the machine and
-   *     know nothing of each other: they slow each other down just as much, but share nothing
-   * @param journalRows that a run writes
-   * @param readPerSecond journal rows that the readers take in on this machine when they have to
-   *     catch up
+   * @param apart the cost of a run when the same number of independent single-node gateways share
+   *     the machine, which causes the same contention without any coordination
+   * @param journalRows the rows that one run writes
+   * @param readPerSecond the journal rows per second that the readers process on this machine while
+   *     catching up
    */
   record Measured(int nodes, Work perRun, Work apart, double journalRows, double readPerSecond) {
-    /** What a run of another node costs more. */
+    /** Returns the additional cost of a run on another node. */
     double elsewhereMs() {
       return (perRun.nodesMs() - apart.nodesMs()) / elsewhere(nodes);
     }
   }
 
-  /** After the largest cluster; those between it and a single node hold it to the truth. */
+  /**
+   * Fits the model to the largest cluster. The sizes between it and a single node validate the
+   * model.
+   */
   static Optional<Model> of(List<Measured> measured) {
     Optional<Measured> one = measured.stream().filter(it -> it.nodes() == 1).findAny();
     Measured largest =
@@ -44,12 +47,14 @@ record Model(double hereMs, double elsewhereMs, double databaseMs) {
         .map(run -> new Model(run.nodesMs(), largest.elsewhereMs(), run.databaseMs()));
   }
 
-  /** Processor time of the nodes for a run. */
+  /** Returns the nodes' processor time per run. */
   double nodesMs(int nodes) {
     return hereMs + elsewhereMs * elsewhere(nodes);
   }
 
-  /** Each measured size beside what the model says of it, and what it says of a hundred nodes. */
+  /**
+   * Adds each measured size with the model's prediction, and the prediction for a hundred nodes.
+   */
   void tell(List<Measured> measured, ArrayNode rows) {
     for (Measured it : measured) {
       double shared = it.apart().nodesMs() + elsewhereMs * elsewhere(it.nodes());

@@ -6,17 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the parts of reading the journal take, in microseconds, and what follows for several readers
- * that have a processor each, on their node and in the database.
+ * The time in microseconds of each phase of reading the journal, and the resulting rate for several
+ * readers that each have a processor on their node and in the database.
  *
- * @param fetch the next rows, beside all the rest
- * @param load what the views hold so far
- * @param project shared among the readers
- * @param entries shared among the readers, beside {@code store}
- * @param store all other views, and the checkpoint
+ * @param fetch fetching the next rows, in parallel with all other phases
+ * @param load loading the current state of the views
+ * @param project projecting, which is divided among the readers
+ * @param entries writing entries, which is divided among the readers and parallel to {@code store}
+ * @param store storing all other views and the checkpoint
  */
 record Readers(double fetch, double load, double project, double entries, double store) {
-  /** So far, by a node's {@code /metrics}. */
+  /** Reads the totals so far from a node's {@code /metrics}. */
   static Readers of(String metrics) {
     return new Readers(
         part(metrics, "fetch"),
@@ -31,12 +31,13 @@ record Readers(double fetch, double load, double project, double entries, double
         Pattern.compile("signalbox_views_work_seconds_total\\{part=\"" + name + "\"} (\\S+)")
             .matcher(metrics);
     if (!line.find()) {
-      throw new IllegalArgumentException("the metrics tell nothing of the readers' " + name);
+      throw new IllegalArgumentException(
+          "The metrics have no value for the readers' phase " + name + ".");
     }
     return Double.parseDouble(line.group(1)) * 1e6;
   }
 
-  /** What each of so many runs took since then. */
+  /** Returns the cost per run since an earlier reading. */
   Readers since(Readers before, long runs) {
     return new Readers(
         (fetch - before.fetch) / runs,
@@ -47,7 +48,7 @@ record Readers(double fetch, double load, double project, double entries, double
   }
 
   double runsPerSecond(int readers) {
-    // a single one writes its entries by the batch's own connection
+    // A single reader writes its entries on the batch's own connection.
     double writing = readers == 1 ? entries + store : Math.max(entries / readers, store);
     return 1e6 / Math.max(fetch, load + project / readers + writing);
   }

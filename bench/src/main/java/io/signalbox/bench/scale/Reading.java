@@ -10,11 +10,12 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * How fast the journal is read: its readers are held up while runs are written, by their own lock,
- * and then timed while they catch up.
+ * Measures how fast the journal is read. The readers are blocked with their own lock while runs are
+ * written, and are then timed while they catch up.
  */
 final class Reading {
-  // by the rows' numbers: to count them would take a processor from the reader
+  // The lag is computed from row numbers, because counting rows would take a processor from the
+  // reader.
   private static final String BEHIND =
       """
       select (select ordering from event_journal_live order by xid desc, ordering desc limit 1)
@@ -29,7 +30,7 @@ final class Reading {
     this.base = base;
   }
 
-  /** What writes the journal. */
+  /** An action that writes to the journal. */
   interface Writing {
     void run() throws IOException, InterruptedException;
   }
@@ -39,12 +40,12 @@ final class Reading {
     return base.numbers("select count(*) from event_journal_live")[0];
   }
 
-  /** Runs that the lists show. */
+  /** Returns the number of runs in the list view. */
   long runs() throws IOException {
     return base.numbers("select count(*) from run_view")[0];
   }
 
-  /** Rows a second that it reads of what is written meanwhile. */
+  /** Returns the rows per second at which the readers process what the action wrote. */
   double perSecondAfter(Writing writing) throws IOException, InterruptedException {
     try (Connection connection = base.connect();
         Statement statement = connection.createStatement()) {
@@ -67,7 +68,7 @@ final class Reading {
       if (System.nanoTime() - begun > PATIENCE.toNanos()) {
         throw new IOException("the journal's reader does not catch up");
       }
-      if (first == all && left < all) { // from here on it is at work
+      if (first == all && left < all) { // The reader has started working, so timing starts here.
         first = left;
         begun = System.nanoTime();
       }

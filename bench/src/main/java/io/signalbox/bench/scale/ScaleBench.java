@@ -21,9 +21,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Runs of five steps on one, two and three nodes of this machine, and what it costs that very many
- * runs wait. All nodes share the processors with the database and the callers, so more of them
- * cannot do more here: what is seen is the cost of being several.
+ * Measures five-step runs on one, two and three nodes on this machine, and the cost of a very large
+ * number of waiting runs. The nodes share the processors with the database and the callers, so more
+ * nodes cannot do more work here. The results show the overhead of clustering.
  */
 public final class ScaleBench implements Bench {
   private static final Duration BACKLOG = Duration.ofSeconds(10);
@@ -65,7 +65,7 @@ public final class ScaleBench implements Bench {
     return 0;
   }
 
-  /** Tells people the last figures at once: there are minutes between one and the next. */
+  /** Prints the latest results immediately, because measurements are minutes apart. */
   private static void tell(Options options, ArrayNode figures, int last) {
     if (!options.json()) {
       for (int i = figures.size() - last; i < figures.size(); i++) {
@@ -86,7 +86,7 @@ public final class ScaleBench implements Bench {
       long written = reading.written();
       loaded = cluster.load(time);
       rows = (double) (reading.written() - written) / loaded.figures().done();
-      reading.perSecondAfter(() -> cluster.load(BACKLOG)); // the parser gets warm
+      reading.perSecondAfter(() -> cluster.load(BACKLOG)); // This pass warms up the parser.
       readPerSecond = reading.perSecondAfter(() -> cluster.load(BACKLOG));
     }
     Load.Figures figures = loaded.figures();
@@ -108,7 +108,7 @@ public final class ScaleBench implements Bench {
         .put("readerRowsPerSecond", Math.round(readPerSecond));
   }
 
-  /** The parts of a single reader's work while it catches up, which it has done twice before. */
+  /** Measures the phases of a single reader while it catches up, after two warm-up passes. */
   private static ObjectNode readers(Scratch scratch, Postgres postgres)
       throws IOException, InterruptedException {
     Progress.say("the parts of reading the journal");
@@ -132,7 +132,7 @@ public final class ScaleBench implements Bench {
     }
   }
 
-  /** What a run costs where as many gateways share the machine and nothing else. */
+  /** Measures the cost of a run when the same number of independent gateways share the machine. */
   private static Work apart(Path data, Postgres postgres, int size, Duration time)
       throws IOException, InterruptedException {
     Progress.say(size + " gateways of one node each");

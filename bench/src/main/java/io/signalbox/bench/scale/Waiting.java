@@ -20,8 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * So many runs that wait for a day, and then a thousand among them that wait for less than a
- * minute: what the many cost, and how punctually the few wake up.
+ * Starts many runs that wait for a day and then a thousand that wait for less than a minute. It
+ * measures the cost of the former and how punctually the latter wake up.
  */
 final class Waiting {
   private static final int CALLERS = 32;
@@ -41,7 +41,7 @@ final class Waiting {
   ObjectNode measure(int many) throws IOException, InterruptedException {
     ObjectNode result = JsonNodeFactory.instance.objectNode().put("waiting", many);
     Files.createDirectories(data);
-    // all leave memory soon, so that it is the table of what is due that wakes them
+    // All runs are passivated quickly, so they are woken from the table of due timers.
     Path settings =
         Files.writeString(
             data.resolve("settings.conf"),

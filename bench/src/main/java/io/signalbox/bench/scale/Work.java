@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Processor time, in milliseconds: of all nodes, of the database, and of the callers in this
+ * The processor time in milliseconds of all nodes, of the database, and of the callers in this
  * process.
  */
 record Work(double nodesMs, double databaseMs, double callersMs) {
@@ -18,7 +18,7 @@ record Work(double nodesMs, double databaseMs, double callersMs) {
         millis(own));
   }
 
-  /** What each of so many runs took since then. */
+  /** Returns the time per run since an earlier reading. */
   Work since(Work before, long runs) {
     return new Work(
         (nodesMs - before.nodesMs) / runs,

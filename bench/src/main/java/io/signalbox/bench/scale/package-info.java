@@ -1,4 +1,4 @@
-/** What more nodes bring, and what very many waiting runs cost. */
+/** Measures the effect of adding nodes and the cost of a very large number of waiting runs. */
 @NullMarked
 package io.signalbox.bench.scale;
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How much of one thing there was in the first and in the last third of the time, by the median of
- * each. It grows where the last third has more than the first by a tolerance: caches fill and pools
- * breathe, a leak does not stop.
+ * The median use of one resource in the first and the last third of a soak test. The resource grows
+ * if the last exceeds the first by more than a tolerance, which allows for caches that fill and
+ * pools that vary.
  */
 record Growth(String what, double first, double last, double tolerance) {
   static Growth of(

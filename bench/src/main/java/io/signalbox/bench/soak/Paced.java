@@ -4,7 +4,7 @@ import io.signalbox.bench.kit.Load;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 
-/** A caller that keeps to a pace; where it falls behind, it does not hurry to catch up. */
+/** A caller that limits its rate. It does not catch up after falling behind. */
 final class Paced implements Load.Caller {
   private final Load.Caller caller;
   private final long nanos;

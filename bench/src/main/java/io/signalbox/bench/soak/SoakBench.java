@@ -24,8 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Runs of five steps at 70 % of what the server can do, for an hour: heap after full collections,
- * threads, connections to the database and open files must not grow. Exit 1 when one does.
+ * Runs five-step workflows at 70% of the server's capacity for an hour. Exits with 1 if the heap
+ * after a full collection, the threads, the database connections or the open files grow.
  */
 public final class SoakBench implements Bench {
   private static final int CALLERS = 32;
@@ -49,13 +49,13 @@ public final class SoakBench implements Bench {
         try (Wire wire = server.connect()) {
           FiveSteps.deploy(wire);
         }
-        Progress.say("finding out what it can do");
+        Progress.say("measuring the maximum throughput");
         Duration look = Duration.ofSeconds(options.quick() ? 20 : 40);
         double most =
             Load.run(CALLERS, look, look, _ -> new FiveSteps.Caller(server.connect())).perSecond();
         double each = most * part / CALLERS;
         Load.Callers paced = _ -> new Paced(new FiveSteps.Caller(server.connect()), each);
-        // caches are as full as they get before the first look
+        // Fill the caches before the first sample.
         Load.run(CALLERS, Duration.ZERO, whole.dividedBy(10), paced);
         try (ExecutorService beside = Executors.newVirtualThreadPerTaskExecutor()) {
           Future<Load.Figures> load =
@@ -64,7 +64,7 @@ public final class SoakBench implements Bench {
           return tell(options, most, load.get(), seen);
         }
       } catch (ExecutionException e) {
-        throw new IOException("the load broke off: " + e.getMessage(), e);
+        throw new IOException("The load generator failed: " + e.getMessage(), e);
       }
     }
   }
@@ -77,7 +77,7 @@ public final class SoakBench implements Bench {
       Pause.of(Duration.ofNanos(begun + whole.toNanos() * look / (LOOKS + 1) - System.nanoTime()));
       Vitals now = Vitals.of(server, base);
       seen.add(now);
-      Progress.say("look " + look + " of " + LOOKS + ": " + now);
+      Progress.say("sample " + look + " of " + LOOKS + ": " + now);
     }
     return seen;
   }

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What a server holds at one moment, its heap right after a full collection. */
+/**
+ * The resources that a server holds at one moment. The heap is measured after a full collection.
+ */
 record Vitals(double heapMiB, long threads, long connections, long files) {
   private static final double MEBIBYTE = 1 << 20;
 

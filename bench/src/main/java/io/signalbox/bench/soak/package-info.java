@@ -1,4 +1,4 @@
-/** What grows while a server works for a long time. */
+/** A soak test that detects resource leaks in a long-running server. */
 @NullMarked
 package io.signalbox.bench.soak;
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.kit.Postgres;
 import java.io.IOException;
 
-/** What runs took: time, and what the database holds of them and wrote for them. */
+/** The cost of runs: elapsed time, and the rows and bytes that they store in the database. */
 record Cost(double millis, double rows, double bytes) {
   private static final String STORED =
       """
@@ -17,7 +17,7 @@ record Cost(double millis, double rows, double bytes) {
           + (select coalesce(sum(octet_length(content)), 0) from blob)
       """;
 
-  /** Rows and bytes of the journal, snapshots and large values. */
+  /** Returns the rows and bytes in the journal, the snapshots and the blobs. */
   static Cost stored(Postgres.Base base) throws IOException {
     long[] found = base.numbers(STORED);
     return new Cost(0, found[0], found[1]);

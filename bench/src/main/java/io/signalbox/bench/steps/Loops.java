@@ -4,9 +4,9 @@ import io.signalbox.bench.kit.Wire;
 import java.io.IOException;
 import java.util.List;
 
-/** Two ways to do as many steps as asked for in one run; a step is one call of {@code echo}. */
+/** Two ways to execute a given number of steps in one run. A step is one call of {@code echo}. */
 enum Loops {
-  /** A counter and a flow directive that leads back. */
+  /** A counter and a flow directive that jumps back. */
   GOTO(
       """
       do:
@@ -17,7 +17,7 @@ enum Loops {
               - more: {then: step}
         - step: {call: tool, with: {tool: echo, arguments: {n: '${ .n + 1 }', of: '${ .of }'}}, then: look}
       """),
-  /** {@code for} over a list that the run was given. */
+  /** A {@code for} over a list in the run's input. */
   FOR(
       """
       do:
@@ -49,7 +49,7 @@ enum Loops {
     wire.deploy(document + tasks);
   }
 
-  /** The order of a run with so many steps. */
+  /** Returns the request that starts a run with the given number of steps. */
   String order(String id, int steps) {
     return "{\"id\": \""
         + id

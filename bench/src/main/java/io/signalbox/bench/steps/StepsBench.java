@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One run with 10, 100, ... 100 000 steps, by a flow directive and by {@code for}: time, rows and
- * bytes a step, beyond what a run without steps takes; then the server is killed, and the time is
- * taken until the longest run, which is in mid-way, answers again.
+ * Measures the time, rows and bytes per step for runs of 10 to 100,000 steps, beyond the cost of an
+ * empty run, with a flow directive and with {@code for}. It then kills the server during the
+ * longest run and measures the time until that run responds again.
  */
 public final class StepsBench implements Bench {
-  /** Steps measured of each level at least, and warmed up with before the first. */
+  /** The minimum number of steps measured at each level. */
   private static final int FEW = 10_000;
 
   private static final int WARM_UP = 1500;
@@ -74,7 +74,7 @@ public final class StepsBench implements Bench {
       loop.deploy(wire);
       Progress.say(loop.text() + ": warming up");
       for (int i = 0; i < WARM_UP; i++) {
-        // starting and stepping, both
+        // Warm up both starting runs and executing steps.
         run(wire, base, loop, "warm-" + i, i % 3 == 0 ? 100 : 10);
       }
       ObjectNode steps = result.putObject("steps");
@@ -94,7 +94,7 @@ public final class StepsBench implements Bench {
     return result;
   }
 
-  /** The average cost of a run with so many steps. */
+  /** Returns the average cost of a run with the given number of steps. */
   private static Cost runs(Wire wire, Postgres.Base base, Loops loop, int steps, int count)
       throws IOException {
     Cost before = Cost.stored(base);
@@ -111,19 +111,20 @@ public final class StepsBench implements Bench {
     if (begin(wire, loop, id, steps).contains(DONE)) {
       return;
     }
-    // a long run is looked for where looking does not slow it down
+    // Poll the view for a long run, because that does not slow the run down.
     String sql = "select count(*) from run_view where status = 'completed' and id = '" + id + "'";
     while (base.numbers(sql)[0] == 0) {
       pause();
     }
   }
 
-  /** Starts it, and waits a while for its end where it is short. */
+  /** Starts a run and, if it is short, waits for it to end. */
   private static String begin(Wire wire, Loops loop, String id, int steps) throws IOException {
     String wait = steps <= 1000 ? "?wait=PT60S" : "";
     Wire.Answer answer = wire.post("/v1/runs" + wait, loop.order(id, steps), "application/json");
     if (answer.status() != 201) {
-      throw new IOException("run " + id + " was answered " + head(answer));
+      throw new IOException(
+          "Starting run " + id + " returned an unexpected response: " + head(answer));
     }
     return answer.body();
   }
@@ -159,12 +160,15 @@ public final class StepsBench implements Bench {
     try (Server server = Server.start(data, base, List.of());
         Wire wire = server.connect()) {
       long up = System.nanoTime();
-      wire.get("/v1/runs/warm-0"); // what a cold server's first answer takes is no recovery
+      wire.get(
+          "/v1/runs/warm-0"); // A cold server's first response is slow and must not count as
+                              // recovery time.
       long ready = System.nanoTime();
       Wire.Answer answer = wire.get("/v1/runs/" + run);
       long answered = System.nanoTime();
       if (answer.status() != 200) {
-        throw new IOException("the recovered run was answered " + head(answer));
+        throw new IOException(
+            "Reading the recovered run returned an unexpected response: " + head(answer));
       }
       while (!wire.get("/v1/runs/" + run).body().contains(DONE)) {
         pause();

@@ -3,7 +3,7 @@ package io.signalbox.bench.steps;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** The figures as people read them. */
+/** Formats the results of the steps benchmark as a table. */
 final class Table {
   private static final String LINE = "%-10s %10s %12s %12s %14s%n";
 
@@ -26,7 +26,7 @@ final class Table {
       }
       text.append(
           String.format(
-              "%-10s answers %s ms after the killed server is up again%n",
+              "%-10s responds %s ms after the killed server is up again%n",
               loop.getKey(), loop.getValue().path("recoveryMs").asText()));
     }
     return text.toString();

@@ -1,4 +1,4 @@
-/** {@code bench steps}: what a step costs in runs of ten to a hundred thousand steps. */
+/** {@code bench steps}: the cost of a step in runs of ten to a hundred thousand steps. */
 @NullMarked
 package io.signalbox.bench.steps;
 

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** All that the demo started, ended in reverse order, also when the demo itself is interrupted. */
+/** Stops everything that the demo started, in reverse order, even if the demo is interrupted. */
 final class Cast implements AutoCloseable {
   private final Place place;
   private final Deque<Runnable> endings = new ArrayDeque<>();
@@ -21,7 +21,7 @@ final class Cast implements AutoCloseable {
     return member;
   }
 
-  /** There is something to look at in the folder. */
+  /** Keeps the demo directory so that the user can inspect it. */
   synchronized void keepFolder() {
     keep = true;
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What must be true at the end of the demo; each fault in words. */
+/** Verifies the demo's outcome. Each check returns a description of every violation. */
 final class Checks {
   private static final Map<String, Integer> WANTED =
       Map.of(
@@ -22,7 +22,10 @@ final class Checks {
 
   private Checks() {}
 
-  /** Each effect exactly as often as the workflow wants it, whatever was killed. */
+  /**
+   * Checks that each side effect happened exactly as often as the workflow specifies, despite the
+   * crashes.
+   */
   static List<String> effects(JsonNode received, Decision decision) {
     Map<String, Integer> counted = new LinkedHashMap<>();
     String status = "none";
@@ -40,16 +43,16 @@ final class Checks {
         (kind, times) -> {
           int found = counted.getOrDefault(kind, 0);
           if (found != times) {
-            faults.add(kind + " happened " + found + " times and not " + times);
+            faults.add(kind + " happened " + found + " times instead of " + times + ".");
           }
         });
     if (!status.equals(decision.status())) {
-      faults.add("the commit's status is " + status + " and not " + decision.status());
+      faults.add("The commit status is " + status + " instead of " + decision.status() + ".");
     }
     return faults;
   }
 
-  /** No task that was settled was ever started again. */
+  /** Checks that no completed task was started again. */
   static List<String> settledStaysSettled(List<HistoryEvent> history) {
     Set<String> done = new LinkedHashSet<>();
     List<String> faults = new ArrayList<>();
@@ -57,14 +60,15 @@ final class Checks {
       if (event.type().equals("task.completed")) {
         done.add(event.task());
       } else if (event.type().equals("task.started") && done.contains(event.task())) {
-        faults.add(event.task() + " was started again after it was done");
+        faults.add(event.task() + " was started again after it had completed.");
       }
     }
     return faults;
   }
 
   /**
-   * The call that was in flight at the kill was unknown, then probed, then settled by the probe.
+   * Checks that the call in flight during the crash became unknown, was probed, and was settled by
+   * the probe.
    */
   static List<String> probed(List<HistoryEvent> history) {
     List<String> steps =
@@ -76,7 +80,8 @@ final class Checks {
     List<String> wanted = List.of("called", "unknown", "probed", "settled by probe");
     return steps.equals(wanted)
         ? List.of()
-        : List.of("the call to Jira went " + steps + " and not " + wanted);
+        : List.of(
+            "The call to Jira went through the steps " + steps + " instead of " + wanted + ".");
   }
 
   private static String step(HistoryEvent event) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A process of the demo's own, its output in a file. */
+/** A child process of the demo whose output is redirected to a file. */
 final class Child {
   private static final Duration LOOK = Duration.ofMillis(50);
 
@@ -32,13 +32,15 @@ final class Child {
       Files.deleteIfExists(output);
       ProcessBuilder builder =
           new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-      // the demo's server is its own: settings for another one must not reach it
+      // Settings meant for another server must not reach the demo's server.
       builder.environment().keySet().removeIf(it -> it.startsWith("SIGNALBOX_") && !kept(it));
       builder.environment().putAll(environment);
       builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
       return new Child(name, builder.start(), output);
     } catch (IOException e) {
-      throw Trouble.here("cannot start the " + name + ": " + e.getMessage(), "see the line above");
+      throw Trouble.here(
+          "Cannot start the " + name + ": " + e.getMessage(),
+          "Fix the error above and run the demo again.");
     }
   }
 
@@ -46,7 +48,7 @@ final class Child {
     return variable.equals("SIGNALBOX_JAVA_OPTS") || variable.equals("SIGNALBOX_DB_URL");
   }
 
-  /** What follows the first line that begins so; waits for it. */
+  /** Waits for the first output line with the given prefix and returns the rest of that line. */
   String await(String beginning, Duration patience) throws Trouble {
     long until = System.nanoTime() + patience.toNanos();
     while (System.nanoTime() < until) {
@@ -56,25 +58,25 @@ final class Child {
       }
       if (!process.isAlive()) {
         throw Trouble.here(
-            "the " + name + " ended before it was ready:\n" + said(), "see " + output);
+            "The " + name + " exited before it was ready:\n" + said(), "see " + output);
       }
       Pause.of(LOOK);
     }
     throw Trouble.here(
-        "the " + name + " was not ready after " + patience.toSeconds() + " s", "see " + output);
+        "The " + name + " was not ready after " + patience.toSeconds() + " s.", "see " + output);
   }
 
   long pid() {
     return process.pid();
   }
 
-  /** SIGKILL: no time for a last word. */
+  /** Sends SIGKILL, so the process cannot shut down cleanly. */
   void kill() {
     process.destroyForcibly();
     ended(Duration.ofSeconds(10));
   }
 
-  /** SIGTERM, and SIGKILL only if that is not heard. */
+  /** Sends SIGTERM, and then SIGKILL if the process does not exit in time. */
   void stop() {
     process.destroy();
     if (!ended(Duration.ofSeconds(40))) {
@@ -99,7 +101,7 @@ final class Child {
     try {
       return Files.exists(output) ? Files.readString(output) : "";
     } catch (IOException e) {
-      return "(its output cannot be read: " + e.getMessage() + ")";
+      return "(The output cannot be read: " + e.getMessage() + ")";
     }
   }
 }

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 
-/** How the question to the compliance officer is answered. */
+/** The compliance officer's answer to the demo's approval request. */
 enum Decision {
-  APPROVE("approve", "success", "seen and accepted for this release"),
-  REJECT("reject", "failure", "card data must not leave the company this way"),
+  APPROVE("approve", "success", "Reviewed and accepted for this release."),
+  REJECT("reject", "failure", "Card data must not leave the company this way."),
   ASK("", "", "");
 
   private final String word;
@@ -27,7 +27,7 @@ enum Decision {
     return word;
   }
 
-  /** The commit status that must come of it. */
+  /** Returns the commit status that this decision must produce. */
   String status() {
     return status;
   }
@@ -36,7 +36,7 @@ enum Decision {
     return reason;
   }
 
-  /** The decision itself, or what the person at the terminal says. */
+  /** Returns this decision, or prompts on the terminal if it is {@link #ASK}. */
   Decision taken(Stage stage) throws Trouble {
     if (this != ASK) {
       return this;
@@ -51,7 +51,8 @@ enum Decision {
       try {
         String answer = in.readLine();
         if (answer == null) {
-          throw Trouble.here("nobody decided", "say --approve or --reject");
+          throw Trouble.here(
+              "Standard input ended before a decision was entered.", "Pass --approve or --reject.");
         }
         if (answer.strip().matches("(?i)y|yes|approve")) {
           return APPROVE;
@@ -61,7 +62,7 @@ enum Decision {
         }
       } catch (IOException e) {
         throw Trouble.here(
-            "the answer cannot be read: " + e.getMessage(), "say --approve or --reject");
+            "The answer cannot be read: " + e.getMessage(), "Pass --approve or --reject.");
       }
     }
   }

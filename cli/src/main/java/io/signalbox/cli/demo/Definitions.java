@@ -11,13 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The example's definitions, on their way to the server. */
+/** Loads and deploys the definitions of the compliance example. */
 final class Definitions {
   private static final String USUAL_MODEL = "gpt-5-mini";
 
   private final Path folder = Connection.home().resolve("examples/compliance");
 
-  /** Deploys them; tells which model the agent has. */
+  /** Deploys the definitions and returns the name of the agent's model. */
   String deploy(Gateway gateway) throws Trouble {
     JsonNode tool = read("internal.repository-info.json");
     gateway.put("/v1/tools/" + tool.path("name").asText(), tool);
@@ -47,7 +47,9 @@ final class Definitions {
     try {
       return Files.readString(folder.resolve(name));
     } catch (IOException e) {
-      throw Trouble.here("cannot read " + folder.resolve(name), "run it from a whole repository");
+      throw Trouble.here(
+          "Cannot read " + folder.resolve(name) + ".",
+          "Run the demo from a complete checkout of the repository.");
     }
   }
 }

@@ -18,7 +18,7 @@ import java.util.UUID;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A webhook as GitHub sends it, signed with the hook's secret. */
+/** A webhook delivery in GitHub's format, signed with the webhook secret. */
 record Delivery(String id, String body, String signature) {
   static Delivery of(Path payload, String secret) throws Trouble {
     try {
@@ -30,11 +30,13 @@ record Delivery(String id, String body, String signature) {
           body,
           "sha256=" + HexFormat.of().formatHex(mac.doFinal(body.getBytes(StandardCharsets.UTF_8))));
     } catch (IOException | GeneralSecurityException e) {
-      throw Trouble.here("cannot read " + payload + ": " + e.getMessage(), "check the repository");
+      throw Trouble.here(
+          "Cannot read " + payload + ": " + e.getMessage(),
+          "Run the demo from a complete checkout of the repository.");
     }
   }
 
-  /** Sends it; the answer's status must be 202. */
+  /** Sends the delivery and requires an HTTP 202 response. */
   JsonNode send(URI server) throws Trouble {
     HttpRequest request =
         HttpRequest.newBuilder(server.resolve("/v1/hooks/github"))
@@ -50,15 +52,16 @@ record Delivery(String id, String body, String signature) {
       HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
       if (response.statusCode() != 202) {
         throw Trouble.here(
-            "the delivery was answered " + response.statusCode() + ": " + response.body(),
-            "see the server's log");
+            "The webhook delivery returned HTTP " + response.statusCode() + ": " + response.body(),
+            "See the server log.");
       }
-      return Json.parse(response.body(), "the answer to the delivery");
+      return Json.parse(response.body(), "The webhook response");
     } catch (IOException e) {
-      throw Trouble.here("the delivery found no server: " + e, "see the server's log");
+      throw Trouble.here(
+          "The webhook delivery did not reach the server: " + e, "See the server log.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Trouble.here("interrupted", "start the demo again");
+      throw Trouble.here("interrupted", "Start the demo again.");
     }
   }
 }

@@ -12,23 +12,24 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs the compliance example against a sandbox, kills the server twice, and checks the outcome.
+ * The {@code demo} command, which runs the compliance example against a sandbox, kills the server
+ * twice, and checks the outcome.
  */
 @CommandLine.Command(
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "A pull request's compliance review from nothing to its end, against a sandbox of GitHub,",
-      "Jira and Slack. The server is killed twice on the way. Exits with 1 if any effect was lost",
-      "or happened twice."
+      "Run the compliance review of a pull request against simulated GitHub, Jira and Slack",
+      "services. The server is killed twice during the run. The exit code is 1 if any side effect",
+      "was lost or happened twice."
     })
 public final class Demo implements Callable<Integer> {
-  /** The two answers, of which at most one can be given. */
+  /** The mutually exclusive options that supply the decision. */
   static final class Answer {
-    @Option(names = "--approve", description = "the officer says yes")
+    @Option(names = "--approve", description = "Approve the request without prompting.")
     private boolean approve;
 
-    @Option(names = "--reject", description = "the officer says no")
+    @Option(names = "--reject", description = "Reject the request without prompting.")
     private boolean reject;
 
     Decision decision() {
@@ -40,13 +41,19 @@ public final class Demo implements Callable<Integer> {
 
   @ArgGroup private Answer answer = new Answer();
 
-  @Option(names = "--port", paramLabel = "N", description = "the server's port (any free one)")
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description = "The server port. Defaults to any free port.")
   private int port;
 
-  @Option(names = "--db-url", paramLabel = "URL", description = "a PostgreSQL of your own")
+  @Option(
+      names = "--db-url",
+      paramLabel = "URL",
+      description = "The URL of your own PostgreSQL database.")
   private Optional<String> database = Optional.empty();
 
-  @Option(names = "--keep", description = "keep the demo's folder")
+  @Option(names = "--keep", description = "Keep the demo directory.")
   private boolean keep;
 
   @Override
@@ -54,7 +61,7 @@ public final class Demo implements Callable<Integer> {
     Decision decision = answer.decision();
     if (decision == Decision.ASK && !canAsk()) {
       throw new ParameterException(
-          spec.commandLine(), "there is no terminal to ask on: say --approve or --reject");
+          spec.commandLine(), "There is no terminal to prompt on. Pass --approve or --reject.");
     }
     Stage stage = new Stage();
     Place place = Place.fresh();
@@ -65,7 +72,7 @@ public final class Demo implements Callable<Integer> {
 
   private int play(Stage stage, Place place, Cast cast, Decision decision) throws Trouble {
     try {
-      stage.chapter("Everything starts");
+      stage.chapter("Starting the sandbox and the server");
       stage.note("folder " + place.folder());
       if (keep) {
         cast.keepFolder();
@@ -78,7 +85,7 @@ public final class Demo implements Callable<Integer> {
       return verdict(stage, faults, cast);
     } catch (Trouble trouble) {
       cast.keepFolder();
-      stage.bad("The demo stops here; its folder is kept: " + place.folder());
+      stage.bad("The demo failed. Its directory is kept: " + place.folder());
       throw trouble;
     }
   }
@@ -88,7 +95,8 @@ public final class Demo implements Callable<Integer> {
     if (faults.isEmpty()) {
       stage.good("Every effect happened exactly once, although the server was killed twice.");
       stage.good(
-          "No settled task was started again; the call in flight was unknown, then probed, then settled.");
+          "No completed task was started again. The call in flight became unknown, was probed, and"
+              + " was then settled.");
       return 0;
     }
     cast.keepFolder();
@@ -96,7 +104,7 @@ public final class Demo implements Callable<Integer> {
     return 1;
   }
 
-  /** The launcher knows whether there is a person at both ends. */
+  /** The launcher sets this property if both standard input and standard output are a terminal. */
   private static boolean canAsk() {
     return Boolean.getBoolean("signalbox.asks");
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Shows a run's history as it happens, through the server's restarts, and keeps it. */
+/** Prints and records a run's history as it happens, across server restarts. */
 final class Follower {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -53,7 +53,7 @@ final class Follower {
     return List.copyOf(seen);
   }
 
-  /** Waits for the first event of its kind; an end of the run that comes before it is a trouble. */
+  /** Waits for the first matching event. Fails if the run ends or the timeout expires first. */
   synchronized HistoryEvent await(String what, Predicate<HistoryEvent> wanted, Duration patience)
       throws Trouble {
     long until = System.nanoTime() + patience.toNanos();
@@ -68,13 +68,14 @@ final class Follower {
       long left = (until - System.nanoTime()) / 1_000_000;
       if (left <= 0 || seen.stream().anyMatch(HistoryEvent::ends)) {
         throw Trouble.here(
-            "waited for " + what + ", which did not come", "the run's history above says why");
+            "The demo waited in vain for " + what + ".",
+            "See the run's history above for the cause.");
       }
       try {
         wait(left);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw Trouble.here("interrupted", "start the demo again");
+        throw Trouble.here("interrupted", "Start the demo again.");
       }
     }
   }

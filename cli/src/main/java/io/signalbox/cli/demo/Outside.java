@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The sandbox of GitHub, Jira and Slack, a process of its own. */
+/** Controls the separate process that simulates GitHub, Jira and Slack. */
 final class Outside {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);
@@ -46,11 +46,11 @@ final class Outside {
                 home.resolve("examples/compliance").toString()));
     URI url = URI.create(child.await("sandbox ready ", PATIENCE));
     stage.good(
-        "sandbox of GitHub, Jira and Slack at "
+        "The sandbox for GitHub, Jira and Slack is at "
             + url
             + " (process "
             + child.pid()
-            + "): nothing leaves this machine");
+            + "). Calls to these services stay on this machine.");
     return new Outside(child, url);
   }
 
@@ -58,7 +58,7 @@ final class Outside {
     return url;
   }
 
-  /** The next answer of this operation is kept back after its effect is stored. */
+  /** Withholds the next response of this operation after its side effect has been stored. */
   void hold(String service, String operation) throws Trouble {
     controls.post(
         "/_sandbox/delay",
@@ -72,18 +72,19 @@ final class Outside {
     long until = System.nanoTime() + patience.toNanos();
     while (controls.get("/_sandbox/held").path("items").isEmpty()) {
       if (System.nanoTime() > until) {
-        throw Trouble.here("the call to Jira never came", "the run's history above says why");
+        throw Trouble.here(
+            "The call to Jira never arrived.", "See the run's history above for the cause.");
       }
       Pause.of(LOOK);
     }
   }
 
-  /** The answer that is kept back is lost for good. */
+  /** Discards the withheld response. */
   void drop() throws Trouble {
     controls.post("/_sandbox/release", Json.object().put("drop", true));
   }
 
-  /** All that was received, in order. */
+  /** Returns all requests that the sandbox received, in order. */
   JsonNode received() throws Trouble {
     return controls.get("/_sandbox/received").path("items");
   }

@@ -9,18 +9,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The demo's own fresh folder: the server's data, the sandbox's journal, and what both said. */
+/**
+ * The demo's temporary directory. It holds the server's data, the sandbox's journal and the output
+ * of both processes.
+ */
 record Place(Path folder) {
   static Place fresh() throws Trouble {
     try {
       Path folder = Files.createTempDirectory("signalbox-demo-");
-      // the embedded database may run as another user, who must get through
+      // The embedded database may run as another user, who must be able to traverse the directory.
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
       return new Place(folder);
     } catch (IOException e) {
       throw Trouble.here(
-          "cannot make a folder for the demo: " + e.getMessage(),
-          "set JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR to a folder that can be written");
+          "Cannot create a directory for the demo: " + e.getMessage(),
+          "Set JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR to a writable directory.");
     }
   }
 
@@ -40,11 +43,12 @@ record Place(Path folder) {
     try {
       return Files.readString(data().resolve("admin.key")).strip();
     } catch (IOException e) {
-      throw Trouble.here("the server left no admin key: " + e.getMessage(), "see " + folder);
+      throw Trouble.here(
+          "The server's admin key cannot be read: " + e.getMessage(), "see " + folder);
     }
   }
 
-  /** Ends a database that a killed server left behind: it is the one in this folder. */
+  /** Stops the database in this directory if a killed server left it running. */
   void endDatabase() {
     for (Path file : found("postmaster.pid")) {
       try {
@@ -68,7 +72,7 @@ record Place(Path folder) {
         Files.deleteIfExists(path);
       }
     } catch (IOException e) {
-      System.err.println("signalbox: " + folder + " is left over: " + e.getMessage());
+      System.err.println("signalbox: " + folder + " could not be deleted: " + e.getMessage());
     }
   }
 
@@ -76,7 +80,7 @@ record Place(Path folder) {
     try (Stream<Path> all = Files.walk(folder, 5)) {
       return all.filter(path -> path.endsWith(name)).toList();
     } catch (IOException | java.io.UncheckedIOException closed) {
-      return List.of(); // another user's folder: its owner ends with it
+      return List.of(); // The directory belongs to another user, so no pid file in it can be read.
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What is shown once the run is over. */
+/** Prints the summary after the demo's run has ended. */
 final class Report {
   private static final Set<String> SHOWN =
       Set.of(
@@ -54,10 +54,12 @@ final class Report {
     table.print(stage.out());
     stage
         .out()
-        .println(Ink.DIM.on("(tasks started and completed are left out here; all of it is above)"));
+        .println(
+            Ink.DIM.on(
+                "(Task start and completion events are omitted here. The full history is above.)"));
   }
 
-  /** One line for each thing that was done at the outside, with how often it was asked for. */
+  /** Prints one row for each sandbox operation, with the number of requests and side effects. */
   void received(JsonNode received) {
     Map<String, List<JsonNode>> byOperation = new LinkedHashMap<>();
     for (JsonNode one : received) {
@@ -103,7 +105,7 @@ final class Report {
     };
   }
 
-  /** Every call that was not simply sent and answered. */
+  /** Prints every call that was retried, probed or had an unknown outcome. */
   void repeated(List<HistoryEvent> history) {
     int shown = 0;
     for (HistoryEvent event : history) {
@@ -126,17 +128,18 @@ final class Report {
 
   void pretended(Outside outside, String model) {
     stage.note(
-        "GitHub, Jira and Slack were a sandbox at "
+        "GitHub, Jira and Slack were simulated by a sandbox at "
             + outside.url()
-            + "; the pull request is made up.");
+            + ". The pull request is fictional.");
     stage.note(
         model.startsWith("scripted/")
-            ? "The agent's words were written beforehand ("
+            ? "The agent's responses were scripted ("
                 + model
-                + "): no model was asked. Set OPENAI_API_KEY for a real one."
-            : "The agent's words came from " + model + ".");
+                + "), so no model was called. Set OPENAI_API_KEY to use a real model."
+            : "The agent's responses came from " + model + ".");
     stage.note(
-        "The decision was taken with the key of user:carol, role compliance-officer, made for this demo.");
+        "The decision was submitted with an API key created for this demo (user:carol, role"
+            + " compliance-officer).");
     stage.note("The policy scan, the database query, the journal and the two SIGKILLs were real.");
   }
 }

@@ -15,7 +15,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The gateway under test: started, killed, and started again on the same data and port. */
+/**
+ * The demo's server process, which can be killed and restarted with the same data directory and
+ * port.
+ */
 final class Server {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -60,7 +63,7 @@ final class Server {
     stage.good(
         String.format(
             Locale.ROOT,
-            "server ready at %s after %.1f s (process %d)",
+            "The server is ready at %s after %.1f s (process %d).",
             url(),
             seconds,
             started.pid()));
@@ -70,7 +73,7 @@ final class Server {
     child.ifPresent(
         it -> {
           it.kill();
-          stage.blow("SIGKILL to the server (process " + it.pid() + ")");
+          stage.blow("Sent SIGKILL to the server (process " + it.pid() + ").");
         });
     child = Optional.empty();
   }
@@ -89,7 +92,8 @@ final class Server {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {
-      throw Trouble.here("no free port: " + e.getMessage(), "give one with --port");
+      throw Trouble.here(
+          "No free port was found: " + e.getMessage(), "Specify a port with --port.");
     }
   }
 }

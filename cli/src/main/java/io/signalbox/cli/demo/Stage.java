@@ -5,7 +5,10 @@ import io.signalbox.cli.HistoryLine;
 import io.signalbox.cli.Ink;
 import java.io.PrintStream;
 
-/** Where the demo tells its story; lines never mix. */
+/**
+ * Prints the demo's output. Methods are synchronized so that lines from different threads do not
+ * interleave.
+ */
 final class Stage {
   private final PrintStream out = System.out;
   private int chapter;

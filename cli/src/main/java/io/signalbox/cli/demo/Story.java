@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The demo's chapters, in order. */
+/** Executes the steps of the demo in order. */
 final class Story {
   private static final String SECRET = "it-is-no-secret-in-the-sandbox";
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -29,23 +29,23 @@ final class Story {
     this.place = place;
   }
 
-  /** Tells it all; what was not as it must be is returned. */
+  /** Runs the scenario and returns the violations that the final checks found. */
   List<String> tell(Decision wanted) throws Trouble {
-    stage.chapter("What is deployed");
+    stage.chapter("Deploying the definitions");
     try (Gateway admin = server.open(place.adminKey())) {
       String model = definitions.deploy(admin);
       stage.good(
-          "workflow compliance/pull-request-review, agent reviewer ("
+          "Deployed workflow compliance/pull-request-review, agent reviewer ("
               + model
-              + "), tool internal.repository-info");
+              + ") and tool internal.repository-info.");
       String carol = key(admin);
-      stage.good("a key for user:carol, role compliance-officer");
+      stage.good("Created an API key for user:carol with the role compliance-officer.");
       stage.note(
-          "console "
+          "The console is at "
               + server.url()
               + " (sign in with the key in "
               + place.data().resolve("admin.key")
-              + ")");
+              + ").");
 
       stage.chapter("GitHub delivers a signed webhook: a pull request was opened");
       String run = deliver(admin);
@@ -53,7 +53,7 @@ final class Story {
       killDuringCall(follower);
       String approval = killWhileWaiting(admin, follower);
       Decision decision = decide(approval, carol, wanted);
-      follower.await("the run's end", HistoryEvent::ends, LONG);
+      follower.await("the end of the run", HistoryEvent::ends, LONG);
 
       return conclude(admin, run, follower.all(), decision, model);
     }
@@ -69,13 +69,13 @@ final class Story {
     outside.hold("jira", "create-issue");
     Delivery delivery = Delivery.of(definitions.payload(), SECRET);
     delivery.send(server.url());
-    stage.good("delivery " + delivery.id() + " accepted");
+    stage.good("Delivery " + delivery.id() + " was accepted.");
     JsonNode second = delivery.send(server.url());
     stage.good(
-        "the same delivery once more: "
+        "The same delivery was sent again and "
             + (second.path("fresh").asBoolean()
-                ? "taken for a new one"
-                : "known already, acts once"));
+                ? "was treated as new."
+                : "was recognized as a duplicate."));
     long until = System.nanoTime() + LONG.toNanos();
     while (System.nanoTime() < until) {
       JsonNode runs =
@@ -83,12 +83,12 @@ final class Story {
               .get("/v1/runs?workflow=pull-request-review&label=event%3D" + delivery.id())
               .path("items");
       if (!runs.isEmpty()) {
-        stage.good("run " + runs.get(0).path("id").asText());
+        stage.good("Started run " + runs.get(0).path("id").asText());
         return runs.get(0).path("id").asText();
       }
       Pause.of(Duration.ofMillis(100));
     }
-    throw Trouble.here("the delivery started no run", "see the server's log");
+    throw Trouble.here("The webhook delivery did not start a run.", "See the server log.");
   }
 
   private void killDuringCall(Follower follower) throws Trouble {
@@ -97,13 +97,13 @@ final class Story {
         "the call to Jira",
         event -> event.type().equals("tool.called") && event.task().endsWith("/createIssue"),
         LONG);
-    stage.chapter("Jira has made the ticket, its answer is still under way: the server is killed");
+    stage.chapter("Jira has created the ticket but has not responded yet: the server is killed");
     server.kill();
     outside.drop();
     server.start();
     stage.note(
-        "The call is unknown now. Jira is asked whether our marker is there, before anything is"
-            + " sent again.");
+        "The outcome of the call is now unknown. Before sending it again, Signalbox searches Jira"
+            + " for the call's marker.");
     follower.await(
         "the probe",
         event ->
@@ -121,7 +121,7 @@ final class Story {
     server.start();
     JsonNode still = admin.get("/v1/approvals/" + approval);
     stage.good(
-        "approval "
+        "Approval "
             + approval
             + " is still "
             + still.path("status").asText()
@@ -148,16 +148,16 @@ final class Story {
     stage.chapter("The run's history");
     report.history(history);
     JsonNode received = outside.received();
-    stage.chapter("What the outside received");
+    stage.chapter("Requests that the sandbox received");
     report.received(received);
-    stage.chapter("What was repeated or probed");
+    stage.chapter("Calls that were retried or probed");
     report.repeated(history);
-    stage.chapter("What was real and what was not");
+    stage.chapter("Real and simulated parts");
     report.pretended(outside, model);
     List<String> faults = new ArrayList<>();
     String status = admin.get("/v1/runs/" + run).path("status").asText();
     if (!status.equals("completed")) {
-      faults.add("the run is " + status + " and not completed");
+      faults.add("The run is " + status + " instead of completed.");
     }
     faults.addAll(Checks.effects(received, decision));
     faults.addAll(Checks.settledStaysSettled(history));

@@ -1,5 +1,6 @@
 /**
- * The demonstration: the compliance example from nothing to its end, with the server killed twice.
+ * The demo, which runs the compliance example from start to end and kills the server twice along
+ * the way.
  */
 @NullMarked
 package io.signalbox.cli.demo;

@@ -19,9 +19,9 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 
 /**
- * Takes a node whose process has ended out of the cluster at once, and does not wait until the
- * others agree on its silence: PostgreSQL has lost its connection. Only the larger part of a
- * cluster does so. A node that stands still, or is cut off, is left to the split-brain resolver.
+ * Downs a node as soon as PostgreSQL shows that its connection is gone, without waiting for the
+ * cluster to agree that it is unreachable. Only the majority side of a cluster does this. Paused or
+ * partitioned nodes are left to the split-brain resolver.
  */
 public final class Deaths extends AbstractBehavior<Deaths.Event> {
   private static final Duration PACE = Duration.ofMillis(250);
@@ -31,7 +31,7 @@ public final class Deaths extends AbstractBehavior<Deaths.Event> {
   private final Set<String> declared = new HashSet<>();
   private boolean asking;
 
-  /** What it hears from itself. */
+  /** The messages that the actor sends to itself. */
   sealed interface Event {}
 
   private enum Look implements Event {
@@ -46,7 +46,7 @@ public final class Deaths extends AbstractBehavior<Deaths.Event> {
     this.cluster = Cluster.get(context.getSystem());
   }
 
-  /** Looks by itself, for as long as the node runs. */
+  /** Creates the detector, which polls for as long as the node runs. */
   public static Behavior<Event> create(Register register) {
     return Behaviors.setup(
         context ->
@@ -94,7 +94,8 @@ public final class Deaths extends AbstractBehavior<Deaths.Event> {
           try {
             return register.ended(silent);
           } catch (SQLException e) {
-            throw new CompletionException(e); // without the database nobody is declared dead
+            throw new CompletionException(
+                e); // No node is downed while the database is unavailable.
           }
         },
         task -> Thread.ofVirtual().name("deaths").start(task));
@@ -103,11 +104,15 @@ public final class Deaths extends AbstractBehavior<Deaths.Event> {
   private Behavior<Event> found(Found found) {
     asking = false;
     Map<String, Address> silent = silent();
-    silent.keySet().retainAll(found.ended()); // another may have come to the address meanwhile
+    silent
+        .keySet()
+        .retainAll(found.ended()); // A new incarnation may have taken the address in the meantime.
     silent.forEach(
         (incarnation, node) -> {
           if (declared.add(incarnation)) {
-            getContext().getLog().info("the process of {} has ended; others take over", node);
+            getContext()
+                .getLog()
+                .info("The process of node {} has ended. Other nodes take over its work.", node);
             cluster.manager().tell(new Down(node));
           }
         });

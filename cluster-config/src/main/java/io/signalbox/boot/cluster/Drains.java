@@ -11,14 +11,17 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
-/** Hears when this node is to leave, or has been given up; whoever runs the process ends it. */
+/**
+ * Signals when this node is asked to leave the cluster or has been downed. The owner of the process
+ * then stops it.
+ */
 public final class Drains {
   private Drains() {}
 
   /**
-   * Hears that the others go on without this node.
+   * Watches for this node being downed.
    *
-   * @param down completes when the others go on without this node, before anything is tidied up
+   * @param down completes when the cluster continues without this node, before any cleanup
    */
   public static void fear(ActorSystem<?> system, CompletableFuture<Done> down) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
@@ -36,9 +39,9 @@ public final class Drains {
   }
 
   /**
-   * Hears what other nodes ask of this one.
+   * Listens for drain requests from other nodes.
    *
-   * @param wanted completes when the node is to leave
+   * @param wanted completes when the node is asked to leave
    */
   public static void hear(ActorSystem<?> system, CompletableFuture<Done> wanted) {
     ActorRef<Drain> ear =
@@ -49,7 +52,9 @@ public final class Drains {
                         .onMessage(
                             Drain.class,
                             drain -> {
-                              context.getLog().info("{} drains this node", drain.by());
+                              context
+                                  .getLog()
+                                  .info("{} requested a drain of this node.", drain.by());
                               drain.replyTo().tell(Done.getInstance());
                               wanted.complete(Done.getInstance());
                               return Behaviors.same();

@@ -28,14 +28,14 @@ import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
 import org.apache.pekko.management.javadsl.PekkoManagement;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
-/** How a node finds the others, and joins them. */
+/** Configures how a node discovers and joins the other nodes. */
 public final class Formation {
   private Formation() {}
 
-  /** What the parts below must know beside what application.conf takes from the settings. */
+  /** Returns the Pekko settings that application.conf cannot derive from the cluster settings. */
   public static Config below(ClusterSettings settings) {
     Map<String, Object> set = new HashMap<>();
-    // in an upgrade shards go to new nodes at once, not from old to old
+    // During an upgrade, shards then move directly to new nodes instead of to other old ones.
     Build.version().ifPresent(version -> set.put("pekko.cluster.app-version", version));
     DiscoverySettings discovery = settings.discovery();
     set.put(
@@ -63,7 +63,9 @@ public final class Formation {
     return ConfigFactory.parseMap(set, "the cluster's settings");
   }
 
-  /** What a node's system is made with: its configuration and, if it has any, its certificates. */
+  /**
+   * Returns the setup of the node's actor system: its configuration and its certificates, if any.
+   */
   public static ActorSystemSetup setup(Config config, ClusterSettings settings) throws IOException {
     ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
     if (settings.tls().isEmpty()) {
@@ -87,7 +89,10 @@ public final class Formation {
     return Map.of("endpoints", endpoints);
   }
 
-  /** Who cannot name the path gets nothing but 404; the secret itself never travels. */
+  /**
+   * Derives the contact point's path from the secret. Other paths return 404, and the secret itself
+   * is never sent.
+   */
   private static String path(String secret) {
     try {
       byte[] digest =
@@ -99,7 +104,7 @@ public final class Formation {
     }
   }
 
-  /** Joins the others, or begins a cluster. */
+  /** Joins an existing cluster or forms a new one. */
   public static void begin(ActorSystem<?> system, ClusterSettings settings) {
     Cluster cluster = Cluster.get(system);
     if (!settings.seeds().isEmpty()) {
@@ -114,7 +119,10 @@ public final class Formation {
     }
   }
 
-  /** Addresses of all nodes of the cluster that this one has joined; empty before it has. */
+  /**
+   * Returns the addresses of all members of this node's cluster. The set is empty until the node
+   * has joined.
+   */
   public static Set<String> members(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     Set<String> all = new HashSet<>();

@@ -12,8 +12,8 @@ import org.apache.pekko.remote.artery.tcp.ssl.PeerSubjectVerifier;
 import scala.Option;
 
 /**
- * How nodes know each other: each shows a certificate of an authority that the other trusts, with a
- * name that the other's has too.
+ * Mutual TLS between nodes. Each node presents a certificate from an authority that the other
+ * trusts, and the two certificates must share a name.
  */
 public final class NodeTls implements SSLEngineProvider {
   private final LiveTls tls;
@@ -22,12 +22,12 @@ public final class NodeTls implements SSLEngineProvider {
     this.tls = tls;
   }
 
-  /** Reads the files. */
+  /** Loads the certificate files. */
   public static NodeTls of(TlsSettings settings) throws IOException {
     TlsFiles files =
         new TlsFiles(
             settings.certificate(), settings.key(), settings.authority(), Optional.empty());
-    // the caller logs why it was refused
+    // The caller logs the reason for a rejection.
     return new NodeTls(LiveTls.of(files, (_, _, _) -> {}, settings.reread()));
   }
 
@@ -63,8 +63,8 @@ public final class NodeTls implements SSLEngineProvider {
   }
 
   /**
-   * An authority may vouch for others than the nodes of this cluster. Addresses are not compared:
-   * they change, and one certificate serves all nodes.
+   * Checks the peer's name, because the authority may also issue certificates outside this cluster.
+   * Addresses are not compared, because they change and one certificate serves all nodes.
    */
   private Option<Throwable> stranger(SSLSession session) {
     return new PeerSubjectVerifier(tls.own()).verifyClientSession("", session);

@@ -17,32 +17,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes that work on a database, each entered there for as long as it lives, so that two
- * clusters never share one: a node begins its work only beside nodes that know it, or where there
- * are none. Where one cluster became two nevertheless, as cuts that overlap can bring about, the
- * one with the oldest node goes on.
+ * Registers each live node in the database so that two clusters never share one database. A node
+ * starts working only if no other node is working, or if a working node is in its cluster. If
+ * overlapping partitions nevertheless split a cluster in two, the part with the oldest node
+ * continues.
  */
 public final class Register implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Register.class);
   private static final Duration PACE = Duration.ofMillis(100);
   private static final Duration BEAT = Duration.ofSeconds(3);
-  // nodes that begin together hear of each other late where all of them start at once on busy
-  // machines
+  // Nodes that start together on busy machines can take a long time to discover each other.
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  // longer than a node that was given up keeps its entry while it stands still
+  // This is longer than a downed node that is paused keeps its entry.
   private static final Duration APART = Duration.ofSeconds(20);
 
   private static final String ENTER =
       "insert into cluster_node (address, incarnation) values (?, ?) returning id,"
           + " pg_advisory_lock(7420, id)";
-  // the lock ends with its connection; the entry of a node that stands still lapses after a while
+  // The lock ends with its connection. The entry of a paused node expires after a while.
   private static final String OTHERS =
       """
       select n.address, n.admitted, n.id < ? from cluster_node n
       where n.id <> ? and n.seen_at > now() - interval '15 s' and node_holds(n.id)
       order by n.id
       """;
-  // who has only just come back itself knows nothing: the database may have been away for all
+  // A node that has only just reconnected draws no conclusions, because the database may have been
+  // down for all nodes.
   private static final String ENDED =
       """
       select incarnation from cluster_node
@@ -59,21 +59,21 @@ public final class Register implements AutoCloseable {
   private volatile Entry entry;
   private volatile boolean closed;
 
-  /** Opens a connection that is this register's own. */
+  /** Opens a dedicated connection for the registry. */
   @FunctionalInterface
   public interface Way {
     Connection open() throws SQLException;
   }
 
   /**
-   * Who enters.
+   * The node to register.
    *
-   * @param address where the others reach it
-   * @param incarnation what tells it from one that was there before
+   * @param address the address at which other nodes reach it
+   * @param incarnation distinguishes it from an earlier node at the same address
    */
   public record Node(String address, String incarnation) {}
 
-  /** Another node that lives. */
+  /** Another live node. */
   record Other(String address, boolean admitted, boolean older) {}
 
   private record Entry(Connection connection, int id) {}
@@ -85,12 +85,12 @@ public final class Register implements AutoCloseable {
   }
 
   /**
-   * Enters a node and returns once it may work.
+   * Registers a node and returns once it may work.
    *
-   * @param members addresses of all that are in one cluster with it, itself among them; empty as
-   *     long as it has not joined
-   * @param apart what to do once another cluster has the better right to the database
-   * @throws IOException where another cluster works on the database
+   * @param members the addresses of all members of its cluster, including itself; empty until it
+   *     has joined
+   * @param apart runs when another cluster takes precedence on the database
+   * @throws IOException if another cluster is using the database
    */
   public static Register enter(Way way, Node node, Supplier<Set<String>> members, Runnable apart)
       throws IOException {
@@ -111,7 +111,7 @@ public final class Register implements AutoCloseable {
       Thread.ofVirtual().name("register").start(() -> register.stay(members, apart, patience));
       return register;
     } catch (SQLException e) {
-      throw new IOException("this node cannot be entered in the database: " + e.getMessage(), e);
+      throw new IOException("Could not register this node in the database: " + e.getMessage(), e);
     }
   }
 
@@ -142,31 +142,38 @@ public final class Register implements AutoCloseable {
       }
       if (joined != 0 && System.nanoTime() - joined > PATIENCE.toNanos()) {
         throw new IOException(
-            "another cluster works on this database: "
+            "Another cluster works on this database: "
                 + String.join(", ", strangers)
-                + "; have this node join it (signalbox.cluster), or give it a database of its own");
+                + ". Let this node join it (signalbox.cluster), or give the node its own"
+                + " database.");
       }
       Pause.of(PACE);
     }
     seen();
   }
 
-  /** Who keeps this node from working: nobody, where one that works already knows it. */
+  /**
+   * Returns the nodes that prevent this node from working. There are none if a working node is
+   * already in its cluster.
+   */
   static List<String> strangers(List<Other> others, Set<String> members) {
     if (others.stream().anyMatch(it -> it.admitted() && members.contains(it.address()))) {
       return List.of();
     }
     return others.stream()
         .filter(it -> !members.contains(it.address()))
-        .filter(it -> it.admitted() || it.older()) // of two that come at once the older begins
+        .filter(
+            it ->
+                it.admitted()
+                    || it.older()) // If two nodes start at once, the older one goes first.
         .map(Other::address)
         .toList();
   }
 
   /**
-   * Whether the oldest node that works is in another cluster.
+   * Returns whether the oldest working node is in another cluster.
    *
-   * @param others the oldest first
+   * @param others the other nodes, oldest first
    */
   static boolean isApart(List<Other> others, Set<String> members) {
     return !members.isEmpty()
@@ -192,10 +199,10 @@ public final class Register implements AutoCloseable {
   }
 
   /**
-   * Those of these nodes whose connection to the database has ended, as it does at once with the
-   * process and not while one merely stands still.
+   * Returns the nodes whose database connection has ended. That happens immediately when a process
+   * ends, but not when it is only paused.
    *
-   * @param nodes their incarnations
+   * @param nodes the incarnations to check
    */
   Set<String> ended(Set<String> nodes) throws SQLException {
     Connection connection = entry.connection();
@@ -218,7 +225,7 @@ public final class Register implements AutoCloseable {
     }
   }
 
-  /** Stays entered; after the database was away, anew. */
+  /** Keeps the entry alive, and registers again after a database outage. */
   private void stay(Supplier<Set<String>> members, Runnable apart, Duration patience) {
     long together = System.nanoTime();
     while (!closed) {
@@ -232,12 +239,13 @@ public final class Register implements AutoCloseable {
         if (!isApart(others(), members.get())) {
           together = System.nanoTime();
         } else if (System.nanoTime() - together > patience.toNanos()) {
-          log.error("another cluster with an older node works on this database: this node ends");
+          log.error(
+              "Another cluster with an older node works on this database, so this node stops.");
           apart.run();
           return;
         }
       } catch (IOException | SQLException e) {
-        log.debug("not entered just now", e);
+        log.debug("Could not refresh this node's registration.", e);
         together = System.nanoTime();
       }
     }
@@ -249,7 +257,7 @@ public final class Register implements AutoCloseable {
     try {
       entry.connection().close();
     } catch (SQLException e) {
-      log.debug("the entry ends with its connection", e);
+      log.debug("Could not close the connection that holds this node's registration.", e);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** How nodes become one cluster and stay one. */
+/** Cluster formation, membership and shutdown signals. */
 @NullMarked
 package io.signalbox.boot.cluster;
 

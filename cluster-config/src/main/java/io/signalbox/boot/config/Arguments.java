@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The command line. With several nodes on one machine the ports given are those of the first node,
- * and node I takes the I-1st port after them.
+ * The server's command line. With several nodes on one machine, the given ports are those of the
+ * first node, and node I adds I-1 to them.
  *
- * @param node which of the local nodes this is, from 1
+ * @param node the index of this local node, starting at 1
  */
 public record Arguments(
     Optional<Path> config,
@@ -26,21 +26,20 @@ public record Arguments(
     Optional<Integer> clusterPort,
     boolean foreground) {
   public static final String USAGE =
-      """
-      options:
-        --port N           HTTP port (default 8080; 0 takes a free one)
-        --host NAME        interface to listen on (default 127.0.0.1)
-        --data DIR         folder for database, logs and admin key (default data)
-        --db-url URL       a PostgreSQL of your own instead of the embedded one
-        --config FILE      settings in HOCON
-        --nodes N          how many nodes there are on this machine (default 1)
-        --node-index I     which of them this is (default 1)
-        --cluster-port N   port between nodes of the first one (default: HTTP port + 10000)
-        --foreground       also log to standard error""";
+      "options:\n"
+          + "  --port N           HTTP port (default 8080; 0 picks a free port)\n"
+          + "  --host NAME        interface to listen on (default 127.0.0.1)\n"
+          + "  --data DIR         folder for the database, logs and admin key (default data)\n"
+          + "  --db-url URL       external PostgreSQL database to use instead of the embedded one\n"
+          + "  --config FILE      configuration file in HOCON\n"
+          + "  --nodes N          number of nodes on this machine (default 1)\n"
+          + "  --node-index I     index of this node (default 1)\n"
+          + "  --cluster-port N   cluster port of the first node (default: HTTP port + 10000)\n"
+          + "  --foreground       also log to standard error";
 
   private static final int DEFAULT_PORT = 8080;
 
-  /** Reads a command line; every fault at once. */
+  /** Parses a command line and reports all errors at once. */
   public static Arguments parse(List<String> words) throws ConfigurationFault {
     Map<String, String> values = new HashMap<>();
     List<String> faults = new ArrayList<>();
@@ -89,9 +88,9 @@ public record Arguments(
   }
 
   /**
-   * What the command line sets, above every file and the environment.
+   * Returns the settings from the command line, which override all files and the environment.
    *
-   * @param connectors the port for connectors of the first node
+   * @param connectors the connector port of the first node
    */
   Config settings(int configuredPort, int connectors) {
     Map<String, Object> set = new HashMap<>();

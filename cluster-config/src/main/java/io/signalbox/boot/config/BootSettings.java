@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of the process itself.
+ * The settings of the server process.
  *
- * @param adminKey absent: one is made and kept in the data folder
+ * @param adminKey if absent, a key is generated and saved in the data folder
  */
 public record BootSettings(
     Path data,
@@ -46,6 +46,6 @@ public record BootSettings(
 
   @Override
   public String toString() {
-    return "BootSettings[data=" + data + "]"; // never a key
+    return "BootSettings[data=" + data + "]"; // The key must never be printed.
   }
 }

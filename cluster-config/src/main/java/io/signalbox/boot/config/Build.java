@@ -2,11 +2,11 @@ package io.signalbox.boot.config;
 
 import java.util.Optional;
 
-/** What this program was built as. */
+/** Information about this build. */
 public final class Build {
   private Build() {}
 
-  /** Its version, as its archives have it; none where it runs from classes. */
+  /** Returns the version from the JAR manifest, or nothing when running from class files. */
   public static Optional<String> version() {
     return Optional.ofNullable(Build.class.getPackage().getImplementationVersion());
   }

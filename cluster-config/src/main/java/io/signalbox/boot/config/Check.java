@@ -2,7 +2,7 @@ package io.signalbox.boot.config;
 
 import com.typesafe.config.ConfigException;
 
-/** A setting that is out of bounds, told with its path. */
+/** Reports an invalid setting together with its path. */
 final class Check {
   private Check() {}
 

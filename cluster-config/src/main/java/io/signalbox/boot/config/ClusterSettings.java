@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * This node's place in the cluster, from {@code signalbox.cluster}.
+ * This node's cluster settings, from {@code signalbox.cluster}.
  *
- * @param seeds {@code HOST:PORT} of the nodes to join by; empty where others are found by discovery
- * @param namespace of the pods and the lease; absent: the one this node is in
- * @param tls absent: nodes talk in the clear
+ * @param seeds the {@code HOST:PORT} of each seed node; empty if discovery is used
+ * @param namespace the namespace of the pods and the lease; this node's own if absent
+ * @param tls if absent, traffic between nodes is not encrypted
  */
 public record ClusterSettings(
     String host,
@@ -68,12 +68,12 @@ public record ClusterSettings(
         TlsSettings.from(config.getConfig("tls")));
   }
 
-  /** A node that is alone, with all roles. */
+  /** Returns the settings of a single node with all roles. */
   public static ClusterSettings alone(String host, int port) {
     return seeded(host, port, List.of());
   }
 
-  /** A node with all roles that joins by these. */
+  /** Returns the settings of a node with all roles that joins through these seed nodes. */
   public static ClusterSettings seeded(String host, int port, List<String> seeds) {
     return new ClusterSettings(
         host, port, seeds, ROLES, DiscoverySettings.NONE, Optional.empty(), Optional.empty());

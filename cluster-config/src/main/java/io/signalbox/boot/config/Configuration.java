@@ -14,26 +14,26 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Everything that was set, the strongest first: command line, system properties, environment, the
- * file given, and what is built in.
+ * Loads the configuration. In order of precedence, the sources are the command line, system
+ * properties, the environment, the configuration file and the built-in defaults.
  */
 public final class Configuration {
   private static final int CONNECTORS = 7443;
 
   private Configuration() {}
 
-  /** Whatever reads settings; it fails with the first fault it meets. */
+  /** Reads settings and fails on the first invalid one. */
   public interface Reader {
     void read(Config config) throws ConfigurationFault;
   }
 
-  /** Puts it all together; fails naming each unknown key under {@code signalbox}. */
+  /** Merges all sources. Fails with a list of all unknown keys under {@code signalbox}. */
   public static Config load(Arguments arguments, Map<String, String> environment)
       throws ConfigurationFault {
     return load(arguments, environment, _ -> {});
   }
 
-  /** The same, and fails naming also each setting that its reader does not take. */
+  /** Merges all sources, and also reports every setting that the validator rejects. */
   public static Config load(Arguments arguments, Map<String, String> environment, Reader reader)
       throws ConfigurationFault {
     Config given =
@@ -48,11 +48,11 @@ public final class Configuration {
   }
 
   /**
-   * The same for another program.
+   * Loads the configuration of another program.
    *
-   * @param commandLine what it sets, given all that was set otherwise
-   * @param builtIn stronger than the defaults of the rooms
-   * @param reader names each setting that it does not take
+   * @param commandLine computes the command line's settings from all other settings
+   * @param builtIn overrides the defaults of the modules
+   * @param reader reports each invalid setting
    */
   public static Config load(
       Optional<Path> file,
@@ -144,11 +144,11 @@ public final class Configuration {
     try {
       return given.hasPath(path) ? given.getInt(path) : otherwise;
     } catch (ConfigException.WrongType e) {
-      return otherwise; // told with all other faults
+      return otherwise; // The error is reported later, together with all others.
     }
   }
 
-  /** Somebody who sets the admin key has set up credentials. */
+  /** Setting the admin key counts as having configured credentials. */
   private static Config credentialled(Config whole) {
     return whole.resolve().getString("signalbox.admin-key").isBlank()
         ? whole
@@ -156,7 +156,10 @@ public final class Configuration {
             "signalbox.http.credentials", ConfigValueFactory.fromAnyRef("configured"));
   }
 
-  /** A node has its machine's address where that is wanted, and binds to the name it has. */
+  /**
+   * Resolves the cluster host {@code auto} to the machine's address, and binds to the cluster host
+   * by default.
+   */
   private static Config bound(Config whole) throws ConfigurationFault {
     Config resolved = whole.resolve();
     String host = resolved.getString("signalbox.cluster.host");

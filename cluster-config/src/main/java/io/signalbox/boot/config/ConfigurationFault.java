@@ -2,7 +2,10 @@ package io.signalbox.boot.config;
 
 import java.util.List;
 
-/** The configuration is wrong; tells every fault at once, each with its place and what to do. */
+/**
+ * Thrown when the configuration is invalid. The message lists every error with its location and
+ * remedy.
+ */
 public final class ConfigurationFault extends Exception {
   private static final long serialVersionUID = 1L;
 

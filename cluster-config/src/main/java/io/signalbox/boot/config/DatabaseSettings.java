@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How to reach the database, from {@code signalbox.database}.
+ * The database connection settings, from {@code signalbox.database}.
  *
  * @param url empty for the embedded database
  */
@@ -41,6 +41,6 @@ public record DatabaseSettings(
 
   @Override
   public String toString() {
-    return "DatabaseSettings[poolSize=" + poolSize + "]"; // never a password
+    return "DatabaseSettings[poolSize=" + poolSize + "]"; // The password must never be printed.
   }
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How nodes find each other, from {@code signalbox.cluster.discovery}.
+ * The node discovery settings, from {@code signalbox.cluster.discovery}.
  *
- * @param secret known to all nodes and to nobody else, or empty
- * @param contacts {@code HOST:PORT} of each node's contact point, for {@code static}
+ * @param secret a secret shared only by the nodes, or empty
+ * @param contacts the {@code HOST:PORT} of each node's contact point, for {@code static}
  */
 public record DiscoverySettings(Method method, String secret, List<String> contacts) {
-  /** Whom to ask for the other nodes. */
+  /** The source of the other nodes' addresses. */
   public enum Method {
     NONE,
     KUBERNETES,
@@ -49,6 +49,6 @@ public record DiscoverySettings(Method method, String secret, List<String> conta
 
   @Override
   public String toString() {
-    return "DiscoverySettings[method=" + method + "]"; // never the secret
+    return "DiscoverySettings[method=" + method + "]"; // The secret must never be printed.
   }
 }

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Turns {@code SIGNALBOX_DATABASE_POOL_SIZE} into {@code signalbox.database.pool-size}. */
+/**
+ * Maps environment variables such as {@code SIGNALBOX_DATABASE_POOL_SIZE} to settings such as
+ * {@code signalbox.database.pool-size}.
+ */
 final class EnvironmentKeys {
   private static final Pattern APART = Pattern.compile("[.-]");
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");

@@ -14,17 +14,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds every wrong setting and not just the first: a fault belongs to the setting without which it
- * is gone. That one is set aside, and the rest is tried again.
+ * Finds all invalid settings instead of only the first. An error is attributed to the setting whose
+ * removal makes it disappear. That setting is removed and the rest is validated again.
  */
 final class Faults {
-  /** A setting that was given. */
+  /** A setting that the user supplied. */
   private record Given(String path, ConfigValue value) {}
 
   private final Function<Config, Optional<String>> first;
 
   /**
-   * @param first the first fault of what was given, read with all that is built in
+   * Creates a collector.
+   *
+   * @param first returns the first error of a configuration after the defaults are applied
    */
   Faults(Function<Config, Optional<String>> first) {
     this.first = first;
@@ -38,7 +40,13 @@ final class Faults {
     while (fault.isPresent()) {
       String told = fault.get();
       Optional<Given> culprit = culprit(left, told);
-      if (aside.stream().noneMatch(it -> names(told, it))) { // else it is missed, and told already
+      if (aside.stream()
+          .noneMatch(
+              it ->
+                  names(
+                      told,
+                      it))) { // Otherwise the error is about a removed setting, which has already
+                              // been reported.
         faults.add(culprit.map(it -> placed(it, told)).orElse(told));
       }
       if (culprit.isEmpty()) {
@@ -54,8 +62,8 @@ final class Faults {
   private Optional<Given> culprit(Config left, String fault) {
     List<Given> suspects = new ArrayList<>();
     leaves(left.root(), "", suspects);
-    // without one that is right something else may be wrong: whom the fault names comes first, and
-    // who is then missed is not to blame
+    // Removing a valid setting can cause a different error. Settings that the error mentions are
+    // therefore tried first, and a setting that is then reported as missing is not the cause.
     return Stream.concat(suspects.stream().filter(it -> names(fault, it.path())), suspects.stream())
         .filter(it -> isToBlame(it, left, fault))
         .findFirst();
@@ -69,7 +77,7 @@ final class Faults {
         .orElse(true);
   }
 
-  /** Whether it speaks of this setting or of something in it. */
+  /** Returns whether the error mentions this setting or a key below it. */
   private static boolean names(String fault, String path) {
     return Pattern.compile(Pattern.quote(path) + "(?![\\w-])").matcher(fault).find();
   }
@@ -85,7 +93,7 @@ final class Faults {
     }
   }
 
-  /** What refers to other settings or to the environment counts as one. */
+  /** An object with unresolved substitutions counts as a single setting. */
   private static boolean isGroup(ConfigObject object) {
     try {
       return !object.isEmpty();

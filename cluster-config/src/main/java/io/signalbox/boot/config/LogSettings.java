@@ -3,7 +3,7 @@ package io.signalbox.boot.config;
 import com.typesafe.config.Config;
 import java.util.Set;
 
-/** How much is logged and kept, from {@code signalbox.log}. */
+/** The log level and log retention, from {@code signalbox.log}. */
 public record LogSettings(String level, long fileSize, int files) {
   private static final Set<String> LEVELS = Set.of("ERROR", "WARNING", "INFO", "DEBUG");
 

@@ -7,24 +7,24 @@ import java.net.NetworkInterface;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The address under which other nodes find this machine. */
+/** Determines the address at which other nodes reach this machine. */
 final class OwnAddress {
   private OwnAddress() {}
 
-  /** As the machine itself knows it. */
+  /** Determines the address from the machine's host name and network interfaces. */
   static String find() throws ConfigurationFault {
     try {
       return of(
           InetAddress.getLocalHost(),
           NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses));
     } catch (IOException e) {
-      throw fault("this machine does not know its own address: " + e.getMessage());
+      throw fault("Could not determine this machine's address: " + e.getMessage());
     }
   }
 
   /**
-   * The address of the machine's name. Many systems give that name a loopback address, where no
-   * other node would find it: then the one address that the machine has.
+   * Returns the address of the machine's host name. Many systems map that name to a loopback
+   * address, which other nodes cannot reach. In that case the machine's only other address is used.
    */
   static String of(InetAddress named, Stream<InetAddress> all) throws ConfigurationFault {
     if (!named.isLoopbackAddress()) {
@@ -37,10 +37,11 @@ final class OwnAddress {
             .toList();
     if (found.size() != 1) {
       throw fault(
-          "set this machine's address; 'auto' cannot choose, since its name stands for "
+          "'auto' cannot choose an address, because the host name resolves to "
               + named.getHostAddress()
-              + " and its interfaces have "
-              + (found.isEmpty() ? "no address of their own" : String.join(", ", found)));
+              + " and the interfaces have "
+              + (found.isEmpty() ? "no address of their own" : String.join(", ", found))
+              + ". Set this machine's address.");
     }
     return found.getFirst();
   }

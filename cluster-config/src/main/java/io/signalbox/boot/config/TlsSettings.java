@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The PEM files by which nodes know each other, from {@code signalbox.cluster.tls}. */
+/** The PEM files for mutual TLS between nodes, from {@code signalbox.cluster.tls}. */
 public record TlsSettings(Path certificate, Path key, Path authority, Duration reread) {
   public TlsSettings {
     readable("certificate", certificate);
@@ -19,7 +19,7 @@ public record TlsSettings(Path certificate, Path key, Path authority, Duration r
     Check.that(
         Files.isReadable(file) && !Files.isDirectory(file),
         "signalbox.cluster.tls." + name,
-        "'" + file + "' cannot be read; certificate, key and authority go together");
+        "'" + file + "' cannot be read; certificate, key and authority must all be set");
   }
 
   static Optional<TlsSettings> from(Config config) {

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds keys that no reference.conf documents. An object that the reference leaves empty is a map
+ * Finds keys that no reference.conf defines. An object that is empty in the reference is a map
  * whose keys the operator chooses.
  */
 final class UnknownKeys {
   private UnknownKeys() {}
 
-  /** What is wrong with each, by its path. */
+  /** Returns an error message for each unknown key, by path. */
   static Map<String, String> in(ConfigObject given, ConfigObject reference, String path) {
     Map<String, String> unknown = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> entry : given.entrySet()) {

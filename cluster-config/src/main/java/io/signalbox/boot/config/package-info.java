@@ -1,4 +1,4 @@
-/** What the gateway was told: files, environment and arguments, checked once. */
+/** Loads and validates the configuration from files, the environment and the command line. */
 @NullMarked
 package io.signalbox.boot.config;
 

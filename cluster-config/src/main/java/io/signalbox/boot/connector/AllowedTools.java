@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a connector is willing to do, whoever asks for it. */
+/** The tools that a connector may execute, regardless of what the gateway requests. */
 final class AllowedTools {
   private static final Set<String> KINDS = Set.of("http", "sql");
   private static final Pattern RULE =
@@ -46,14 +46,14 @@ final class AllowedTools {
     return new Rule(parts.group(1), !parts.group(2).isEmpty(), Optional.ofNullable(parts.group(3)));
   }
 
-  /** Why this is not done; empty if it is. */
+  /** Returns the reason why the call is not allowed, or nothing if it is allowed. */
   Optional<String> objection(Perform order) {
     if (order.kind() != CallKind.TOOL || order.tool().isEmpty()) {
-      return Optional.of("a connector carries out tools and nothing else");
+      return Optional.of("a connector executes only tool calls");
     }
     ToolDefinition tool = order.tool().get();
     if (!KINDS.contains(tool.kind())) {
-      return Optional.of("a connector carries out no tools of kind " + tool.kind());
+      return Optional.of("a connector executes no tools of kind " + tool.kind());
     }
     List<Rule> named = rules.stream().filter(it -> it.names(tool.name())).toList();
     if (named.isEmpty()) {
@@ -65,25 +65,26 @@ final class AllowedTools {
         ? Optional.of(
             "the definition of "
                 + tool.name()
-                + " is not the one it allows; it is "
+                + " is not the one it allows; the gateway sent "
                 + tool.name()
                 + "@sha256:"
                 + digest)
         : Optional.empty();
   }
 
-  /** Of all that decides what a call does; texts for people may change. */
+  /** Returns a digest of everything that determines what a call does. Descriptions are excluded. */
   static String digest(ToolDefinition tool) {
     ObjectNode effective = Json.object().put("kind", tool.kind()).put("risk", tool.risk().name());
     effective.set("parameters", tool.parameters());
     effective.set("config", tool.config());
     try {
-      // as maps, so that the order of fields does not count
+      // Convert to maps so that the order of fields does not matter.
       byte[] bytes =
           Json.MAPPER.writeValueAsBytes(Json.MAPPER.convertValue(effective, Object.class));
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (JsonProcessingException | NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256, and a tree can be written", e);
+      throw new IllegalStateException(
+          "Could not compute the SHA-256 digest of a tool definition.", e);
     }
   }
 }

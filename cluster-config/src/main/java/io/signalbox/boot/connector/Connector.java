@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the gateway and does what it asks for, until it is closed. There is always one connection
- * that takes calls, or a try to make one; those before it only end what they had begun.
+ * Connects to the gateway and executes its calls until closed. At any time there is one connection
+ * that accepts calls, or an attempt to open one. Older connections only finish the calls that they
+ * started.
  */
 final class Connector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
@@ -58,9 +59,9 @@ final class Connector implements AutoCloseable {
   }
 
   /**
-   * Ready to call.
+   * Creates a connector that is ready to connect.
    *
-   * @param connected hears of every connection that is made
+   * @param connected is called for every new connection
    */
   static Connector open(
       ConnectorSettings settings, HandsSettings hands, BiConsumer<ConnectorId, URI> connected)
@@ -71,28 +72,28 @@ final class Connector implements AutoCloseable {
             settings.tls(),
             (shown, _, why) ->
                 LOG.error(
-                    "does not trust {}, which shows itself as a gateway: {}",
+                    "The connector does not trust the gateway certificate {}: {}",
                     shown.getSubjectX500Principal(),
                     why));
     return new Connector(settings, tls, hands, allowed, connected);
   }
 
-  /** Keeps the connection until it is closed. */
+  /** Maintains the connection until the connector is closed. */
   void run() throws InterruptedException {
     toolbox.prepare();
     while (!stopping.isDone()) {
       Optional<Line> next = connect();
-      current.ifPresent(before -> before.leave("another connection takes its place"));
+      current.ifPresent(before -> before.leave("another connection replaces it"));
       current = next;
       if (next.isPresent()) {
         long since = System.nanoTime();
         String why = untilItLeaves(next.get());
-        LOG.info("makes a new connection: {}", why);
+        LOG.info("Opening a new connection: {}", why);
         boolean lasted = System.nanoTime() - since > settings.retryLongest().toNanos();
         if (lasted) {
           pause = settings.retryShortest();
         }
-        // a gateway that lets it in and turns it out again is not called without end
+        // Back off if the gateway accepts connections and immediately closes them.
         if (next.get().over().isDone() || (next.get().leaving().isDone() && !lasted)) {
           rest();
         }
@@ -104,20 +105,20 @@ final class Connector implements AutoCloseable {
     try {
       return line.leaving().get(jittered(settings.renew()).toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
-      return "the one before is old";
+      return "the current one is due for renewal";
     } catch (ExecutionException e) {
       return String.valueOf(e.getCause());
     }
   }
 
-  /** Tries until one answers; empty if it is stopped before. */
+  /** Retries until a gateway answers. Returns nothing if the connector is stopped first. */
   private Optional<Line> connect() throws InterruptedException {
     while (!stopping.isDone()) {
       for (URI gateway : settings.gateways()) {
         try {
           return Optional.of(connect(gateway));
         } catch (ExecutionException | TimeoutException e) {
-          LOG.warn("cannot connect to {}: {}", gateway, Troubles.tell(e));
+          LOG.warn("The connector cannot connect to {}: {}", gateway, Troubles.tell(e));
         }
       }
       rest();
@@ -125,12 +126,12 @@ final class Connector implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Longer each time, unless a connection has lasted meanwhile. */
+  /** Waits before the next attempt. The delay doubles until a connection stays up. */
   private void rest() throws InterruptedException {
     try {
       stopping.get(jittered(pause).toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException _) {
-      // again
+      // The delay has passed, so try again.
     }
     Duration longer = pause.multipliedBy(2);
     pause = longer.compareTo(settings.retryLongest()) < 0 ? longer : settings.retryLongest();
@@ -155,7 +156,8 @@ final class Connector implements AutoCloseable {
           new Frame.Hello(
               Build.version().orElse("development"), settings.tools(), settings.places());
       ConnectorId id = line.greet(socket, hello, PATIENCE);
-      LOG.info("connected to {} as {} of tenant {}", gateway, id.name(), id.tenant());
+      LOG.info(
+          "The connector is connected to {} as {} of tenant {}.", gateway, id.name(), id.tenant());
       connected.accept(id, gateway);
       return line;
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
@@ -164,13 +166,13 @@ final class Connector implements AutoCloseable {
     }
   }
 
-  /** Many connectors that lost their gateway together do not come back together. */
+  /** Adds jitter so that connectors that lost their gateway together do not reconnect together. */
   private static Duration jittered(Duration about) {
     return Duration.ofMillis(
         Math.round(about.toMillis() * ThreadLocalRandom.current().nextDouble(0.5, 1)));
   }
 
-  /** Takes no more calls, and ends when those under way have, or after a while. */
+  /** Stops accepting calls and waits a limited time for those in progress. */
   @Override
   public void close() {
     if (!stopping.complete(null)) {

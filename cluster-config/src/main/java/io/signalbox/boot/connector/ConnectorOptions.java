@@ -13,18 +13,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The connector's command line: what is most needed; everything else is in a file. */
+/**
+ * The connector's command line. It covers the most common settings, and the rest come from a file.
+ */
 record ConnectorOptions(Optional<Path> config, Config settings) {
   static final String USAGE =
-      """
-      usage: signalbox connector --gateway URL --certificate FILE --key FILE --authorities FILE --tools NAME,...
-        --gateway URL       wss://HOST:PORT of the gateway's door for connectors; of several, the first that answers
-        --certificate FILE  who this connector is, in PEM; its key: --key FILE
-        --authorities FILE  who vouches for the gateway
-        --tools NAME,...    what it carries out: NAME, NAME* or NAME@sha256:DIGEST
-        --proxy URL         http://HOST:PORT on the way out
-        --config FILE       settings in HOCON: hosts and networks that may be reached, credentials, ...\
-      """;
+      "usage: signalbox connector --gateway URL --certificate FILE --key FILE --authorities FILE"
+          + " --tools NAME,...\n"
+          + "  --gateway URL       wss://HOST:PORT of the gateway's connector endpoint; if"
+          + " repeated, the first that answers is used\n"
+          + "  --certificate FILE  this connector's certificate in PEM\n"
+          + "  --key FILE          the certificate's private key in PEM\n"
+          + "  --authorities FILE  the certificate authorities that are trusted for the gateway\n"
+          + "  --tools NAME,...    the tools that it may execute: NAME, NAME* or"
+          + " NAME@sha256:DIGEST\n"
+          + "  --proxy URL         an outbound proxy, as http://HOST:PORT\n"
+          + "  --config FILE       a configuration file in HOCON, for allowed hosts and networks,"
+          + " credentials and more";
 
   private static final Map<String, String> KEYS =
       Map.of(
@@ -72,7 +77,7 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
     return new ConnectorOptions(config, ConfigFactory.parseMap(set, "the command line"));
   }
 
-  /** These with all else that was set; every fault at once. */
+  /** Merges these options with all other configuration sources and reports all errors at once. */
   Config load(Map<String, String> environment) throws ConfigurationFault {
     return Configuration.load(
         config,
@@ -83,7 +88,7 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
         all -> {
           var _ = LogSettings.from(all.getConfig("signalbox.log"));
           var _ = HandsSettings.from(all, Optional.empty());
-          // last, since it ends the search where something is missing
+          // This comes last because a missing setting ends the search for further errors.
           Config own = all.getConfig("signalbox.connector");
           var _ = AllowedTools.of(own.getStringList("tools"));
           var _ = ConnectorSettings.from(own);

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a connector is told, from {@code signalbox.connector}; reference.conf says what each means.
+ * The connector's settings, from {@code signalbox.connector}. Each key is described in
+ * reference.conf.
  */
 record ConnectorSettings(
     List<URI> gateways,
@@ -29,8 +30,8 @@ record ConnectorSettings(
         retryShortest.isPositive() && retryShortest.compareTo(retryLongest) <= 0,
         "retry-shortest",
         "must be positive and at most retry-longest");
-    require(!gateways.isEmpty(), "gateways", "names no gateway to call; --gateway URL does");
-    require(!tools.isEmpty(), "tools", "allows no tool; --tools NAME,... does");
+    require(!gateways.isEmpty(), "gateways", "names no gateway; set one with --gateway URL");
+    require(!tools.isEmpty(), "tools", "allows no tool; allow some with --tools NAME,...");
   }
 
   static ConnectorSettings from(Config c) {

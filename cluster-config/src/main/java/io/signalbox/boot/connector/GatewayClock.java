@@ -6,9 +6,9 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * The gateway's time as far as it can be at most: leases end by it, so this side may be late for
- * one but never uses one that is over, whatever its own clock says. Counts on through a pause of
- * the process or of the whole machine.
+ * An upper bound on the gateway's current time, against which leases expire. The connector may
+ * therefore give up a lease early, but never uses an expired one, whatever its own clock says. The
+ * clock keeps counting while the process or machine is suspended.
  */
 final class GatewayClock implements InstantSource {
   private final LongSupplier nanos;
@@ -17,13 +17,16 @@ final class GatewayClock implements InstantSource {
 
   private record Reading(Instant gateway, long nanos, Instant wall) {}
 
-  /** When something was asked that the gateway answers with its time. */
+  /** The local time of a request that the gateway answers with its own time. */
   record Asked(long nanos, Instant wall) {}
 
   GatewayClock(LongSupplier nanos, InstantSource wall) {
     this.nanos = nanos;
     this.wall = wall;
-    Instant now = wall.instant(); // until the gateway has spoken, and asks for nothing
+    Instant now =
+        wall
+            .instant(); // The local time applies until the gateway first answers, and no calls
+                        // arrive before that.
     this.reading = new Reading(now, nanos.getAsLong(), now);
   }
 
@@ -31,12 +34,12 @@ final class GatewayClock implements InstantSource {
     return new Asked(nanos.getAsLong(), wall.instant());
   }
 
-  /** The gateway's clock showed this at some moment after it was asked. */
+  /** Records a time that the gateway's clock showed at some point after the request was sent. */
   void answered(Asked asked, Instant gateway) {
     reading = new Reading(gateway, asked.nanos(), asked.wall());
   }
 
-  /** How long ago the latest question was put that the gateway has answered. */
+  /** Returns the time since the latest request that the gateway has answered. */
   Duration silence(Asked latest) {
     return passed(latest.nanos(), latest.wall());
   }
@@ -47,7 +50,10 @@ final class GatewayClock implements InstantSource {
     return latest.gateway().plus(passed(latest.nanos(), latest.wall()));
   }
 
-  /** A machine that slept may not have counted the time; its clock is set once it is awake. */
+  /**
+   * The monotonic clock may stop while a machine sleeps, but its wall clock is corrected when it
+   * wakes.
+   */
   private Duration passed(long sinceNanos, Instant sinceWall) {
     Duration counted = Duration.ofNanos(nanos.getAsLong() - sinceNanos);
     Duration shown = Duration.between(sinceWall, wall.instant());

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a gateway. A call lives no longer than the connection that it came by: what is
- * not sent when that ends, or when nothing is heard of the gateway any more, stays unsent.
+ * One connection to a gateway. A call does not outlive the connection on which it arrived. If the
+ * connection ends or the gateway goes silent, calls that have not been sent are never sent.
  */
 final class Line implements WebSocket.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Line.class);
@@ -63,7 +63,7 @@ final class Line implements WebSocket.Listener {
     this.answered = asked;
   }
 
-  /** Says who calls, and waits until the gateway has answered. */
+  /** Identifies the connector and waits for the gateway's reply. */
   ConnectorId greet(WebSocket open, Frame.Hello hello, Duration patience)
       throws ExecutionException, TimeoutException, InterruptedException {
     socket = Optional.of(open);
@@ -75,31 +75,35 @@ final class Line implements WebSocket.Listener {
       threads.execute(this::beat);
       return id;
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
-      end("it was not welcomed");
+      end("the handshake did not complete");
       throw e;
     }
   }
 
-  /** Completes, with the reason, once no new calls come by it. */
+  /** Completes with the reason once no new calls arrive on this connection. */
   CompletableFuture<String> leaving() {
     return leaving;
   }
 
-  /** Completes, with the reason, once it is closed. */
+  /** Completes with the reason once the connection is closed. */
   CompletableFuture<String> over() {
     return over;
   }
 
-  /** Asks the gateway for no new calls; it closes the connection after the last answer. */
+  /**
+   * Asks the gateway to send no new calls. The gateway closes the connection after the last result.
+   */
   void leave(String why) {
     say(new Frame.Leaving(why));
   }
 
-  /** One question at a time, so that every answer tells when it was asked. */
+  /**
+   * Sends one heartbeat at a time, so that each reply can be matched to the time of its request.
+   */
   private void beat() {
     while (!over.isDone()) {
       if (clock.silence(answered).compareTo(Frame.SILENCE) > 0) {
-        end("nothing was heard of the gateway for " + Frame.SILENCE.toSeconds() + " s");
+        end("the gateway sent nothing for " + Frame.SILENCE.toSeconds() + " s");
         return;
       }
       if (asked.equals(answered)) {
@@ -109,7 +113,7 @@ final class Line implements WebSocket.Listener {
       try {
         over.get(BEAT.toMillis(), TimeUnit.MILLISECONDS);
       } catch (TimeoutException _) {
-        // still there
+        // The connection is still open.
       } catch (InterruptedException | ExecutionException e) {
         return;
       }
@@ -120,7 +124,7 @@ final class Line implements WebSocket.Listener {
   public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
     parts.append(part);
     if (parts.length() > WORDS) {
-      end("the gateway sent a message without end");
+      end("the gateway sent a message that exceeds the size limit");
       return null;
     }
     if (last) {
@@ -129,7 +133,7 @@ final class Line implements WebSocket.Listener {
       try {
         hear(Json.MAPPER.readValue(text, Frame.class));
       } catch (JsonProcessingException e) {
-        end("the gateway said what nobody understands: " + e.getOriginalMessage());
+        end("the gateway sent a malformed frame: " + e.getOriginalMessage());
       }
     }
     from.request(1);
@@ -158,7 +162,7 @@ final class Line implements WebSocket.Listener {
       case Frame.Abandon it -> abandon(it.call());
       case Frame.Leaving it -> leaving.complete(it.why());
       case Frame.Hello _, Frame.Beat _, Frame.Settled _ ->
-          end("the gateway said what only connectors say");
+          end("the gateway sent a frame that only connectors may send");
     }
   }
 
@@ -174,7 +178,9 @@ final class Line implements WebSocket.Listener {
           new Outcome.Failed(
                   "communication",
                   503,
-                  "nothing was sent: " + places + " calls are under way at the connector",
+                  "The connector is at its limit of "
+                      + places
+                      + " concurrent calls, so nothing was sent.",
                   Optional.of(Duration.ofSeconds(1)))
               .withCode(ErrorCode.OVERLOADED));
       return;
@@ -184,7 +190,7 @@ final class Line implements WebSocket.Listener {
         it.call(),
         threads.submit(
             () -> {
-              noted.join(); // else it might be done before it is noted
+              noted.join(); // Otherwise the call could finish before it is registered.
               try {
                 settle(it, carryOut(it.order()));
               } finally {
@@ -198,11 +204,16 @@ final class Line implements WebSocket.Listener {
   }
 
   /**
-   * What was read after a long pause of this process is an order that nobody stands by any more.
+   * Rejects a call that was read after a long pause of this process, because the gateway no longer
+   * waits for it.
    */
   private Outcome carryOut(Perform order) {
     return clock.silence(answered).compareTo(Frame.SILENCE) > 0
-        ? new Outcome.Failed("timeout", 503, "nothing was sent: it came too late", Optional.empty())
+        ? new Outcome.Failed(
+            "timeout",
+            503,
+            "The call reached the connector too late, so nothing was sent.",
+            Optional.empty())
         : work.carryOut(order);
   }
 
@@ -221,7 +232,8 @@ final class Line implements WebSocket.Listener {
       return;
     }
     boolean writes = it.order().tool().filter(tool -> tool.risk() == Risk.READ).isEmpty();
-    var error = Setback.error("runtime", 502, "the answer is longer than " + limit + " characters");
+    var error =
+        Setback.error("runtime", 502, "The response is longer than " + limit + " characters.");
     Outcome tooLong = Stake.of(writes, it.order()).outcome(new Ending.Unfit(error));
     say(text(new Frame.Settled(it.call(), tooLong)));
   }
@@ -230,7 +242,7 @@ final class Line implements WebSocket.Listener {
     try {
       return Json.MAPPER.writeValueAsString(frame);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a frame can be written", e);
+      throw new IllegalStateException("Could not serialize a frame.", e);
     }
   }
 
@@ -238,7 +250,10 @@ final class Line implements WebSocket.Listener {
     say(text(frame));
   }
 
-  /** One after the other: the socket takes a message only when the one before has left. */
+  /**
+   * Sends messages in sequence, because the socket accepts one only after the previous one has been
+   * sent.
+   */
   private synchronized void say(String text) {
     WebSocket to = socket.orElseThrow();
     said =
@@ -257,7 +272,7 @@ final class Line implements WebSocket.Listener {
     }
     leaving.complete(why);
     if (!underWay.isEmpty()) {
-      LOG.warn("gives up {} calls under way: {}", underWay.size(), why);
+      LOG.warn("Abandoning {} calls in progress: {}", underWay.size(), why);
     }
     underWay.keySet().forEach(this::abandon);
     socket.ifPresent(WebSocket::abort);

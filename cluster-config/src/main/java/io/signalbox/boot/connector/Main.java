@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * {@code ./signalbox connector}. Standard output gets one line, {@code connected TENANT/NAME
- * GATEWAY}, with the first connection; everything else is logged to standard error. Exit 2 for
- * wrong usage, 1 for settings that cannot be used.
+ * Implements {@code ./signalbox connector}. On the first connection it prints the line {@code
+ * connected TENANT/NAME GATEWAY} to standard output. Everything else is logged to standard error.
+ * The exit code is 2 for a usage error and 1 for invalid settings.
  */
 public final class Main {
   private static final int WRONG_USAGE = 2;
@@ -46,7 +46,7 @@ public final class Main {
     try {
       serve(options, told);
     } catch (ConfigurationFault | ConfigException | IllegalArgumentException | IOException e) {
-      complaints.println("cannot start: " + e.getMessage());
+      complaints.println("The connector cannot start: " + e.getMessage());
       System.exit(1);
     }
   }

@@ -6,7 +6,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Says in an operator's words why there is no connection. */
+/** Explains to an operator why a connection attempt failed. */
 final class Troubles {
   private Troubles() {}
 
@@ -32,26 +32,31 @@ final class Troubles {
     if (!alert.isEmpty()) {
       return "the gateway does not accept this connector's certificate ("
           + alert
-          + "); its audit trail says why";
+          + "); its audit trail has the reason";
     }
     if (cause instanceof TimeoutException) {
-      return "no answer in time";
+      return "the attempt timed out";
     }
     if (cause instanceof ConnectException) {
-      return "nobody listens there";
+      return "the connection was refused";
     }
     String words =
         cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-    return failure instanceof SSLHandshakeException ? "no trust in the gateway: " + words : words;
+    return failure instanceof SSLHandshakeException
+        ? "the gateway's certificate is not trusted: " + words
+        : words;
   }
 
   private static String told(int status) {
     return switch (status) {
       case 403 ->
-          "the gateway finds no connector's identity in the certificate (403); it needs the URI"
-              + " spiffe://DOMAIN/tenant/TENANT/connector/NAME among its names";
+          "the gateway found no connector identity in the certificate (403); the certificate needs"
+              + " the URI spiffe://DOMAIN/tenant/TENANT/connector/NAME among its names";
       case 503 -> "the gateway is starting (503)";
-      default -> "it answers " + status + ": is this the gateway's port for connectors?";
+      default ->
+          "the server returned "
+              + status
+              + "; check that this is the gateway's port for connectors";
     };
   }
 }

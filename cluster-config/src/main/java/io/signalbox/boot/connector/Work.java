@@ -5,7 +5,7 @@ import io.signalbox.protocol.run.Perform;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Does what the gateway asks for, as far as this connector is willing. */
+/** Executes the gateway's calls if the connector's allowlist permits them. */
 record Work(AllowedTools allowed, Function<Perform, Outcome> hands) {
   Outcome carryOut(Perform order) {
     Optional<String> objection = allowed.objection(order);
@@ -13,7 +13,7 @@ record Work(AllowedTools allowed, Function<Perform, Outcome> hands) {
         ? new Outcome.Failed(
             "authorization",
             403,
-            "nothing was sent: the connector refuses: " + objection.get(),
+            "The connector refuses the call, so nothing was sent: " + objection.get() + ".",
             Optional.empty())
         : hands.apply(order.here());
   }

@@ -1,4 +1,4 @@
-/** The connector: a process in a private network that carries out tools there for the gateway. */
+/** The connector, a process that executes tool calls for the gateway inside a private network. */
 @NullMarked
 package io.signalbox.boot.connector;
 

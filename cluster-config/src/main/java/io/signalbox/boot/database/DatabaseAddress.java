@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where the database is and who asks; prints itself without the password. */
+/** The URL and credentials of the database. Its string form omits the password. */
 public record DatabaseAddress(String url, String user, String password) {
   private static final String JDBC = "jdbc:postgresql:";
 
   /**
-   * What each connection asks of the server, which by itself waits for hours: the rows that a lost
-   * node was writing are the first that others need.
+   * Session options that make the server detect a lost node in seconds instead of hours. The rows
+   * that the node had locked are the first that other nodes need.
    */
   private static final String LIMITS =
       Stream.of(
@@ -29,7 +29,7 @@ public record DatabaseAddress(String url, String user, String password) {
           .map("-c%20"::concat)
           .collect(Collectors.joining("%20"));
 
-  /** Understands {@code jdbc:postgresql://...} and {@code postgresql://user:password@...}. */
+  /** Parses {@code jdbc:postgresql://...} or {@code postgresql://user:password@...}. */
   public static DatabaseAddress parse(DatabaseSettings settings) throws ConfigurationFault {
     String url = settings.url().strip();
     if (url.startsWith(JDBC)) {
@@ -60,7 +60,7 @@ public record DatabaseAddress(String url, String user, String password) {
         JDBC + "//" + uri.getHost() + port + uri.getRawPath() + query, user, password);
   }
 
-  /** The same with driver properties added, unless the URL sets them itself. */
+  /** Returns a copy with a driver property added, unless the URL already sets it. */
   public DatabaseAddress with(String property, Object value) {
     if (url.contains(property + "=")) {
       return this;
@@ -70,8 +70,8 @@ public record DatabaseAddress(String url, String user, String password) {
   }
 
   /**
-   * The same, having the server soon let go of what a vanished or hung node held. Options that the
-   * URL gives stay, and win.
+   * Returns a copy that makes the server release the locks of a lost or hung node quickly. Options
+   * in the URL take precedence.
    */
   public DatabaseAddress limited() {
     return url.contains("options=")
@@ -80,7 +80,10 @@ public record DatabaseAddress(String url, String user, String password) {
         : with("options", LIMITS);
   }
 
-  /** A {@link #limited} one for statements that take as long as they need, whoever set a limit. */
+  /**
+   * Returns a copy of a {@link #limited} address without socket and statement timeouts, wherever
+   * they were set.
+   */
   public DatabaseAddress unhurried() {
     return new DatabaseAddress(
         url.replaceAll("socketTimeout=[0-9]+", "socketTimeout=0")

@@ -35,26 +35,27 @@ import slick.jdbc.JdbcBackend;
 import slick.jdbc.JdbcProfile;
 
 /**
- * The plugin's journal with its two hot statements gathered: rows of many entities are written by
- * one statement, and so is asked how far entities that wake up have come. Where the database
- * refuses such a write for one row's sake, each entity's rows are written once more by themselves,
- * so that only the one whose row is refused gets to feel it. See decision 0013. Of the journal's
- * partitions these statements see the live one alone, decision 0024.
+ * The plugin's journal DAO with its two most frequent statements batched across entities: writing
+ * rows, and reading the highest sequence number during recovery. If the database rejects a batch
+ * because of one row, each entity's rows are retried separately, so that only the affected entity
+ * fails (decision 0013). These statements use only the live partition of the journal (decision
+ * 0024).
  */
 public final class GroupedJournal extends DefaultJournalDao {
-  /** Two: while one commit waits for the disk, the next is being prepared. */
+  /** With two lanes, the next commit is prepared while one waits for the disk. */
   private static final int LANES = 2;
 
   private static final int BATCH = 500;
 
-  /** Rows and the keys of entities that begin with them are there together, or neither is. */
+  /** Stores the keys of new entities atomically with their first rows. */
   private static final String WITH_KEYS =
       "with keys as (insert into content_key (persistence_id, master, wrapped)"
           + " select k.id, ?, k.wrapped from unnest(?::text[], ?::bytea[]) k(id, wrapped)) ";
 
   /**
-   * The number of an archived row is free again in the live partition. Who wants it has lost its
-   * run: a later row is there, and no number, which the table refuses.
+   * The sequence number of an archived row is free again in the live partition. A writer that uses
+   * it no longer owns its run. If a later row exists, this expression yields null, which the table
+   * rejects.
    */
   private static final String BEHIND_THE_LAST =
       "case when not exists (select 1 from event_journal_live j"
@@ -65,7 +66,7 @@ public final class GroupedJournal extends DefaultJournalDao {
           + " q.id order by sequence_number desc limit 1), 0) from unnest(?::text[]) with"
           + " ordinality q(id, n) order by n";
 
-  /** Rows of one entity, and its key where they are the first. */
+  /** The rows of one entity, with its key if they are its first rows. */
   private record Group(List<JournalPekkoSerializationRow> rows, Optional<Seal> seal) {}
 
   private final Gather<Group, Optional<SQLException>> writes;
@@ -77,7 +78,7 @@ public final class GroupedJournal extends DefaultJournalDao {
   private final DefaultJournalDao live;
   private final String insert;
 
-  /** As the plugin calls it, by its name in {@code jdbc-journal.dao}. */
+  /** The plugin calls this constructor through the setting {@code jdbc-journal.dao}. */
   public GroupedJournal(
       JdbcBackend.JdbcDatabaseDef database,
       JdbcProfile profile,
@@ -147,7 +148,10 @@ public final class GroupedJournal extends DefaultJournalDao {
                 }));
   }
 
-  /** Looking for a later row costs a tenth of a write: only where rows are archived. */
+  /**
+   * Returns the insert statement. The check for a later row costs a tenth of a write, so it is
+   * included only if rows are archived.
+   */
   static String insert(boolean archives) {
     return "insert into event_journal_live (persistence_id, sequence_number, writer,"
         + " write_timestamp, adapter_manifest, event_ser_id, event_ser_manifest, event_payload)"
@@ -165,7 +169,7 @@ public final class GroupedJournal extends DefaultJournalDao {
             .withFallback(serialization.system().settings().config().getConfig("jdbc-journal")));
   }
 
-  /** Archives are asked only for an entity whose live rows begin later than wanted. */
+  /** Reads the archives only for an entity whose live rows begin after the requested number. */
   @Override
   public Source<Try<Tuple2<PersistentRepr, Object>>, NotUsed> messages(
       String persistenceId, long from, long to, long most) {
@@ -190,7 +194,7 @@ public final class GroupedJournal extends DefaultJournalDao {
     return FutureConverters.asScala(known.thenApply(Object.class::cast));
   }
 
-  /** Each group of rows is written, or told why not. */
+  /** Writes each group of rows and returns the rejection, if any, for each. */
   private List<Optional<SQLException>> write(Connection c, List<Group> groups) throws SQLException {
     try {
       insert(c, groups);
@@ -263,8 +267,9 @@ public final class GroupedJournal extends DefaultJournalDao {
   }
 
   /**
-   * Whether the database looked at the rows and did not want them: then it keeps none of them. A
-   * database that is away (classes 08, 57, 58, 53) may have kept them, and would not take them now.
+   * Returns whether the database rejected the rows, in which case it stored none of them. An
+   * unavailable database (SQLSTATE classes 08, 57, 58 and 53) may have stored them and would not
+   * accept a retry now.
    */
   static boolean refused(Throwable failure) {
     Optional<SQLException> sql = Optional.empty();

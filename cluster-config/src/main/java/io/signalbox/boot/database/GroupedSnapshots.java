@@ -27,12 +27,13 @@ import slick.jdbc.JdbcBackend;
 import slick.jdbc.JdbcProfile;
 
 /**
- * The plugin's snapshots; whether an entity has any at all, which most have not, and how far its
- * journal has come if not, is asked for many at once. See decision 0013.
+ * The plugin's snapshot DAO with a batched lookup. One statement finds out for many entities
+ * whether they have a snapshot, which most do not, and otherwise their highest sequence number
+ * (decision 0013).
  */
 public final class GroupedSnapshots extends DefaultSnapshotDao {
   private static final Gather.Bounds BOUNDS = new Gather.Bounds(2, 500, 100_000);
-  // a snapshot of what was erased meanwhile could not be opened; the rows can always be read
+  // The snapshot of an erased entity cannot be decrypted, but its rows can always be read.
   private static final String STATE =
       "select case when (k.persistence_id is null or k.wrapped is not null)"
           + " and exists (select 1 from snapshot s where s.persistence_id = q.id) then -1"
@@ -50,7 +51,7 @@ public final class GroupedSnapshots extends DefaultSnapshotDao {
   private final Heads heads;
   private final FreshIds fresh;
 
-  /** As the plugin calls it, by its name in {@code jdbc-snapshot-store.dao}. */
+  /** The plugin calls this constructor through the setting {@code jdbc-snapshot-store.dao}. */
   public GroupedSnapshots(
       JdbcBackend.JdbcDatabaseDef database,
       JdbcProfile profile,
@@ -72,7 +73,10 @@ public final class GroupedSnapshots extends DefaultSnapshotDao {
             this::states);
   }
 
-  /** How far each has come; the key of those that have one is handed to them on the way. */
+  /**
+   * Returns each entity's highest sequence number or the snapshot marker, and passes any content
+   * keys to their entities.
+   */
   private List<Long> states(Connection c, List<String> ids) throws SQLException {
     try (PreparedStatement s = c.prepareStatement(STATE)) {
       s.setArray(1, c.createArrayOf("text", ids.toArray()));

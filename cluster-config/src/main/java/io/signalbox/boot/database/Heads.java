@@ -7,9 +7,9 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * How far entities that are waking up have come: found out together with whether they have a
- * snapshot, and taken by the question that follows. Until that is answered such an entity writes
- * nothing, so what was found stays true; a later awakening begins with finding it out anew.
+ * Holds the highest sequence numbers of recovering entities between the snapshot lookup, which
+ * finds them, and the journal query that follows. An entity writes nothing until that query is
+ * answered, so the value stays correct. Each recovery looks it up again.
  */
 final class Heads implements Extension {
   private static final ExtensionId<Heads> ID =
@@ -20,7 +20,7 @@ final class Heads implements Extension {
         }
       };
 
-  /** More wake-ups than this at once ask twice. */
+  /** Beyond this number of concurrent recoveries, entities query the database twice. */
   private static final int MOST = 10_000;
 
   private final ConcurrentHashMap<String, Long> found = new ConcurrentHashMap<>();

@@ -10,8 +10,8 @@ import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * How long a write of the journal takes just now. While the database hangs no write ends, so that
- * the time since the last one that did counts too.
+ * Measures the current latency of journal writes. No write completes while the database hangs, so
+ * the time since the last completed write also counts.
  */
 public final class JournalPace implements Extension {
   private static final ExtensionId<JournalPace> ID =
@@ -37,7 +37,7 @@ public final class JournalPace implements Extension {
     return ID.get(system);
   }
 
-  /** A write begins; answers when, which its end is told. */
+  /** Records the start of a write and returns the timestamp to pass to {@link #end}. */
   long begin() {
     long now = System.nanoTime();
     if (underWay.getAndIncrement() == 0) {
@@ -54,7 +54,7 @@ public final class JournalPace implements Extension {
     underWay.decrementAndGet();
   }
 
-  /** What writes took on average since this was asked last; from memory, at once. */
+  /** Returns the average write latency since the previous call. It does not block. */
   public Duration delay() {
     long many = ended.sumThenReset();
     long all = took.sumThenReset();

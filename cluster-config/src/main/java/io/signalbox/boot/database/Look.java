@@ -7,11 +7,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Looks something up for many ids with one statement. */
+/** Looks up values for many ids with one statement. */
 final class Look {
   private Look() {}
 
-  /** One number for each id, in their order; the statement takes the ids as one array. */
+  /** Returns one number per id, in the same order. The statement takes the ids as one array. */
   static List<Long> numbers(Connection c, String sql, List<String> ids) throws SQLException {
     try (PreparedStatement s = c.prepareStatement(sql)) {
       s.setArray(1, c.createArrayOf("text", ids.toArray()));

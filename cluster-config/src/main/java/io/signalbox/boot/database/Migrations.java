@@ -13,7 +13,10 @@ import org.flywaydb.database.postgresql.PostgreSQLConfigurationExtension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the database to this version's tables; nodes that start together take turns. */
+/**
+ * Migrates the database schema to this version. Nodes that start together migrate one after
+ * another.
+ */
 public final class Migrations {
   private static final Logger log = LoggerFactory.getLogger(Migrations.class);
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -21,17 +24,17 @@ public final class Migrations {
   private Migrations() {}
 
   /**
-   * Waits for a database that is away for as long as it takes, saying so, then migrates it. A
-   * migration that fails while the database is there fails the start.
+   * Waits without a time limit for the database, logging the wait, and then migrates it. If a
+   * migration fails while the database is available, startup fails.
    *
-   * @param pool whose connections wait for an answer for as long as a migration takes
+   * @param pool a pool whose connections have no statement timeout
    */
   public static void run(DataSource pool, DatabaseAddress address) throws IOException {
     long begin = System.nanoTime();
     for (Optional<SQLException> why = away(pool); why.isPresent(); why = away(pool)) {
       refuseToWait(why.get(), address);
       log.warn(
-          "waiting for the database at {} since {} s: {}",
+          "Still waiting for the database at {} after {} s: {}",
           address,
           Duration.ofNanos(System.nanoTime() - begin).toSeconds(),
           why.get().getMessage());
@@ -42,8 +45,9 @@ public final class Migrations {
           Flyway.configure()
               .dataSource(pool)
               .connectRetries(5)
-              .lockRetryCount(-1); // another node may be at it for long
-      // its other kind of lock is a transaction that stands idle for as long as it all takes
+              .lockRetryCount(
+                  -1); // Another node may migrate for a long time. Flyway's transactional lock is
+                       // disabled because it would leave a transaction idle for that whole time.
       settings
           .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
           .setTransactionalLock(false);
@@ -51,15 +55,18 @@ public final class Migrations {
       int missing = flyway.info().pending().length;
       if (missing > 0) {
         log.info(
-            "migrating the database at {}: {} migrations, which may take long; one node runs them,"
-                + " others wait for it",
+            "Now migrating the database at {}: {} migrations are pending, which may take a long"
+                + " time. One node runs them while the others wait.",
             address,
             missing);
       }
       var result = flyway.migrate();
-      log.info("database at {}, {} migrations run", address, result.migrationsExecuted);
+      log.info(
+          "The database at {} is up to date: {} migrations run.",
+          address,
+          result.migrationsExecuted);
     } catch (FlywayException e) {
-      throw new IOException("the database could not be migrated: " + e.getMessage(), e);
+      throw new IOException("The database could not be migrated: " + e.getMessage(), e);
     }
   }
 
@@ -67,27 +74,28 @@ public final class Migrations {
     try (var _ = pool.getConnection()) {
       return Optional.empty();
     } catch (SQLException e) {
-      log.debug("no database yet", e);
+      log.debug("The database is not available yet.", e);
       return Optional.of(e.getCause() instanceof SQLException cause ? cause : e);
     }
   }
 
-  /** What is so however long one waits: a login, a name or an address that is wrong. */
+  /** Fails on errors that waiting cannot fix: a wrong login, database name or address. */
   static void refuseToWait(SQLException why, DatabaseAddress address) throws IOException {
     String state = String.valueOf(why.getSQLState());
     if (state.startsWith("28") || state.equals("3D000")) {
       throw new IOException(
-          "the database at %s lets nobody in as %s: %s"
+          "The database at %s rejected the connection as %s: %s"
+              .formatted(address, address.user(), why.getMessage())
               .formatted(address, address.user(), why.getMessage()),
           why);
     }
     if (state.equals("08P01") && String.valueOf(why.getMessage()).contains("options")) {
       throw new IOException(
-          "at %s answers a pooler such as PgBouncer, which takes the locks apart that nodes hold:"
+          "The server at %s is a pooler such as PgBouncer, which breaks the session locks that nodes hold."
                   .formatted(address)
-              + " give the database's own address ("
+              + " Use the database's own address ("
               + why.getMessage()
-              + ")",
+              + ").",
           why);
     }
   }

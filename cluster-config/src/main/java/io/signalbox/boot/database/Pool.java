@@ -4,11 +4,11 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.config.DatabaseSettings;
 
-/** The connections for everything but the journal, which has its own. */
+/** Creates the connection pool for everything except the journal, which has its own. */
 public final class Pool {
   private Pool() {}
 
-  /** A pool that opens even while the database is away. */
+  /** Opens a pool, which succeeds even while the database is unavailable. */
   public static HikariDataSource open(DatabaseAddress address, DatabaseSettings settings) {
     HikariConfig config = new HikariConfig();
     config.setPoolName("signalbox");

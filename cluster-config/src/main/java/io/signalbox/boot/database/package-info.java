@@ -1,4 +1,4 @@
-/** The way to the one database: its address, waiting for it, and its migrations. */
+/** Database access at startup: its address, connection pools, migrations and the journal DAOs. */
 @NullMarked
 package io.signalbox.boot.database;
 

@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whom the database runs as: the gateway's own user or, since PostgreSQL refuses to run as root, an
- * unprivileged id taken on by {@code setpriv}, which needs no user namespaces.
+ * The operating system user that runs the database. This is the gateway's own user, unless that is
+ * root, which PostgreSQL refuses. In that case {@code setpriv} switches to an unprivileged id,
+ * which needs no user namespaces.
  *
- * @param uid the numeric user id, -1 for the gateway's own
+ * @param uid the numeric user id, or -1 for the gateway's own user
  */
 record Account(int uid) {
   static final int NOBODY = 65534;
@@ -26,8 +27,8 @@ record Account(int uid) {
   static Account current() throws IOException {
     if (!Files.exists(SELF)) {
       throw new IOException(
-          "the PostgreSQL that comes with the gateway runs on Linux alone; give a database of your"
-              + " own with --db-url");
+          "The embedded PostgreSQL runs only on Linux. Specify an external database with"
+              + " --db-url.");
     }
     return (int) Files.getAttribute(SELF, "unix:uid") == 0 ? new Account(NOBODY) : new Account(-1);
   }
@@ -43,7 +44,9 @@ record Account(int uid) {
     }
   }
 
-  /** Runs a command to its end and gives what it printed; fails with that text if it fails. */
+  /**
+   * Runs a command and returns its output. If the command fails, the exception contains the output.
+   */
   String run(Duration patience, String... command) throws IOException {
     Path output = Files.createTempFile("signalbox-postgres", ".out");
     try {
@@ -60,7 +63,7 @@ record Account(int uid) {
       process.getOutputStream().close();
       if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
         process.destroyForcibly();
-        throw new IOException(command[0] + " took longer than " + patience);
+        throw new IOException(command[0] + " took longer than " + patience + ".");
       }
       String said = Files.readString(output, StandardCharsets.UTF_8).strip();
       if (process.exitValue() != 0) {
@@ -69,7 +72,8 @@ record Account(int uid) {
       return said;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for " + command[0]);
+      throw new InterruptedIOException(
+          "The thread was interrupted while waiting for " + command[0] + ".");
     } finally {
       Files.deleteIfExists(output);
     }
@@ -86,8 +90,9 @@ record Account(int uid) {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "PostgreSQL does not run as root and setpriv (util-linux) is not installed:"
-                            + " install it, start as an ordinary user, or give --db-url"));
+                        "PostgreSQL does not run as root, and setpriv (util-linux) is not"
+                            + " installed. Install it, start as an ordinary user, or specify"
+                            + " --db-url."));
     List<String> whole = new ArrayList<>();
     whole.addAll(
         List.of(setpriv.toString(), "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));

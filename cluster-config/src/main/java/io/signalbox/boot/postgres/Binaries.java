@@ -14,9 +14,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
-/** PostgreSQL's programs, unpacked once into a folder that every data folder shares. */
+/** Unpacks the PostgreSQL binaries once into a folder that all data folders share. */
 final class Binaries {
-  /** Part of the folder's name: another version is unpacked beside this one. */
+  /** The version is part of the folder's name, so that different versions can coexist. */
   static final String VERSION = "18.6";
 
   private static final Set<PosixFilePermission> PROGRAM =
@@ -26,7 +26,10 @@ final class Binaries {
 
   private Binaries() {}
 
-  /** The folder with {@code bin/postgres}, unpacked below the given one unless it is there. */
+  /**
+   * Returns the folder that contains {@code bin/postgres}, and unpacks it under the given folder if
+   * necessary.
+   */
   static Path in(Path cache) throws IOException {
     Path home = cache.resolve("postgres-" + VERSION);
     if (Files.isExecutable(home.resolve("bin/postgres"))) {
@@ -40,7 +43,7 @@ final class Binaries {
       return Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       if (Files.isExecutable(home.resolve("bin/postgres"))) {
-        Folders.delete(fresh); // somebody else was faster
+        Folders.delete(fresh); // Another process unpacked it first.
         return home;
       }
       throw e;
@@ -52,9 +55,9 @@ final class Binaries {
     try (InputStream packed = Binaries.class.getResourceAsStream(archive)) {
       if (packed == null) {
         throw new IOException(
-            "no PostgreSQL for this machine on the class path ("
+            "The class path has no PostgreSQL for this machine ("
                 + archive
-                + "); give a database of your own with --db-url");
+                + "). Specify an external database with --db-url.");
       }
       try (TarArchiveInputStream tar =
           new TarArchiveInputStream(new XZCompressorInputStream(new BufferedInputStream(packed)))) {
@@ -71,7 +74,7 @@ final class Binaries {
       throws IOException {
     Path path = target.resolve(entry.getName()).normalize();
     if (!path.startsWith(target)) {
-      throw new IOException("the archive wants to write outside its folder: " + entry.getName());
+      throw new IOException("The archive has an entry outside its folder: " + entry.getName());
     }
     if (entry.isDirectory()) {
       Files.createDirectories(path);

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The PostgreSQL that comes with the gateway. It outlives a gateway that is killed, and the next
- * start on the same data folder adopts it.
+ * The PostgreSQL server that is bundled with the gateway. It survives if the gateway is killed, and
+ * the next start on the same data folder adopts it.
  */
 public final class EmbeddedPostgres {
   static final String USER = "signalbox";
@@ -32,14 +32,14 @@ public final class EmbeddedPostgres {
   private EmbeddedPostgres() {}
 
   /**
-   * Starts the database of this data folder, or adopts it where it runs already, and watches it
-   * from then on: should it die, it is started again.
+   * Starts the data folder's database, or adopts it if it is already running. The database is
+   * restarted if it dies.
    */
   public static Running start(Path data) throws IOException {
     return start(data, Map.of());
   }
 
-  /** The same with server settings of one's own, such as {@code max_connections}. */
+  /** Starts the database with additional server settings, such as {@code max_connections}. */
   public static Running start(Path data, Map<String, String> settings) throws IOException {
     Home home = Home.of(data, settings);
     try (FileChannel channel =
@@ -52,7 +52,7 @@ public final class EmbeddedPostgres {
     }
   }
 
-  /** The database of this data folder if somebody else runs it. */
+  /** Returns the data folder's database if another process is running it. */
   public static Optional<Found> find(Path data) throws IOException {
     Home home = Home.of(data, Map.of());
     Optional<Postmaster> living = Postmaster.of(home.cluster());
@@ -62,16 +62,19 @@ public final class EmbeddedPostgres {
     return Optional.of(new Found(url(living.get().port(), DATABASE), USER, home.password()));
   }
 
-  /** The way to a database that another node of this machine watches. */
+  /** The connection details of a database that another node on this machine supervises. */
   public record Found(String url, String user, String password) {}
 
-  /** A server killed a moment ago may linger, and one that is adopted may just be on its way. */
+  /**
+   * Retries, because a server that was just killed may linger and an adopted one may still be
+   * starting.
+   */
   private static Running answering(Home home) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         Optional<Postmaster> living = Postmaster.of(home.cluster());
         living.ifPresent(
-            found -> log.info("adopting the database with pid {}", found.process().pid()));
+            found -> log.info("Adopting the running database with pid {}.", found.process().pid()));
         Postmaster postmaster = living.isPresent() ? living.get() : launch(home, home.port());
         createDatabase(postmaster.port(), home.password());
         return new Running(home, postmaster, living.isPresent());
@@ -79,7 +82,7 @@ public final class EmbeddedPostgres {
         if (attempt == ATTEMPTS) {
           throw e;
         }
-        log.warn("the embedded database does not start yet: {}", e.getMessage());
+        log.warn("The embedded database does not start yet: {}", e.getMessage());
         Pause.of(Duration.ofMillis(Math.min(2_000, 100L << attempt)));
       }
     }
@@ -101,10 +104,11 @@ public final class EmbeddedPostgres {
             "--encoding=UTF8",
             "--locale=C");
     Files.move(fresh, home.cluster());
-    log.info("made a database in {} ms", (System.nanoTime() - begin) / 1_000_000);
+    log.info(
+        "Initialized the embedded database in {} ms.", (System.nanoTime() - begin) / 1_000_000);
   }
 
-  /** Starts the server and answers once it takes connections. */
+  /** Starts the server and returns once it accepts connections. */
   static Postmaster launch(Home home, int port) throws IOException {
     String options =
         "-p "
@@ -131,7 +135,7 @@ public final class EmbeddedPostgres {
       throw new IOException(LastWords.of(home).orElse(e.getMessage()), e);
     }
     return Postmaster.of(home.cluster())
-        .orElseThrow(() -> new IOException("the database ended as soon as it had started"));
+        .orElseThrow(() -> new IOException("The database stopped immediately after it started."));
   }
 
   private static void createDatabase(int port, String password) throws IOException {
@@ -146,7 +150,7 @@ public final class EmbeddedPostgres {
       }
       statement.execute("create database " + DATABASE);
     } catch (SQLException e) {
-      throw new IOException("the embedded database does not answer: " + e.getMessage(), e);
+      throw new IOException("The embedded database does not answer: " + e.getMessage(), e);
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Files and folders with the rights that a database wants them to have. */
+/** Creates files and folders with the permissions that the database requires. */
 public final class Folders {
   private static final Set<PosixFilePermission> OWNER_FOLDER =
       PosixFilePermissions.fromString("rwx------");
@@ -27,7 +27,7 @@ public final class Folders {
 
   private Folders() {}
 
-  /** The folder, made if need be so that others may pass through it and see nothing. */
+  /** Creates the folder if necessary, so that other users can traverse it but not list it. */
   public static Path passable(Path folder) throws IOException {
     if (Files.isDirectory(folder)) {
       return folder;
@@ -36,7 +36,7 @@ public final class Folders {
     return Files.setPosixFilePermissions(folder, PASSABLE);
   }
 
-  /** A folder that nobody but its owner may enter. */
+  /** Creates a folder that only its owner can enter. */
   static Path closed(Path folder, Account account) throws IOException {
     Path parent = folder.getParent();
     if (parent != null) {
@@ -54,7 +54,7 @@ public final class Folders {
     return folder;
   }
 
-  /** A file that nobody but its owner may read, replaced as a whole. */
+  /** Atomically replaces a file that only its owner can read. */
   static void secret(Path file, String content, Account account) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
@@ -64,7 +64,9 @@ public final class Folders {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Whether a user with this id and no group may pass through every folder down to this one. */
+  /**
+   * Returns whether a user with this id and no groups can traverse every folder down to this one.
+   */
   static boolean traversable(Path folder, int uid) throws IOException {
     for (Path step = folder.toAbsolutePath().normalize(); step != null; step = step.getParent()) {
       if (Files.exists(step)) {

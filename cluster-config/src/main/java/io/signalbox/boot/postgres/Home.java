@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where one database lies: its cluster folder, its kept port and password, and its programs.
+ * The locations of one database: its cluster folder, its saved port and password, and its binaries.
  *
- * @param folder belongs to the account, mode 0700
- * @param settings server settings beside those the gateway needs
+ * @param folder owned by the account, with mode 0700
+ * @param settings server settings in addition to those that the gateway needs
  */
 record Home(Path folder, Path programs, Account account, Map<String, String> settings) {
   private static final Logger log = LoggerFactory.getLogger(Home.class);
@@ -29,7 +29,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
     settings = Map.copyOf(settings);
   }
 
-  /** The home that belongs to a data folder of the gateway. */
+  /** Returns the layout for a data folder of the gateway. */
   static Home of(Path data, Map<String, String> settings) throws IOException {
     Path real = Folders.passable(data).toRealPath();
     Account account = Account.current();
@@ -37,7 +37,8 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
     if (account.borrowed() && !Folders.traversable(real, account.uid())) {
       base = SYSTEM_DATA.resolve(digest(real.toString()));
       Files.createDirectories(base);
-      log.info("user {} cannot reach {}, so its database lies in {}", account.uid(), real, base);
+      log.info(
+          "User {} cannot reach {}, so its database is stored in {}.", account.uid(), real, base);
     }
     Path folder = Folders.closed(base.resolve("pg"), account);
     return new Home(folder, Binaries.in(cache(base, account)), account, settings);
@@ -59,7 +60,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
     return programs.resolve("bin").resolve(name).toString();
   }
 
-  /** The password, made at first use. */
+  /** Returns the password, which is generated on first use. */
   String password() throws IOException {
     Path file = folder.resolve("password");
     if (!Files.exists(file)) {
@@ -78,7 +79,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
     return folder.resolve("password");
   }
 
-  /** The port of last time while it is free, else another, which is kept. */
+  /** Returns the previous port if it is free. Otherwise picks a new port and saves it. */
   int port() throws IOException {
     Path file = folder.resolve("port");
     if (Files.exists(file)) {
@@ -86,7 +87,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
       if (free(kept)) {
         return kept;
       }
-      log.info("port {} of the embedded database is taken by somebody else", kept);
+      log.info("Port {} of the embedded database is in use by another process.", kept);
     }
     int port;
     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -102,7 +103,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
       probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
       return true;
     } catch (IOException e) {
-      log.debug("port {} cannot be bound", port, e);
+      log.debug("Port {} cannot be bound.", port, e);
       return false;
     }
   }
@@ -119,7 +120,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
         return shared;
       }
     } catch (IOException e) {
-      log.debug("no shared cache at {}", shared, e);
+      log.debug("The shared cache at {} is not usable.", shared, e);
     }
     return base.resolve("pg-programs");
   }
@@ -130,7 +131,7 @@ record Home(Path folder, Path programs, Account account, Map<String, String> set
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(hash, 0, 8);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 }

@@ -10,23 +10,27 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Why a server ended: what starts it only says that it did, and its own logs know the reason. */
+/** Finds out from the server's logs why it stopped, because pg_ctl reports only that it did. */
 final class LastWords {
   private static final Logger log = LoggerFactory.getLogger(LastWords.class);
 
   private LastWords() {}
 
-  /** The last fatal line, and which file it is in. */
+  /** Returns the last fatal log line and the name of its file. */
   static Optional<String> of(Home home) {
     try (Stream<Path> files = Files.list(home.cluster().resolve("log"))) {
       Stream<Path> newest =
           files.max(Comparator.comparingLong(file -> file.toFile().lastModified())).stream();
-      // what went wrong before the server had a log is in the other file; lines begin with the time
+      // Errors from before the server opened its log are in the start log. Lines begin with the
+      // time, so they sort chronologically.
       return Stream.concat(newest, Stream.of(home.log()))
           .flatMap(LastWords::fatal)
           .max(Comparator.naturalOrder());
     } catch (IOException | UncheckedIOException e) {
-      log.debug("the logs of {} tell nothing", home.cluster(), e); // the caller has its own error
+      log.debug(
+          "Could not read the logs of {}.",
+          home.cluster(),
+          e); // The caller falls back to its own error.
       return Optional.empty();
     }
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A pause between two tries, on a thread that may block. */
+/** Pauses between two attempts. Use it only on threads that may block. */
 public final class Pause {
   private static final Logger log = LoggerFactory.getLogger(Pause.class);
 
@@ -16,11 +16,12 @@ public final class Pause {
   public static void of(Duration length) throws InterruptedIOException {
     try {
       if (!new CountDownLatch(1).await(length.toMillis(), TimeUnit.MILLISECONDS)) {
-        log.trace("paused for {}", length);
+        log.trace("Paused for {}.", length);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for the database");
+      throw new InterruptedIOException(
+          "The thread was interrupted while waiting for the database.");
     }
   }
 }

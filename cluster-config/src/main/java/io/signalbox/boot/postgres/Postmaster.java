@@ -9,19 +9,20 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A database server that lives, as its own pid file tells. */
+/** A running database server, as identified by its pid file. */
 record Postmaster(ProcessHandle process, int port) {
   private static final Logger log = LoggerFactory.getLogger(Postmaster.class);
 
   /**
-   * The server of this cluster folder, if one lives; a reused process id is not mistaken for it.
+   * Returns the running server of this cluster folder, if any. A reused process id is not mistaken
+   * for it.
    */
   static Optional<Postmaster> of(Path cluster) throws IOException {
     List<String> lines;
     try {
       lines = Files.readAllLines(cluster.resolve("postmaster.pid"));
     } catch (NoSuchFileException e) {
-      log.debug("no server has claimed {}", cluster, e);
+      log.debug("There is no pid file in {}.", cluster, e);
       return Optional.empty();
     }
     if (lines.size() < 4) {
@@ -39,7 +40,7 @@ record Postmaster(ProcessHandle process, int port) {
     try {
       return Path.of("/proc", Long.toString(pid), "cwd").toRealPath().equals(cluster.toRealPath());
     } catch (IOException e) {
-      log.debug("process {} cannot be looked into, so it is not ours", pid, e);
+      log.debug("Process {} cannot be inspected, so it is not this gateway's database.", pid, e);
       return false;
     }
   }

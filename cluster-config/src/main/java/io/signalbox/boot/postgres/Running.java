@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database that runs and is watched. It keeps its address for as long as this handle is held,
- * also over restarts.
+ * A running, supervised database. Its address stays the same across restarts for as long as this
+ * handle is held.
  */
 public final class Running implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Running.class);
@@ -51,27 +51,29 @@ public final class Running implements AutoCloseable {
     return password;
   }
 
-  /** The server's process id; another one after it has been started again. */
+  /** Returns the server's process id, which changes after a restart. */
   public long pid() {
     return postmaster.get().process().pid();
   }
 
-  /** Where it lies. */
+  /** Returns the database's folder. */
   public Path folder() {
     return home.folder();
   }
 
-  /** Whether it ran before; others may be using it then. */
+  /**
+   * Returns whether the server was already running, in which case other processes may be using it.
+   */
   public boolean adopted() {
     return adopted;
   }
 
-  /** Stops watching and leaves the server running, for the next start to adopt. */
+  /** Stops supervising and leaves the server running for the next start to adopt. */
   public void release() {
     watch.shutdownNow();
   }
 
-  /** Stops the server in an orderly way. */
+  /** Stops the server gracefully. */
   @Override
   public void close() {
     watch.shutdownNow();
@@ -86,7 +88,7 @@ public final class Running implements AutoCloseable {
               "--timeout=" + STOP.toSeconds(),
               "--pgdata=" + home.cluster());
     } catch (IOException e) {
-      log.warn("the embedded database did not stop in an orderly way: {}", e.getMessage());
+      log.warn("The embedded database did not stop gracefully: {}", e.getMessage());
     }
   }
 
@@ -99,26 +101,30 @@ public final class Running implements AutoCloseable {
       return;
     }
     if (attempt == 0) {
-      log.warn("the embedded database (pid {}) has died; starting it", dead.process().pid());
+      log.warn(
+          "The embedded database (pid {}) has died and is being restarted.", dead.process().pid());
     }
     long pause = Math.min(LONGEST_PAUSE.toMillis(), 200L << Math.min(attempt, 5));
     long jittered = attempt == 0 ? 0 : pause / 2 + ThreadLocalRandom.current().nextLong(pause);
     try {
       var _ = watch.schedule(() -> restart(dead, attempt), jittered, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      log.debug("no longer watching", e);
+      log.debug("The embedded database is no longer supervised.", e);
     }
   }
 
-  /** Tries for as long as the gateway wants a database: its children may linger for a moment. */
+  /**
+   * Retries for as long as the gateway needs the database, because child processes of the dead
+   * server may linger.
+   */
   private void restart(Postmaster dead, int attempt) {
     try {
       Postmaster fresh = EmbeddedPostgres.launch(home, port);
       postmaster.set(fresh);
-      log.info("the embedded database runs again with pid {}", fresh.process().pid());
+      log.info("The embedded database is running again with pid {}.", fresh.process().pid());
       watch(fresh);
     } catch (IOException e) {
-      log.warn("the embedded database does not start yet: {}", e.getMessage());
+      log.warn("The embedded database does not start yet: {}", e.getMessage());
       again(dead, attempt + 1);
     }
   }

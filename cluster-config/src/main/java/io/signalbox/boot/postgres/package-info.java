@@ -1,4 +1,4 @@
-/** The PostgreSQL that comes with the gateway: unpacked, started, adopted, watched, stopped. */
+/** Unpacks, starts, adopts, supervises and stops the embedded PostgreSQL server. */
 @NullMarked
 package io.signalbox.boot.postgres;
 

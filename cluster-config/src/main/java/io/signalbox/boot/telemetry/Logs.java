@@ -18,14 +18,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs go to bounded files in the data folder, and to standard error where that is wanted. */
+/**
+ * Configures logging to size-limited files in the data folder, and optionally to standard error.
+ */
 public final class Logs {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{36} %msg%n%ex";
 
   private Logs() {}
 
-  /** Call it before anything logs; answers the file. */
+  /** Starts logging and returns the log file. Call it before anything logs. */
   public static Path start(Path folder, String name, LogSettings settings, boolean foreground)
       throws IOException {
     Files.createDirectories(folder);
@@ -42,13 +44,14 @@ public final class Logs {
     context.getLogger("com.zaxxer.hikari").setLevel(Level.WARN);
     context.getLogger("org.flywaydb").setLevel(Level.WARN);
     context.getLogger("slick").setLevel(Level.WARN);
-    // warns at each start that pekko-discovery is older than the rest; the build sees to versions
+    // This logger warns at every start that pekko-discovery is older than the other modules. The
+    // build checks the versions.
     context.getLogger("org.apache.pekko.util.ManifestInfo").setLevel(Level.ERROR);
     context.getLogger("kamon").setLevel(Level.WARN);
     return file;
   }
 
-  /** To standard error only, for a program without a data folder. */
+  /** Logs only to standard error, for a program without a data folder. */
   public static void toConsole(LogSettings settings) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();

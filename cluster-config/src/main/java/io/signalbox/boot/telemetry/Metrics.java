@@ -9,13 +9,16 @@ import kamon.Kamon;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
 
-/** What the gateway tells of itself; counted by explicit calls, nothing instrumented. */
+/**
+ * Starts metrics collection. All metrics are recorded by explicit calls, without bytecode
+ * instrumentation.
+ */
 public final class Metrics {
   private Metrics() {}
 
   /**
-   * Begins to collect, and to send if a collector is named; the supplier gives the metrics as
-   * Prometheus text, until {@code end}.
+   * Starts collecting, and exporting if a collector is configured. The supplier returns the metrics
+   * in Prometheus text format until {@code end} completes.
    */
   public static Supplier<String> start(Config config, CompletionStage<?> end) {
     PrometheusReporter reporter = new PrometheusReporter("kamon.prometheus", config);
@@ -25,11 +28,13 @@ public final class Metrics {
             ? config
             : config.withValue("kamon.trace.sampler", ConfigValueFactory.fromAnyRef("always")));
     if (collector.isPresent()) {
-      // once: Kamon gives it metrics and spans alike, whichever it is added as
+      // Register it only once, because Kamon sends it both metrics and spans whichever type it is
+      // registered as.
       MetricReporter otlp = new Otlp(collector.get());
       var _ = Kamon.addReporter("otlp-" + UUID.randomUUID(), otlp);
     }
-    // a name that is taken is not fed: in tests a process has more than one gateway
+    // The name must be unique, because Kamon ignores a duplicate and tests run several gateways in
+    // one process.
     var registration = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);
     var _ = end.thenRun(registration::cancel);
     return reporter::scrapeData;

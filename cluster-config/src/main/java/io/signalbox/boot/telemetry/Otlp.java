@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import scala.collection.immutable.Seq;
 
 /**
- * Sends metrics and spans to an OpenTelemetry collector, on a thread that serves nothing else. What
- * it does not take in time is lost, and told of once.
+ * Exports metrics and spans to an OpenTelemetry collector on a dedicated thread. Data that the
+ * collector does not accept in time is dropped, with one warning per outage.
  */
 final class Otlp implements CombinedReporter {
   private static final Logger LOG = LoggerFactory.getLogger(Otlp.class);
@@ -34,7 +34,7 @@ final class Otlp implements CombinedReporter {
     this.settings = settings;
   }
 
-  /** Counted from the start on: back ends that want differences can take them. */
+  /** Exports cumulative values, from which back ends can compute deltas. */
   @Override
   public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
     var _ = total.add(snapshot);
@@ -58,7 +58,7 @@ final class Otlp implements CombinedReporter {
     try {
       int status =
           client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
-      told(status < 300 ? "" : "it answers " + status);
+      told(status < 300 ? "" : "it returned status " + status);
     } catch (IOException e) {
       told(e.toString());
     } catch (InterruptedException _) {
@@ -68,7 +68,7 @@ final class Otlp implements CombinedReporter {
 
   private void told(String trouble) {
     if (!trouble.isEmpty() && !troubled) {
-      LOG.warn("telemetry is lost, {} does not take it: {}", settings.endpoint(), trouble);
+      LOG.warn("Telemetry is lost because {} does not accept it: {}", settings.endpoint(), trouble);
     }
     troubled = !trouble.isEmpty();
   }
@@ -80,6 +80,6 @@ final class Otlp implements CombinedReporter {
 
   @Override
   public void reconfigure(Config config) {
-    // its settings are the gateway's, which count from the start on
+    // The gateway's settings are fixed at startup.
   }
 }

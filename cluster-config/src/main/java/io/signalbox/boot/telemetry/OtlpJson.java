@@ -20,12 +20,15 @@ import kamon.trace.Span;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Metrics and spans in the JSON form of OTLP 1. */
+/** Encodes metrics and spans in the JSON format of OTLP 1. */
 final class OtlpJson {
   private static final double NANOS = 1e9;
   private static final int CUMULATIVE = 2;
 
-  /** Seconds, as the semantic conventions propose them, and longer ones for models. */
+  /**
+   * Histogram bounds in seconds. They follow the semantic conventions, with longer ones added for
+   * model calls.
+   */
   private static final List<Double> BOUNDS =
       List.of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0);
 

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where an OpenTelemetry collector listens, from {@code signalbox.telemetry}; reference.conf says
- * what each key means.
+ * The OpenTelemetry collector's settings, from {@code signalbox.telemetry}. Each key is described
+ * in reference.conf.
  */
 public record OtlpSettings(URI endpoint, Map<String, String> headers) {
   public OtlpSettings {
     headers = Map.copyOf(headers);
   }
 
-  /** Empty unless an endpoint is named. */
+  /** Returns the settings, or nothing if no endpoint is configured. */
   public static Optional<OtlpSettings> from(Config c) {
     String endpoint = c.getString("endpoint").strip();
     if (endpoint.isEmpty()) {

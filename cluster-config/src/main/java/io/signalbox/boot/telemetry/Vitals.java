@@ -21,29 +21,30 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** What an operator watches of the process itself and of the cluster as this node sees it. */
+/** The metrics of the process, and of the cluster as this node sees it. */
 public final class Vitals {
   private static final Metric.Gauge READY =
-      Kamon.gauge("signalbox.ready", "What readiness depends on: 1 up, 0 down");
+      Kamon.gauge("signalbox.ready", "Status of each readiness check: 1 if up, 0 if down");
   private static final Gauge BEHIND =
-      Kamon.gauge("signalbox.views.behind", "Journal rows that lists do not show yet")
+      Kamon.gauge("signalbox.views.behind", "Journal rows that the views have not processed yet")
           .withoutTags();
 
   private static final Gauge UNSETTLED =
       Kamon.gauge(
               "signalbox.runs.unsettled",
-              "Runs that wait for a person to settle an unknown outcome")
+              "Runs that wait for a person to resolve an unknown outcome")
           .withoutTags();
 
   /**
-   * Kamon keeps every update for good, so a process registers them once, for its newest gateway.
+   * Kamon never removes an auto-update, so a process registers them once and points them at its
+   * newest gateway.
    */
   private static final AtomicReference<Optional<Cluster>> WATCHED =
       new AtomicReference<>(Optional.empty());
 
   private Vitals() {}
 
-  /** Begins to watch; each value is read anew whenever metrics are collected. */
+  /** Registers the gauges. Each value is read whenever metrics are collected. */
   public static void watch(ActorSystem<?> system) {
     if (WATCHED.getAndSet(Optional.of(Cluster.get(system))).isPresent()) {
       return;
@@ -61,17 +62,17 @@ public final class Vitals {
         () -> memory.getHeapMemoryUsage().getUsed());
     watch(
         Kamon.gauge(
-            "signalbox.jvm.heap.most", "Heap at most", MeasurementUnit.information().bytes()),
+            "signalbox.jvm.heap.most", "Maximum heap size", MeasurementUnit.information().bytes()),
         () -> memory.getHeapMemoryUsage().getMax());
     watch(
-        Kamon.gauge("signalbox.jvm.threads", "Threads of the platform"),
+        Kamon.gauge("signalbox.jvm.threads", "Platform threads"),
         () -> ManagementFactory.getThreadMXBean().getThreadCount());
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       watch(
           Kamon.gauge("signalbox.files.open", "Open files and connections"),
           unix::getOpenFileDescriptorCount);
       watch(
-          Kamon.gauge("signalbox.files.most", "Files and connections that may be open"),
+          Kamon.gauge("signalbox.files.most", "Maximum number of open files and connections"),
           unix::getMaxFileDescriptorCount);
     }
     AtomicLong told = new AtomicLong();
@@ -83,18 +84,18 @@ public final class Vitals {
     var _ =
         Kamon.counter(
                 "signalbox.jvm.pauses",
-                "Time spent in collections of the heap",
+                "Time spent in garbage collection",
                 MeasurementUnit.time().milliseconds())
             .withoutTags()
             .autoUpdate(pauses);
   }
 
-  /** Whether one of the things that readiness depends on is there. */
+  /** Records the result of one readiness check. */
   public static void ready(String check, boolean up) {
     var _ = READY.withTag("check", check).update(up ? 1 : 0);
   }
 
-  /** What the views say of the whole cluster. */
+  /** Records the cluster-wide backlog that the views report. */
   public static void behind(long rows, long unsettled) {
     var _ = UNSETTLED.update((double) unsettled);
     var _ = BEHIND.update((double) rows);

@@ -1,4 +1,4 @@
-/** Logs and metrics. */
+/** Sets up logging, metrics and OTLP export. */
 @NullMarked
 package io.signalbox.boot.telemetry;
 

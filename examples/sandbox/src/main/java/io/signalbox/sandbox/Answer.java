@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a service answers, and what the request brought about.
+ * A simulated service's response and the effects of the request.
  *
- * @param effects what is now so; empty for reads and refusals
+ * @param effects the changes that the request made; empty for reads and refusals
  */
 public record Answer(int status, Map<String, String> headers, String body, List<Effect> effects) {
   public Answer {

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What only a sandbox has, under {@code /_sandbox}: what it received, and troubles to order. */
+/**
+ * The sandbox's control API under {@code /_sandbox}. It lists received requests and injects faults.
+ */
 final class Controls {
   private final Journal journal;
   private final Disturbances disturbances;
@@ -32,8 +34,8 @@ final class Controls {
             () ->
                 wrong(
                     404,
-                    "The sandbox knows GET received, GET held, POST delay, POST release, POST"
-                        + " outage and POST limit."));
+                    "Unknown control route. The sandbox supports GET received, GET held, POST"
+                        + " delay, POST release, POST outage and POST limit."));
   }
 
   private Answer received(Routes.Match match) {
@@ -73,7 +75,9 @@ final class Controls {
     long millis = order.path("millis").asLong(0);
     if (service.isEmpty() || operation.isEmpty() || (!forever && millis <= 0)) {
       return wrong(
-          400, "Say {\"service\", \"operation\"} and {\"millis\"} or {\"untilReleased\": true}.");
+          400,
+          "The body needs {\"service\", \"operation\"} and either {\"millis\"} or"
+              + " {\"untilReleased\": true}.");
     }
     disturbances.hold(
         service, operation, forever ? Optional.empty() : Optional.of(Duration.ofMillis(millis)));
@@ -88,7 +92,9 @@ final class Controls {
   private Answer outage(JsonNode order) {
     double seconds = order.path("seconds").asDouble(0);
     if (seconds <= 0) {
-      return wrong(400, "Say {\"seconds\"} and, for one of them only, {\"service\"}.");
+      return wrong(
+          400,
+          "The body needs a positive {\"seconds\"}. Add {\"service\"} to affect only one service.");
     }
     disturbances.outage(
         order.path("service").asText(""), Duration.ofMillis(Math.round(seconds * 1000)));
@@ -99,7 +105,9 @@ final class Controls {
     String service = order.path("service").asText();
     String operation = order.path("operation").asText();
     if (service.isEmpty() || operation.isEmpty()) {
-      return wrong(400, "Say {\"service\", \"operation\", \"times\"?, \"retryAfter\"?}.");
+      return wrong(
+          400,
+          "The body needs {\"service\", \"operation\"}, and may have {\"times\", \"retryAfter\"}.");
     }
     disturbances.limit(
         service, operation, order.path("times").asInt(1), order.path("retryAfter").asInt(1));

@@ -10,18 +10,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Troubles ordered by whoever rehearses a failure: held answers, outages and rate limits. */
+/** Faults injected to test failure handling: held responses, outages and rate limits. */
 final class Disturbances {
   private static final Duration LONGEST_HOLD = Duration.ofMinutes(10);
 
-  /** Holds back an answer after its effect is stored. */
+  /** Holds a response back after its effect has been stored. */
   record Hold(
       String service,
       String operation,
       CountDownLatch released,
       AtomicBoolean dropped,
       Duration longest) {
-    /** Whether the answer may go out now. */
+    /** Waits for the hold to end and returns whether the response should be sent. */
     boolean await() {
       try {
         boolean freed = released.await(longest.toMillis(), TimeUnit.MILLISECONDS);
@@ -45,7 +45,10 @@ final class Disturbances {
   private final List<Limit> limits = new ArrayList<>();
   private final List<Outage> outages = new ArrayList<>();
 
-  /** The next call of this operation is held; without a time, until released. */
+  /**
+   * Holds the response to the next call of the operation. Without a duration, it is held until
+   * released.
+   */
   synchronized void hold(String service, String operation, Optional<Duration> time) {
     ordered.add(
         new Hold(
@@ -61,14 +64,13 @@ final class Disturbances {
     limits.add(new Limit(service, operation, times, retryAfter));
   }
 
-  /** An empty service name means all of them. */
+  /** Starts an outage. An empty service name affects all services. */
   synchronized void outage(String service, Duration time) {
     outages.add(new Outage(service, Instant.now().plus(time)));
   }
 
   /**
-   * Lets all held answers go, or loses them on the way, and forgets holds not yet used; tells how
-   * many were held.
+   * Sends or drops all held responses and cancels unused holds. Returns the number that were held.
    */
   synchronized int release(boolean drop) {
     int held = underWay.size();

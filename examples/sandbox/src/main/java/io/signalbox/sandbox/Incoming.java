@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** One exchange on the wire; the first path segment names the service. */
+/** One HTTP exchange. The first path segment names the service. */
 public record Incoming(HttpExchange exchange, String service, Request request) {
   static Incoming read(HttpExchange exchange, String url) throws IOException {
     List<String> path = new ArrayList<>();
@@ -35,7 +35,7 @@ public record Incoming(HttpExchange exchange, String service, Request request) {
     return new Incoming(exchange, service, request);
   }
 
-  /** Reads {@code a=1&b=2}. */
+  /** Parses a form such as {@code a=1&b=2}. */
   public static Map<String, String> form(String text) {
     Map<String, String> fields = new HashMap<>();
     for (String pair : text.split("&", -1)) {

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Keeps every request for good, one JSON line each, on disk before it is answered. */
+/**
+ * Stores every request permanently as a line of JSON, which is on disk before the response is sent.
+ */
 public final class Journal implements AutoCloseable {
   private static final String ANSWERED = "answered";
 
@@ -29,7 +31,7 @@ public final class Journal implements AutoCloseable {
     this.file = file;
   }
 
-  /** Opens the journal of a folder, with what was received before. */
+  /** Opens the journal in a directory and loads the earlier requests. */
   public static Journal open(Path folder) throws IOException {
     Files.createDirectories(folder);
     Path path = folder.resolve("received.jsonl");
@@ -56,14 +58,14 @@ public final class Journal implements AutoCloseable {
     received.add(one);
   }
 
-  /** How the answer fared: {@code delivered} or {@code lost}. */
+  /** Records whether the response was {@code delivered} or {@code lost}. */
   void answered(long seq, String how) {
     ObjectNode line = Json.object();
     append(line.put(ANSWERED, seq).put("how", how));
     answers.put(seq, how);
   }
 
-  /** Everything of one kind that was ever brought about, oldest first. */
+  /** Returns all effects of one kind, oldest first. */
   public List<Effect> effects(String kind) {
     List<Effect> found = new ArrayList<>();
     for (Received one : received) {
@@ -72,7 +74,7 @@ public final class Journal implements AutoCloseable {
     return found;
   }
 
-  /** How many effects there are of all kinds; gives new ids their number. */
+  /** Returns the total number of effects, from which new ids are derived. */
   public long count() {
     return received.stream().mapToLong(one -> one.effects().size()).sum();
   }

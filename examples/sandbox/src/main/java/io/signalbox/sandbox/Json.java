@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 
-/** Reading and writing JSON with one mapper. */
+/** Reads and writes JSON with a shared mapper. */
 public final class Json {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -22,7 +22,7 @@ public final class Json {
     return MAPPER.createArrayNode();
   }
 
-  /** The value, or a missing node where the text is not JSON. */
+  /** Returns the parsed value, or a missing node if the text is not JSON. */
   public static JsonNode parse(String text) {
     if (text.isBlank()) {
       return MissingNode.getInstance();
@@ -34,7 +34,7 @@ public final class Json {
     }
   }
 
-  /** One line of text. */
+  /** Returns the value as one line of JSON. */
   public static String text(JsonNode node) {
     try {
       return MAPPER.writeValueAsString(node);

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request as the journal keeps it, with all that it changed.
+ * A request as it is stored in the journal, with its effects.
  *
- * @param body the body as JSON, or as a JSON string where it was something else
+ * @param body the body as JSON, or as a JSON string if it was not JSON
  */
 public record Received(
     long seq,

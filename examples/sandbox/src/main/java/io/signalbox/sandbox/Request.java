@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request, read whole.
+ * A fully read request.
  *
- * @param path the segments after the service's own prefix
- * @param headers names in lower case
- * @param base the sandbox's own address with the service's prefix, for links in answers
+ * @param path the segments after the service's prefix
+ * @param headers the headers, with lower-case names
+ * @param base the sandbox's URL with the service's prefix, for links in responses
  */
 public record Request(
     String method,
@@ -33,12 +33,15 @@ public record Request(
     return Optional.ofNullable(query.get(name));
   }
 
-  /** The body as JSON; a missing node where it is empty or malformed. */
+  /** Returns the body as JSON, or a missing node if it is empty or malformed. */
   public JsonNode json() {
     return Json.parse(body);
   }
 
-  /** A number from the query within bounds, or the standard one where it is absent or odd. */
+  /**
+   * Returns a positive query parameter capped at the maximum, or the default if it is absent or
+   * invalid.
+   */
   public int number(String name, int standard, int most) {
     return parameter(name)
         .filter(text -> text.matches("[0-9]{1,6}"))

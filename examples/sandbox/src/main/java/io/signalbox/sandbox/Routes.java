@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Methods and path templates such as {@code /issue/{key}/comment}, each with its operation. */
+/**
+ * Routes requests by method and by path template, such as {@code /issue/{key}/comment}. Each route
+ * names its operation.
+ */
 public final class Routes {
   private record Route(String method, List<String> template, String operation, Handler handler) {}
 
-  /** Answers a request whose path matched. */
+  /** Handles a request whose path matched. */
   @FunctionalInterface
   public interface Handler extends Function<Match, Answer> {}
 
-  /** A request and what its path held in the template's places. */
+  /** A request and the values of its path parameters. */
   public record Match(Request request, Map<String, String> places) {
     public Match {
       places = Map.copyOf(places);
@@ -33,7 +36,7 @@ public final class Routes {
     return this;
   }
 
-  /** The answer of the first route that matches. */
+  /** Returns the response of the first matching route. */
   public Optional<Answer> answer(Request request) {
     return routes.stream()
         .flatMap(

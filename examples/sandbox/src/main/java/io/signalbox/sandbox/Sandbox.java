@@ -10,12 +10,12 @@ import java.util.List;
 
 /** Starts the sandbox: {@code --port N --data DIR --seed DIR [--token TEXT]}. */
 public final class Sandbox {
-  /** What credentials must hold; a stand-in needs no secret. */
+  /** The default token that clients must send. It is not secret, because the services are stubs. */
   public static final String TOKEN = "sandbox";
 
   private Sandbox() {}
 
-  /** Serves until the process is ended; prints one line once it is ready. */
+  /** Serves until the process is stopped. Prints one line when it is ready. */
   public static void main(String[] args) throws IOException {
     int port = 7430;
     Path data = Path.of("sandbox-data");
@@ -37,7 +37,7 @@ public final class Sandbox {
     System.out.println("sandbox ready " + server.url());
   }
 
-  /** Starts serving all stand-ins; port 0 takes any free one. */
+  /** Starts all simulated services. Port 0 selects a free port. */
   public static SandboxServer start(int port, Path data, Path seed, String token)
       throws IOException {
     Journal journal = Journal.open(data);
@@ -52,7 +52,8 @@ public final class Sandbox {
 
   private static void usage() {
     System.err.println(
-        "usage: sandbox [--port N] [--data DIR] [--seed DIR with NAME.json and NAME.diff] [--token TEXT]");
+        "usage: sandbox [--port N] [--data DIR] [--seed DIR with NAME.json and NAME.diff] [--token"
+            + " TEXT]");
     System.exit(2);
   }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Serves the stand-ins on loopback; every answer carries the header {@code X-Sandbox}. */
+/** Serves the simulated services on loopback. Every response has the header {@code X-Sandbox}. */
 public final class SandboxServer implements AutoCloseable {
   private static final Set<String> SECRET = Set.of("authorization", "cookie");
 
@@ -39,7 +39,7 @@ public final class SandboxServer implements AutoCloseable {
     this.controls = new Controls(journal, disturbances);
   }
 
-  /** Starts serving; port 0 takes any free one. */
+  /** Starts the server. Port 0 selects a free port. */
   public static SandboxServer start(int port, Journal journal, List<Service> services)
       throws IOException {
     HttpServer http =
@@ -51,7 +51,7 @@ public final class SandboxServer implements AutoCloseable {
     return server;
   }
 
-  /** Where it serves, such as {@code http://127.0.0.1:7430}. */
+  /** Returns the base URL, such as {@code http://127.0.0.1:7430}. */
   public String url() {
     return "http://127.0.0.1:" + http.getAddress().getPort();
   }
@@ -79,7 +79,7 @@ public final class SandboxServer implements AutoCloseable {
     Optional<Disturbances.Hold> hold = disturbances.takeHold(service.name(), operation);
     if (hold.isPresent() && !hold.get().await()) {
       journal.answered(handled.seq(), "lost");
-      return; // closing the exchange breaks the connection
+      return; // Closing the exchange without a response breaks the connection.
     }
     try {
       incoming.reply(handled.answer());
@@ -92,7 +92,7 @@ public final class SandboxServer implements AutoCloseable {
 
   private record Handled(long seq, Answer answer) {}
 
-  /** One request at a time: what it brings about is on disk before anyone is told. */
+  /** Handles one request at a time, and writes its effects to disk before the response is sent. */
   private Handled handle(Incoming incoming, Service service, String operation) {
     turn.lock();
     try {
@@ -138,10 +138,10 @@ public final class SandboxServer implements AutoCloseable {
 
   private static String hello() {
     return """
-        This is a sandbox of Signalbox: a stand-in for GitHub (/github), Jira (/jira) and Slack
-        (/slack/api) on this machine. Nothing sent here reaches the real services.
-        What it received: /_sandbox/received
-        """;
+    This is a sandbox of Signalbox: a stand-in for GitHub (/github), Jira (/jira) and Slack
+    (/slack/api) on this machine. Nothing sent here reaches the real services.
+    What it received: /_sandbox/received
+    """;
   }
 
   @Override
@@ -150,7 +150,7 @@ public final class SandboxServer implements AutoCloseable {
     http.stop(0);
     threads.shutdown();
     try {
-      // a client may have its answer while the line that says so is still to be written
+      // A client may already have its response while the delivery record is still being written.
       if (!threads.awaitTermination(5, TimeUnit.SECONDS)) {
         threads.shutdownNow();
       }

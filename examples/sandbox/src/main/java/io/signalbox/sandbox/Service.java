@@ -1,19 +1,21 @@
 package io.signalbox.sandbox;
 
-/** One of the services this process stands in for. */
+/** A third-party service that the sandbox simulates. */
 public interface Service {
-  /** The first path segment it answers under, such as {@code github}. */
+  /** Returns the first path segment of its routes, such as {@code github}. */
   String name();
 
-  /** What a request wants, as a word for the journal, such as {@code create-comment}. */
+  /**
+   * Returns the name of the request's operation for the journal, such as {@code create-comment}.
+   */
   String operation(Request request);
 
-  /** Answers one request; requests come one at a time. */
+  /** Handles one request. Requests arrive one at a time. */
   Answer answer(Request request);
 
-  /** What the service says when it is down. */
+  /** Returns the service's response during an outage. */
   Answer down();
 
-  /** What the service says to someone who asks too often. */
+  /** Returns the service's response to a client that exceeds its rate limit. */
   Answer limited(int retryAfterSeconds);
 }

@@ -1,4 +1,4 @@
-/** A stand-in for GitHub, Jira and Slack on this machine: their shapes and errors, no more. */
+/** A local simulation of GitHub, Jira and Slack, limited to their message formats and errors. */
 @NullMarked
 package io.signalbox.sandbox;
 

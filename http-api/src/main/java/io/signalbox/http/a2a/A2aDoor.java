@@ -37,8 +37,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Agent2Agent 1.0 and 0.3 over JSON-RPC: {@code /a2a/SKILL} for one skill, {@code /a2a} for all. A
- * request's version is that of its method's name.
+ * Serves Agent2Agent 1.0 and 0.3 over JSON-RPC, at {@code /a2a/SKILL} for one skill and at {@code
+ * /a2a} for all skills. The method name determines the protocol version of a request.
  */
 public record A2aDoor(
     Rooms rooms,
@@ -47,10 +47,10 @@ public record A2aDoor(
     Pushes pushes,
     Lasting lasting,
     McpDoors doors) {
-  /** After so long an answer has to begin, or its connection would be closed. */
+  /** The response must start within this time, or the connection would be closed as idle. */
   private static final Duration SILENCE = Duration.ofSeconds(50);
 
-  /** Clients of 0.3 do not say so, and so have an address of their own for their card. */
+  /** Clients of version 0.3 send no version header, so their agent card has its own path. */
   private static final String OLDER = "/a2a/{skill}/" + Older.VERSION;
 
   private static final Pattern SNAKE = Pattern.compile("_([a-z])");
@@ -104,15 +104,17 @@ public record A2aDoor(
       JsonNode request = read(call);
       id = request.path("id");
       if (!request.path("jsonrpc").asText().equals("2.0") || !request.path("method").isTextual()) {
-        throw A2aFault.Kind.INVALID_REQUEST.because("one JSON-RPC 2.0 request is needed");
+        throw A2aFault.Kind.INVALID_REQUEST.because(
+            "The body must be a single JSON-RPC 2.0 request.");
       }
       if (!call.header(A2a.HEADER).orElse("").matches("|(1\\.0|0\\.3)(\\.\\d+)?")) {
-        throw A2aFault.Kind.VERSION_NOT_SUPPORTED.because("versions 1.0 and 0.3 are spoken here");
+        throw A2aFault.Kind.VERSION_NOT_SUPPORTED.because(
+            "Only A2A versions 1.0 and 0.3 are supported.");
       }
       return answer(call, request);
     } catch (A2aFault | Problem | Refusing e) {
-      // as a status, what may pass is neither kept for a repeated request nor taken for the last
-      // word
+      // A transient failure is returned as an HTTP status, so that it is neither stored for
+      // idempotent replay nor treated as final.
       if (!(e instanceof A2aFault) && Problems.of(e).status() >= 500) {
         throw e;
       }
@@ -165,7 +167,7 @@ public record A2aDoor(
                                         tasks.id(
                                             open(tasks, params, A2aFault.Kind.TASK_NOT_CANCELABLE)),
                                         call.by().id(),
-                                        "the A2A client has cancelled its task")),
+                                        "The A2A client cancelled its task.")),
                             Json.object());
                     case "CreateTaskPushNotificationConfig" ->
                         receivers.put(tasks.find(params.path("taskId")), Receivers.checked(params));
@@ -175,12 +177,15 @@ public record A2aDoor(
                     case "DeleteTaskPushNotificationConfig" -> receivers.delete(params);
                     case "GetExtendedAgentCard" -> card(call, older);
                     default ->
-                        throw A2aFault.Kind.METHOD_NOT_FOUND.because("there is no such method");
+                        throw A2aFault.Kind.METHOD_NOT_FOUND.because("There is no such method.");
                   }));
     };
   }
 
-  /** ProtoJSON lets a field be written as in the proto file, too. */
+  /**
+   * Converts field names to camel case, because ProtoJSON also allows the names from the proto
+   * file.
+   */
   private static JsonNode camel(JsonNode node) {
     if (!node.isContainerNode()) {
       return node;
@@ -200,7 +205,7 @@ public record A2aDoor(
   private static RunView open(Tasks tasks, JsonNode params, A2aFault.Kind otherwise) {
     return Optional.of(tasks.find(params.path("id")))
         .filter(it -> !it.status().ended())
-        .orElseThrow(() -> otherwise.because("the task has ended"));
+        .orElseThrow(() -> otherwise.because("The task has already ended."));
   }
 
   private static Answer sent(
@@ -228,7 +233,7 @@ public record A2aDoor(
                                 : "\n"));
   }
 
-  /** A workflow whose output is a message of an agent is answered with that alone. */
+  /** Returns the task, or only a message if the workflow's output is an agent message. */
   private static JsonNode result(Tasks tasks, RunView run, JsonNode options) {
     ObjectNode task = tasks.shown(run, options);
     return run.output().filter(it -> it.path("role").asText().equals("ROLE_AGENT")).isPresent()

@@ -7,9 +7,9 @@ import io.signalbox.http.wire.Problem;
 import io.signalbox.http.wire.Problems;
 import io.signalbox.protocol.ErrorCode;
 
-/** An error of Agent2Agent (sections 5.4 and 9.5). */
+/** An Agent2Agent protocol error (sections 5.4 and 9.5). */
 final class A2aFault extends RuntimeException {
-  /** Named as the reason in its details. */
+  /** The error kinds. The constant's name is sent as the reason in the error details. */
   enum Kind {
     JSON_PARSE(-32700),
     INVALID_REQUEST(-32600),

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Agent cards (section 8). Pure. */
+/** Builds agent cards (section 8). All methods are pure. */
 final class Cards {
   private Cards() {}
 
-  /** With the fields of 0.3 as well where {@code older}; strict clients of 1.0 refuse these. */
+  /**
+   * Builds a card. If {@code older} is true, the card also has the fields of version 0.3, which
+   * strict 1.0 clients reject.
+   */
   static ObjectNode of(String address, Optional<Skill> only, List<Skill> skills, boolean older) {
     ObjectNode card =
         Json.object()
@@ -21,7 +24,8 @@ final class Cards {
                 "description",
                 only.map(it -> it.shown().path("description").asText())
                     .orElse(
-                        "Agents, crews and workflows. The extended card lists yours; metadata.skill of a message chooses one."))
+                        "Agents, crews and workflows. The extended card lists the skills available"
+                            + " to you. Select one with metadata.skill in a message."))
             .put("version", only.map(it -> it.resource().version()).orElse("1"));
     Stream.of(A2a.VERSION, Older.VERSION)
         .forEach(

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A message begins a task, or answers what its task asks (section 3.4). Whether the sender may
- * decide is for the run to say.
+ * Handles a message, which either starts a task or answers a task's request for input (section
+ * 3.4). The run decides whether the sender may make that decision.
  */
 record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers receivers) {
   private static final int LONGEST_CONTEXT = 200;
@@ -29,9 +29,9 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
     if (message.path("messageId").asText("").isEmpty()
         || !message.path("role").asText().matches("ROLE_(USER|AGENT)")
         || !Tasks.isParts(message.path("parts"))) {
-      throw A2aFault.invalid("a message needs messageId, role and parts");
+      throw A2aFault.invalid("A message requires messageId, role and parts.");
     }
-    // all that could be refused is looked at before anything is begun
+    // Everything that can be rejected is validated before the task starts.
     Tasks.count(params.path("configuration"), "historyLength", 0, 0, Integer.MAX_VALUE);
     Optional<ObjectNode> receiver =
         Optional.of(params.at("/configuration/taskPushNotificationConfig"))
@@ -53,7 +53,7 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
                 "skill",
                 message.at("/metadata/skill").asText(params.at("/metadata/skill").asText()));
     if (name.isEmpty()) {
-      throw A2aFault.invalid("name a skill in metadata.skill, or send to /a2a/SKILL");
+      throw A2aFault.invalid("Name a skill in metadata.skill, or send the message to /a2a/SKILL.");
     }
     Skill skill = Skill.named(tasks.rooms(), call, name);
     String context =
@@ -61,7 +61,7 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
             ? UUID.randomUUID().toString()
             : message.get("contextId").asText();
     if (context.length() > LONGEST_CONTEXT) {
-      throw A2aFault.invalid("contextId has at most " + LONGEST_CONTEXT + " characters");
+      throw A2aFault.invalid("contextId may have at most " + LONGEST_CONTEXT + " characters.");
     }
     return Patiently.get(
         starter.start(
@@ -82,7 +82,7 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
   private RunView answer(RunView run, JsonNode message) {
     String context = message.path("contextId").asText("");
     if (!context.isEmpty() && !context.equals(Tasks.context(run))) {
-      throw A2aFault.invalid("the task is of another context");
+      throw A2aFault.invalid("The task belongs to another context.");
     }
     ApprovalView asked =
         tasks
@@ -90,7 +90,7 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
             .orElseThrow(
                 () ->
                     A2aFault.Kind.UNSUPPORTED_OPERATION.because(
-                        "the task is " + run.status().text() + ", and asks nothing"));
+                        "The task is " + run.status().text() + " and is not waiting for input."));
     ObjectNode data = A2a.data(message.path("parts"));
     String words = A2a.text(message.path("parts"));
     String said = words.isEmpty() ? data.path("reason").asText(data.toString()) : words;
@@ -99,9 +99,9 @@ record Messages(Tasks tasks, Starter starter, Decisions decisions, Receivers rec
         data.path("decision").asText(question ? "approve" : words.strip().toLowerCase(Locale.ROOT));
     if (!decision.matches("approve|reject") || said.length() > LONGEST_ANSWER) {
       throw A2aFault.invalid(
-          "an approval is answered with approve or reject, and an answer has at most "
+          "An approval must be answered with approve or reject, and an answer may have at most "
               + LONGEST_ANSWER
-              + " characters");
+              + " characters.");
     }
     Call call = tasks.call();
     if (!question

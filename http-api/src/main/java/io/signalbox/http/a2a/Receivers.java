@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Who is to hear of a caller's tasks (sections 3.1.7 to 3.1.10). Credentials are taken and never
- * told.
+ * Manages the push notification configs of a caller's tasks (sections 3.1.7 to 3.1.10). Credentials
+ * are accepted but never returned.
  */
 record Receivers(Tasks tasks, Pushes pushes, boolean older) {
   private static final int LONGEST = 8_000;
 
-  /** Of a config what is kept. */
+  /** Validates a config and returns the fields that are stored. */
   static ObjectNode checked(JsonNode config) {
     try {
       URI address = new URI(config.path("url").asText());
@@ -32,10 +32,12 @@ record Receivers(Tasks tasks, Pushes pushes, boolean older) {
                 ? UUID.randomUUID().toString()
                 : Names.take("receiver", config.get("id").asText()));
       }
-    } catch (URISyntaxException _) { // told below
+    } catch (URISyntaxException _) { // The error is reported below.
     }
     throw A2aFault.invalid(
-        "a receiver needs an http or https url, and has at most " + LONGEST + " characters");
+        "A push notification config requires an http or https url and may have at most "
+            + LONGEST
+            + " characters.");
   }
 
   JsonNode put(RunView run, ObjectNode config) {
@@ -54,7 +56,10 @@ record Receivers(Tasks tasks, Pushes pushes, boolean older) {
     return all(params).stream()
         .filter(it -> !params.hasNonNull("id") || it.path("id").equals(params.get("id")))
         .findFirst()
-        .orElseThrow(() -> A2aFault.Kind.TASK_NOT_FOUND.because("the task has no such receiver"));
+        .orElseThrow(
+            () ->
+                A2aFault.Kind.TASK_NOT_FOUND.because(
+                    "The task has no such push notification config."));
   }
 
   JsonNode delete(JsonNode params) {

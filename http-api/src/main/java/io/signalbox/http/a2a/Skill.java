@@ -24,13 +24,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An agent by its name, a crew as {@code crew.NAME}, a workflow as {@code workflow.NAMESPACE.NAME}.
- * What a caller may not use is not there.
+ * An A2A skill: an agent by its name, a crew as {@code crew.NAME}, or a workflow as {@code
+ * workflow.NAMESPACE.NAME}. A skill that the caller may not use is reported as not found.
  */
 record Skill(Resource resource) {
   private static final String WORKFLOW = "workflow.";
 
-  /** In a run's input: the message that began it. */
+  /** The field of a run's input that holds the initial message. */
   static final String MESSAGE = "a2a";
 
   static List<Skill> all(Rooms rooms, Call call) {
@@ -43,7 +43,7 @@ record Skill(Resource resource) {
 
   static Skill named(Rooms rooms, Call call, String id) {
     String[] parts = id.replaceFirst("^crew\\.", WORKFLOW + OwnTools.CREWS + ".").split("\\.", 3);
-    Problem missing = Problem.notFound("there is no such skill");
+    Problem missing = Problem.notFound("There is no such skill.");
     try {
       Skill skill =
           new Skill(
@@ -79,7 +79,10 @@ record Skill(Resource resource) {
             && call.by().rights().within(resource.namespace(), "run:start");
   }
 
-  /** A workflow without a schema for its input gets the whole message, files and all. */
+  /**
+   * Returns whether this is a workflow without an input schema, which receives the whole message
+   * including files.
+   */
   boolean takesAll() {
     return !isAgent() && !isCrew() && resource.body().at("/input/schema").isMissingNode();
   }
@@ -105,15 +108,15 @@ record Skill(Resource resource) {
   }
 
   /**
-   * The run that a message begins. A workflow with a schema for its input gets the message's data
-   * alone.
+   * Builds the request that starts a run for the message. A workflow with an input schema receives
+   * only the message's data.
    */
   Starter.Wanted run(Call call, JsonNode message, String context, Map<String, String> labels) {
     JsonNode parts = message.path("parts");
 
     if (!takesAll() && parts.valueStream().anyMatch(it -> !it.has("text") && !it.has("data"))) {
       throw A2aFault.Kind.CONTENT_TYPE_NOT_SUPPORTED.because(
-          "this skill takes text and data, and no files");
+          "This skill accepts text and data, but no files.");
     }
     ObjectNode input =
         isAgent() || isCrew() ? Json.object().set("data", A2a.data(parts)) : A2a.data(parts);
@@ -123,7 +126,7 @@ record Skill(Resource resource) {
           .putIfAbsent("message", TextNode.valueOf(A2a.text(parts)));
     }
     if (isAgent()) {
-      // a context is its caller's own, whatever others call theirs
+      // A context is private to its caller, even if another caller uses the same context ID.
       input
           .put("agent", resource.name())
           .put(

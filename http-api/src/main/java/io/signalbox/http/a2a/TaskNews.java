@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Follows one task: first the task, then each change. Used by one thread at a time, which waits.
+ * Follows one task, returning first the task and then each change. Methods block, and only one
+ * thread may use an instance at a time.
  */
 final class TaskNews {
   private static final Duration LOOK = Duration.ofSeconds(2);
@@ -23,7 +24,9 @@ final class TaskNews {
   private JsonNode status = NullNode.getInstance();
   private boolean over;
 
-  /** Unless {@code toItsEnd}, only until it wants input. */
+  /**
+   * Follows the task until it ends or, unless {@code toItsEnd} is true, until it requires input.
+   */
   TaskNews(Tasks tasks, RunView run, boolean toItsEnd) {
     this.tasks = tasks;
     this.run = run;
@@ -38,7 +41,10 @@ final class TaskNews {
     return run;
   }
 
-  /** As {@code StreamResponse}s; none where nothing has happened for a while. */
+  /**
+   * Returns the next updates as {@code StreamResponse} objects. The list is empty if nothing
+   * happened for a while.
+   */
   List<JsonNode> next() {
     boolean first = status.isNull();
     if (!first) {

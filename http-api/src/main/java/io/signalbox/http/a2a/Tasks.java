@@ -26,14 +26,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Runs as the tasks of one caller; those of anybody else are not there. Waits. */
+/**
+ * Presents one caller's runs as A2A tasks. Other callers' tasks are reported as not found. Methods
+ * block.
+ */
 record Tasks(Rooms rooms, Call call) {
   static final String OWNER = "a2a.owner";
   static final String CONTEXT = "a2a.context";
   static final String SKILL = "a2a.skill";
   private static final int PAGE = 500;
 
-  /** A list is of so many of the newest. */
+  /** A listing covers at most this many of the newest runs. */
   private static final int MOST = 5_000;
 
   RunId id(RunView run) {
@@ -42,9 +45,9 @@ record Tasks(Rooms rooms, Call call) {
 
   RunView find(JsonNode id) {
     if (id.asText("").isEmpty()) {
-      throw A2aFault.invalid("the id of a task is needed");
+      throw A2aFault.invalid("A task ID is required.");
     }
-    A2aFault missing = A2aFault.Kind.TASK_NOT_FOUND.because("there is no such task");
+    A2aFault missing = A2aFault.Kind.TASK_NOT_FOUND.because("The task does not exist.");
     try {
       return Optional.of(get(Names.seek("task", id.asText())))
           .filter(it -> call.by().id().equals(it.labels().get(OWNER)))
@@ -62,7 +65,10 @@ record Tasks(Rooms rooms, Call call) {
     return run.labels().getOrDefault(CONTEXT, "");
   }
 
-  /** What people are asked in the run, or in the first run that it waits for. */
+  /**
+   * Returns the approval that the run is waiting for, or else that of the first run it is waiting
+   * for.
+   */
   Optional<ApprovalView> question(RunView run) {
     try {
       return awaited(run, "approval")
@@ -75,7 +81,7 @@ record Tasks(Rooms rooms, Call call) {
       if (e.status() != 404) {
         throw e;
       }
-      return Optional.empty(); // answered this moment, or not begun yet
+      return Optional.empty(); // The approval was just decided, or the run has not started yet.
     }
   }
 
@@ -86,7 +92,10 @@ record Tasks(Rooms rooms, Call call) {
         .findFirst();
   }
 
-  /** With the last {@code historyLength} messages that {@code options} asks for, or all. */
+  /**
+   * Converts the run to a task with the last {@code historyLength} messages given in {@code
+   * options}, or with all messages.
+   */
   ObjectNode shown(RunView light, JsonNode options) {
     int most = count(options, "historyLength", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
     RunView run = Patiently.get(rooms.runs().whole(id(light), light));
@@ -133,7 +142,10 @@ record Tasks(Rooms rooms, Call call) {
     return message.put("taskId", run.id()).put("contextId", context(run));
   }
 
-  /** An output may be parts already; of an agent or a crew it is words and data. */
+  /**
+   * Converts an output to parts. The output may already consist of parts, and that of an agent or
+   * crew has text and data.
+   */
   private static JsonNode parts(JsonNode output) {
     if (output.path("parts") instanceof ArrayNode given && isParts(given)) {
       return given;
@@ -187,18 +199,18 @@ record Tasks(Rooms rooms, Call call) {
     return all.stream().map(it -> within(run, it)).toList();
   }
 
-  /** Section 3.1.4, from the list of runs, which is a moment behind. */
+  /** Lists tasks (section 3.1.4) from the run list view, which lags slightly behind. */
   JsonNode list(JsonNode params) {
     int size = count(params, "pageSize", 50, 1, 100);
     String state = params.path("status").asText("").replace(A2a.STATE + "UNSPECIFIED", "");
     if (!state.isEmpty() && !state.startsWith(A2a.STATE)) {
-      throw A2aFault.invalid("status must be the state of a task");
+      throw A2aFault.invalid("status must be a task state.");
     }
     Instant after;
     try {
       after = Instant.parse(params.path("statusTimestampAfter").asText(Instant.EPOCH.toString()));
     } catch (DateTimeException _) {
-      throw A2aFault.invalid("statusTimestampAfter must be a time by RFC 3339");
+      throw A2aFault.invalid("statusTimestampAfter must be an RFC 3339 timestamp.");
     }
     Function<ViewQuery.RunRow, Instant> changed = it -> it.endedAt().orElse(it.startedAt());
     String context = params.path("contextId").asText("");
@@ -226,7 +238,7 @@ record Tasks(Rooms rooms, Call call) {
     String token = params.path("pageToken").asText("");
     int from = ids.indexOf(token) + 1;
     if (from == 0 && !token.isEmpty()) {
-      throw A2aFault.invalid("this pageToken is not of this list");
+      throw A2aFault.invalid("The pageToken does not belong to this list.");
     }
     List<String> page = ids.subList(from, Math.min(ids.size(), from + size));
     ObjectNode result =
@@ -286,7 +298,7 @@ record Tasks(Rooms rooms, Call call) {
   static int count(JsonNode params, String name, int otherwise, int least, int most) {
     int count = params.hasNonNull(name) ? params.get(name).asInt(-1) : otherwise;
     if (count < least || count > most) {
-      throw A2aFault.invalid(name + " must be from " + least + " to " + most);
+      throw A2aFault.invalid(name + " must be from " + least + " to " + most + ".");
     }
     return count;
   }

@@ -19,26 +19,33 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Lets requests begin. While this node keeps up, all at once; when work has to wait inside of it,
- * only as many as it manages, each tenant its share, and the rest waits here, in lines that end.
- * What nobody can take any more is answered 503 with Retry-After, before memory runs out.
+ * Admission control for HTTP requests. While the node keeps up, every request starts immediately.
+ * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
+ * fair share for each tenant, and the rest wait in bounded queues. Excess requests get a 503 with
+ * Retry-After before memory runs out.
  */
 public final class Admission {
   private static final Duration TICK = Duration.ofMillis(10);
   static final int PROBES = 10;
 
-  /** Windows of {@code PROBES} ticks after which a silent tenant counts no more: 10 s. */
+  /**
+   * The number of windows of {@code PROBES} ticks after which an idle tenant is forgotten, which is
+   * 10 s.
+   */
   private static final int SILENT = 100;
 
   private static final int LOOK_AGAIN = 50;
   private static final Duration LATER = Duration.ofSeconds(5);
 
   private static final Metric.Counter TURNED_AWAY =
-      Kamon.counter("signalbox.http.turned.away", "Requests answered 503 for want of room");
+      Kamon.counter(
+          "signalbox.http.turned.away",
+          "Requests rejected with 503 because the node was overloaded");
   private static final Metric.Gauge WAITING =
-      Kamon.gauge("signalbox.http.waiting", "Requests that wait for their turn to begin");
+      Kamon.gauge("signalbox.http.waiting", "Requests waiting for admission");
   private static final Metric.Timer STANDING =
-      Kamon.timer("signalbox.dispatcher.delay", "What work has to wait for a thread, as sampled");
+      Kamon.timer(
+          "signalbox.dispatcher.delay", "Sampled time that work waits for a dispatcher thread");
 
   private final AdmissionSettings settings;
   private final Executor threads;
@@ -47,7 +54,7 @@ public final class Admission {
   private final DoubleSupplier processors = new ProcessorWatch();
   private final Shares<Waiter> shares;
 
-  // all below under the lock of shares
+  // All fields below are guarded by the lock of {@code shares}.
   private final long[] delays = new long[PROBES];
   private Rate rate = Rate.OPEN;
   private int tick;
@@ -71,16 +78,17 @@ public final class Admission {
   }
 
   /**
-   * Watches the system's threads from now on.
+   * Creates a controller and starts sampling the delay of the system's dispatcher.
    *
-   * @param journal how long a write of the journal takes just now
+   * @param journal supplies the current latency of journal writes
    */
   public static Admission start(
       ActorSystem<?> system, AdmissionSettings settings, Supplier<Duration> journal) {
     ExecutionContext threads = system.executionContext();
     Admission admission =
         new Admission(settings, threads::execute, journal, new HeapWatch(settings.heap()));
-    // handed over by the timer's own thread, so that what it measures is the wait for one of ours
+    // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
+    // thread.
     Executor probe =
         task -> {
           long handed = System.nanoTime();
@@ -99,10 +107,10 @@ public final class Admission {
   }
 
   /**
-   * Completes when the tenant's request may begin.
+   * Completes when the tenant's request may start.
    *
-   * @param urgent whether it is an act that must not wait, such as a decision or a cancellation
-   * @throws Problem 503 where there is no room to wait, or none in memory
+   * @param urgent whether the request must not wait, such as a decision or a cancellation
+   * @throws Problem with status 503 if the queue is full or memory is low
    */
   public CompletionStage<Done> enter(String tenant, boolean urgent) {
     synchronized (shares) {
@@ -112,7 +120,7 @@ public final class Admission {
         return Turn.AT_ONCE;
       }
       if (full > 0) {
-        throw turnedAway("the gateway is short of memory", LATER);
+        throw turnedAway("The gateway is short of memory. Retry later.", LATER);
       }
       if (shares.begin(tenant)) {
         begun++;
@@ -122,7 +130,8 @@ public final class Admission {
       if (shares.wait(tenant, waiter)) {
         return waiter.turn();
       }
-      throw turnedAway("too many requests wait for their turn", emptied(tenant));
+      throw turnedAway(
+          "Too many requests are waiting for admission. Retry later.", emptied(tenant));
     }
   }
 
@@ -169,10 +178,11 @@ public final class Admission {
                 () ->
                     it.turn()
                         .completeExceptionally(
-                            turnedAway("the gateway is busy", Duration.ofSeconds(1)))));
+                            turnedAway(
+                                "The gateway is busy. Retry later.", Duration.ofSeconds(1)))));
   }
 
-  /** Once in a while: what has the last window shown? */
+  /** Adjusts the admission rate from the measurements of the last window. */
   private void look() {
     double now = begun / (PROBES * TICK.toMillis() / 1e3);
     perSecond = perSecond == 0 ? now : 0.8 * perSecond + 0.2 * now;
@@ -194,7 +204,8 @@ public final class Admission {
     if (!heap.getAsBoolean()) {
       full = 0;
     } else if (++full % LOOK_AGAIN == 0) {
-      // with nothing let in, nothing would cause the collection that shows there is room again
+      // While nothing is admitted, nothing would trigger the collection that shows that memory is
+      // free again.
       Thread.ofVirtual().start(ManagementFactory.getMemoryMXBean()::gc);
     }
   }

@@ -5,17 +5,16 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * When requests wait before they begin; reference.conf says what each key means.
+ * The settings of admission control. reference.conf describes each key.
  *
- * @param delay that work may stand inside while several tenants are there
- * @param alone the same while there is one
- * @param busy part of the processors that may be while one tenant asks for much and another for
- *     little
- * @param least requests a second that may always begin
- * @param burst requests that a tenant may begin at once after a pause
- * @param waiting requests of one tenant that may wait
- * @param heap part of the heap for old objects that may be in use after a collection
- * @param lasting part of the connections that one tenant's streams and long waits may hold
+ * @param delay the tolerated dispatcher delay while several tenants are active
+ * @param alone the tolerated dispatcher delay while one tenant is active
+ * @param busy the fraction of CPU that may be used while tenants' demand is uneven
+ * @param least the number of requests per second that are always admitted
+ * @param burst the number of requests that a tenant may start at once after an idle period
+ * @param waiting the number of requests of one tenant that may wait
+ * @param heap the fraction of the old generation that may be in use after a collection
+ * @param lasting the fraction of connections that one tenant's streams and long polls may hold
  */
 public record AdmissionSettings(
     Duration delay,
@@ -51,7 +50,7 @@ public record AdmissionSettings(
     require(lasting > 0 && lasting <= 1, "lasting must be above 0 and at most 1");
   }
 
-  /** From {@code signalbox.http.admission}. */
+  /** Reads the settings from the {@code signalbox.http.admission} section. */
   public static AdmissionSettings from(Config c) {
     for (String key : c.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);

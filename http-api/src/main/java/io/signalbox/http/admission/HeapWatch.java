@@ -8,16 +8,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Whether what is still in use after a full collection leaves too little of the heap. */
+/** Reports whether too little heap remains free after a full collection. */
 final class HeapWatch implements BooleanSupplier {
-  /** After the others much of what is "in use" is garbage: with G1 the greater part at times. */
+  /**
+   * Only full collections count. After other collections much of the used memory is garbage, at
+   * times most of it with G1.
+   */
   private static final Set<String> FULL =
       Set.of("MarkSweepCompact", "PS MarkSweep", "G1 Old Generation", "ZGC Major Cycles");
 
   private final Optional<GarbageCollectorMXBean> collector;
   private final double most;
 
-  /** For a part of the heap for old objects that may be in use, from 0 to 1. */
+  /**
+   * Creates a monitor, given the fraction of the old generation that may be in use, from 0 to 1.
+   */
   HeapWatch(double most) {
     this.most = most;
     this.collector =

@@ -11,8 +11,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Bounds the connections that one tenant's streams and long waits hold at this node, so that there
- * are always some for the others. One more is answered 503 with Retry-After.
+ * Limits the connections that one tenant's streams and long polls hold on this node, so that some
+ * always remain for other tenants. An excess request gets a 503 with Retry-After.
  */
 public final class Lasting {
   private static final Duration LATER = Duration.ofSeconds(5);
@@ -24,11 +24,12 @@ public final class Lasting {
     this.most = most;
   }
 
-  /** Does what takes long, if the tenant may hold one connection more until it is done. */
+  /** Runs long-lasting work and counts one connection against the tenant until it completes. */
   public <T> CompletionStage<T> during(String tenant, Supplier<CompletionStage<T>> work) {
     synchronized (held) {
       if (held.getOrDefault(tenant, 0) >= most) {
-        throw Admission.turnedAway("too many streams and waits are open", LATER);
+        throw Admission.turnedAway(
+            "Too many streams and long polls are open. Close one or retry later.", LATER);
       }
       count(tenant, 1);
     }
@@ -40,14 +41,17 @@ public final class Lasting {
     }
   }
 
-  /** The same for what is answered with a stream, which holds its connection until it ends. */
+  /**
+   * Like {@link #during}, for a streamed response, which holds its connection until the stream
+   * ends.
+   */
   public CompletionStage<Answer> streaming(String tenant, Supplier<CompletionStage<Answer>> work) {
     return during(tenant, () -> work.get().thenApply(answer -> counted(tenant, answer)));
   }
 
   /**
-   * Counted anew once it is read, and not from here on: nobody reads the answer to a client that
-   * has gone meanwhile, and nobody would tell its end.
+   * Counts the stream again only once it is materialized. The response to a client that has
+   * disconnected is never read, so its end would never be signaled.
    */
   private Answer counted(String tenant, Answer answer) {
     return answer instanceof Answer.Other(HttpResponse response) && response.entity().isChunked()

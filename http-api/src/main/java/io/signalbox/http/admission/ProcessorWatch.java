@@ -4,7 +4,10 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.DoubleSupplier;
 
-/** How busy the processors are that this node may use, from 0 to 1, over the last few looks. */
+/**
+ * Reports the load of the CPUs available to this node, from 0 to 1, as a moving average of recent
+ * samples.
+ */
 final class ProcessorWatch implements DoubleSupplier {
   private static final double NEW = 0.4;
 
@@ -15,7 +18,7 @@ final class ProcessorWatch implements DoubleSupplier {
   @Override
   public double getAsDouble() {
     double now = system.getCpuLoad();
-    if (now >= 0) { // it is not always known
+    if (now >= 0) { // A negative value means that the load is not available.
       load += NEW * (now - load);
     }
     return load;

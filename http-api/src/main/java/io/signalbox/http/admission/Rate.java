@@ -1,17 +1,17 @@
 package io.signalbox.http.admission;
 
 /**
- * How many requests may begin a second: all that come, while this node keeps up; otherwise what it
- * has shown to manage, found by cutting back while work waits inside of it and growing while none
- * does (additive increase, multiplicative decrease, steered by the standing delay as in CoDel, RFC
- * 8289). What cannot begin waits outside, where it costs least and can be dealt out fairly.
+ * The number of requests that may start per second. The rate is unlimited while the node keeps up.
+ * Otherwise it decreases while work queues up inside the node and increases while none does
+ * (additive increase, multiplicative decrease, driven by the standing delay as in CoDel, RFC 8289).
+ * Requests that cannot start wait in admission queues, where waiting is cheapest and can be made
+ * fair.
  *
- * <p>Where one tenant asks for much and another for little, it follows the processors' load
- * instead, up to a bound below 1: what the one that asks for little wants then finds a free
- * processor.
+ * <p>If tenants' demand is uneven, the rate follows the CPU load instead, up to a bound below 1, so
+ * that the requests of a light tenant find a free CPU.
  *
- * @param perSecond infinite while everything may begin
- * @param calm windows in a row in which nobody had to wait
+ * @param perSecond the rate, which is infinite while all requests are admitted
+ * @param calm the number of consecutive windows in which no request had to wait
  */
 record Rate(double perSecond, int calm) {
   static final Rate OPEN = new Rate(Double.POSITIVE_INFINITY, 0);
@@ -22,12 +22,12 @@ record Rate(double perSecond, int calm) {
   private static final int CALM = 50;
 
   /**
-   * What one window showed.
+   * The measurements of one window.
    *
-   * @param late whether work had to wait longer inside than it should, not only for a moment
-   * @param load how busy the processors are, 1 for as much as they may be; 0 where nobody minds
-   * @param begun requests that began, a second
-   * @param waiting whether any waits outside
+   * @param late whether work inside the node waited longer than the target for a sustained time
+   * @param load the CPU load, where 1 is the allowed maximum, or 0 if the load is not considered
+   * @param begun the number of requests admitted per second
+   * @param waiting whether any request is waiting for admission
    */
   record Window(boolean late, double load, double begun, boolean waiting) {}
 

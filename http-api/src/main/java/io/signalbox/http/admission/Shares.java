@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Who begins next while there is more to do than can be done. What may begin is dealt out evenly to
- * the tenants that want something, and what one of them does not use goes to the others (max-min
- * fairness): a tenant that asks for less than its share never waits, however much others ask for.
- * Knows neither clock nor thread; not for several threads.
+ * Decides which request starts next under overload. Permits are distributed evenly among active
+ * tenants, and unused permits go to the others (max-min fairness). A tenant that stays below its
+ * share therefore never waits, however much the others request. This class uses no clock and is not
+ * thread-safe.
  *
- * @param <T> what waits
+ * @param <T> the type of a waiting item
  */
 final class Shares<T> {
   private static final double FADING = 0.9;
@@ -36,16 +36,17 @@ final class Shares<T> {
   }
 
   /**
-   * For tenants that may begin so much at once after a pause, and hold so much waiting.
+   * Creates queues in which each tenant may start {@code burst} requests at once after an idle
+   * period.
    *
-   * @param most one more is refused
+   * @param most the capacity of each tenant's queue
    */
   Shares(double burst, int most) {
     this.burst = burst;
     this.most = most;
   }
 
-  /** Tenants that have asked for something lately. */
+  /** Returns the number of recently active tenants. */
   int tenants() {
     return lanes.size();
   }
@@ -59,14 +60,14 @@ final class Shares<T> {
     return lane == null ? 0 : lane.waiting.size();
   }
 
-  /** Notes that a tenant is there, and lets it begin without taking a permit. */
+  /** Records a request that is admitted without a permit. */
   void seen(String tenant) {
     Lane<T> lane = lane(tenant);
     lane.idle = 0;
     lane.lately++;
   }
 
-  /** Whether somebody asks for less than half of what an even share of it all would be. */
+  /** Returns whether any tenant's demand is less than half of an even share. */
   boolean uneven() {
     double all = lanes.values().stream().mapToDouble(Shares::asked).sum();
     return lanes.values().stream().anyMatch(lane -> 2 * asked(lane) * lanes.size() < all);
@@ -76,7 +77,7 @@ final class Shares<T> {
     return lane.lately + lane.waiting.size();
   }
 
-  /** Whether the tenant may begin one more at once, which then counts. */
+  /** Takes a permit if the tenant may start a request immediately. */
   boolean begin(String tenant) {
     Lane<T> lane = lane(tenant);
     lane.idle = 0;
@@ -88,13 +89,13 @@ final class Shares<T> {
     return false;
   }
 
-  /** Puts one in line behind its tenant's others; false where the line is full. */
+  /** Appends an item to its tenant's queue. Returns false if the queue is full. */
   boolean wait(String tenant, T one) {
     Lane<T> lane = lane(tenant);
     return lane.waiting.size() < most && lane.waiting.add(one);
   }
 
-  /** Takes out of the lines who has waited too long, as told of those in front. */
+  /** Removes and returns the expired items at the head of each queue. */
   List<T> drop(Predicate<T> tooLong) {
     List<T> dropped = new ArrayList<>();
     for (Lane<T> lane : lanes.values()) {
@@ -105,7 +106,9 @@ final class Shares<T> {
     return dropped;
   }
 
-  /** Deals out permits and answers what may begin now, one of each tenant in turn. */
+  /**
+   * Distributes permits and returns the items that may start now, in round-robin order of tenants.
+   */
   List<T> deal(double permits) {
     double left = permits;
     List<Lane<T>> poorest = new ArrayList<>(lanes.values());
@@ -119,12 +122,15 @@ final class Shares<T> {
     return next();
   }
 
-  /** All that waits, in turn: there is no need to wait any more. */
+  /** Removes and returns all waiting items in round-robin order. */
   List<T> all() {
     return deal(Double.MAX_VALUE / 2);
   }
 
-  /** Forgets what was long ago, and tenants that have not been there for so many calls of this. */
+  /**
+   * Decays the recorded demand, and removes tenants that have been idle for the given number of
+   * calls to this method.
+   */
   void forget(int calls) {
     lanes.values().forEach(lane -> lane.lately *= FADING);
     lanes.values().removeIf(lane -> lane.waiting.isEmpty() && ++lane.idle > calls);

@@ -1,4 +1,7 @@
-/** Who may begin what when there is more to do than can be done. */
+/**
+ * Admission control, which decides which requests start, wait or are rejected when the node is
+ * overloaded.
+ */
 @NullMarked
 package io.signalbox.http.admission;
 

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where connectors call: a listener of its own, which speaks TLS only and with nobody who does not
- * show the certificate of a connector.
+ * The listener that connectors connect to. It has its own port, speaks only TLS, and serves only
+ * clients that present a connector certificate.
  */
 public final class ConnectorDoor {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectorDoor.class);
@@ -54,7 +54,7 @@ public final class ConnectorDoor {
   private static final Duration SHUTDOWN = Duration.ofSeconds(3);
   private static final Duration SOON = Duration.ofSeconds(2);
 
-  /** Beats and the like, beside calls. */
+  /** Extra queue capacity for heartbeats and other control frames. */
   private static final int SPARE = 64;
 
   private final ActorSystem<?> system;
@@ -78,10 +78,10 @@ public final class ConnectorDoor {
   }
 
   /**
-   * Listens.
+   * Binds the listener.
    *
-   * @param homes where tenants are at home; a connector of another cluster's is turned away
-   * @param blobs where large values are kept, once it is there
+   * @param homes the home clusters; a connector whose tenant belongs to another cluster is rejected
+   * @param blobs the store for large values, once it is available
    */
   public static CompletionStage<ServerBinding> open(
       ActorSystem<?> system, DoorSettings settings, Homes homes, CompletionStage<Blobs> blobs) {
@@ -98,7 +98,7 @@ public final class ConnectorDoor {
         .bind(door::answer)
         .thenApply(
             binding -> {
-              LOG.info("connectors may call at {}", binding.localAddress());
+              LOG.info("Listening for connectors on {}.", binding.localAddress());
               CoordinatedShutdown.get(system)
                   .addTask(
                       CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -108,9 +108,9 @@ public final class ConnectorDoor {
             });
   }
 
-  /** They connect elsewhere while their last calls here end. */
+  /** Asks connectors to reconnect to another node while their remaining calls finish here. */
   private CompletionStage<Done> leave() {
-    links.keySet().forEach(link -> link.tell(new Link.Leave("the gateway's node is leaving")));
+    links.keySet().forEach(link -> link.tell(new Link.Leave("the gateway node is leaving")));
     return CompletableFuture.completedStage(Done.getInstance());
   }
 
@@ -130,7 +130,10 @@ public final class ConnectorDoor {
             .withFallback(system.settings().config()));
   }
 
-  /** Who shows nothing is told so in words; who shows something wrong does not get that far. */
+  /**
+   * Requests a client certificate without requiring one. A client without a certificate gets an
+   * HTTP error, and one with an invalid certificate fails the handshake.
+   */
   private SSLEngine engine() {
     SSLEngine engine = tls.context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -139,11 +142,14 @@ public final class ConnectorDoor {
     return engine;
   }
 
-  /** Nobody is kept waiting for the database: once it is there, they may have gone. */
+  /**
+   * Rejects requests until the database is available, because a waiting client might be gone by
+   * then.
+   */
   private CompletionStage<HttpResponse> answer(HttpRequest request) {
     if (!blobs.isDone()) {
       return CompletableFuture.completedStage(
-          refused(request, Problem.notReady("the gateway is starting", SOON)));
+          refused(request, Problem.notReady("The gateway is starting.", SOON)));
     }
     return blobs.thenApply(
         there -> {
@@ -155,7 +161,7 @@ public final class ConnectorDoor {
         });
   }
 
-  /** Whoever has no business here keeps no connection. */
+  /** Builds the error response and closes the rejected client's connection. */
   private static HttpResponse refused(HttpRequest request, Problem no) {
     return Responses.render(no.answer(request.getUri().path()))
         .addHeader(Connection.create("close"));
@@ -163,7 +169,7 @@ public final class ConnectorDoor {
 
   private HttpResponse admitted(HttpRequest request, Blobs there) {
     if (!request.getUri().path().equals(Frame.PATH)) {
-      throw Problem.notFound("connectors call at " + Frame.PATH + "; there is nothing else here")
+      throw Problem.notFound("This listener serves only connectors, at " + Frame.PATH + ".")
           .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
     }
     String address =
@@ -180,15 +186,17 @@ public final class ConnectorDoor {
     WebSocketUpgrade upgrade =
         request
             .getAttribute(AttributeKeys.webSocketUpgrade)
-            .orElseThrow(() -> Problem.malformed("a WebSocket is spoken here"));
+            .orElseThrow(() -> Problem.malformed("This endpoint requires a WebSocket upgrade."));
     for (String protocol : upgrade.getRequestedProtocols()) {
       if (protocol.equals(Frame.PROTOCOL)) {
-        // who has gone before the answer is not counted, and did not come in
+        // A client that disconnects before the upgrade is neither counted nor recorded as
+        // connected.
         return upgrade.handleMessagesWith(
             Flow.fromMaterializer((_, _) -> conversation(guest, chain, there)), Frame.PROTOCOL);
       }
     }
-    throw Problem.malformed("this gateway speaks " + Frame.PROTOCOL)
+    throw Problem.malformed(
+            "This gateway requires the WebSocket subprotocol " + Frame.PROTOCOL + ".")
         .withCode(ErrorCode.UNSUPPORTED_PROTOCOL);
   }
 
@@ -239,7 +247,7 @@ public final class ConnectorDoor {
                             new Link.Over(
                                 failure == null
                                     ? "the connection was closed"
-                                    : "the connection broke: " + failure.getMessage()));
+                                    : "the connection failed: " + failure.getMessage()));
                       });
               return NotUsed.getInstance();
             });

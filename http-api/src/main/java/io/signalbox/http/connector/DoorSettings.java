@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The door for connectors; reference.conf says what each key means.
+ * The settings of the connector listener. reference.conf describes each key.
  *
- * @param each connections that one connector may have
- * @param places calls that one connection takes at the same time, at most
- * @param frameLimit characters of one message
- * @param framesLimit characters of the messages of all connections that wait in memory
+ * @param each the maximum number of connections of one connector
+ * @param places the maximum number of concurrent calls on one connection
+ * @param frameLimit the maximum length of one message, in characters
+ * @param framesLimit the maximum number of characters buffered for all connections together
  */
 public record DoorSettings(
     String host,
@@ -46,7 +46,7 @@ public record DoorSettings(
     require(framesLimit >= frameLimit, "frames-limit must be at least frame-limit");
   }
 
-  /** From {@code signalbox.http.connectors}; empty unless it is enabled. */
+  /** Reads {@code signalbox.http.connectors}. Returns empty if the listener is disabled. */
   public static Optional<DoorSettings> from(Config c) {
     for (String key : c.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);

@@ -8,14 +8,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What the connection of a connector is made of.
+ * The properties and operations of one connector connection.
  *
- * @param address where the connector calls from
- * @param until when its certificate ends
- * @param frameLimit characters of the longest frame that is read
- * @param distrust why its certificate counts no more; empty while it does. It may read files
- * @param say puts a frame on its way; false if there is no room
- * @param close ends the connection after what is on its way
+ * @param address the connector's remote address
+ * @param until when the connector's certificate expires
+ * @param frameLimit the maximum length of an inbound frame, in characters
+ * @param distrust returns why the certificate is no longer trusted, or empty while it is; it may
+ *     read files
+ * @param say queues a frame for sending and returns false if the buffer is full
+ * @param close closes the connection after the queued frames have been sent
  */
 record Line(
     ConnectorId id,

@@ -31,25 +31,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a connector: hands it calls from anywhere in the cluster and tells what became
- * of each. A call lives no longer than its connection.
+ * Serves one connector connection. It forwards calls from any node of the cluster to the connector
+ * and reports the outcome of each. A call does not outlive its connection.
  */
 final class Link extends AbstractBehavior<Link.Word> {
   private static final Logger LOG = LoggerFactory.getLogger(Link.class);
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Metric.Gauge CONNECTED =
-      Kamon.gauge("signalbox.connectors.connected", "Connections of connectors to this node");
+      Kamon.gauge("signalbox.connectors.connected", "Connector connections open on this node");
   private static final Metric.Counter LOST =
       Kamon.counter(
-          "signalbox.connectors.calls.lost", "Calls under way when their connector was lost");
+          "signalbox.connectors.calls.lost",
+          "Calls that were in flight when their connector disconnected");
 
-  /** What it hears; orders of others come wrapped. */
+  /** The messages of this actor. Commands from other actors arrive wrapped. */
   sealed interface Word {}
 
-  /** From a node of the gateway. */
+  /** A command from a gateway node. */
   private record Ordered(ConnectorCommand command) implements Word {}
 
-  /** From the connector; the next message is read once this is answered. */
+  /** A frame from the connector. The next frame is read once this one is acknowledged. */
   record Heard(Frame frame, ActorRef<Done> read) implements Word {}
 
   private record Unpacked(String call, Perform order) implements Word {}
@@ -62,10 +63,13 @@ final class Link extends AbstractBehavior<Link.Word> {
 
   private record Looked(Optional<String> distrust) implements Word {}
 
-  /** No new calls; the gateway's node is leaving, or the connection is to be made anew. */
+  /**
+   * Stops accepting calls, because the gateway node is leaving or the connection is to be
+   * re-established.
+   */
   record Leave(String why) implements Word {}
 
-  /** The connection is closed. */
+  /** The connection has closed. */
   record Over(String why) implements Word {}
 
   private final Line line;
@@ -92,7 +96,7 @@ final class Link extends AbstractBehavior<Link.Word> {
   /**
    * Serves a connection until it ends.
    *
-   * @param most calls it takes at the same time, whatever the connector offers
+   * @param most the maximum number of concurrent calls, regardless of what the connector offers
    */
   static Behavior<Word> create(Line line, Blobs blobs, int most) {
     return Behaviors.setup(
@@ -119,7 +123,7 @@ final class Link extends AbstractBehavior<Link.Word> {
     heardAt = System.nanoTime();
     heard.read().tell(Done.getInstance());
     if (hello.isEmpty() && !(heard.frame() instanceof Frame.Hello)) {
-      return over("it did not greet");
+      return over("the connector did not send a hello frame first");
     }
     return switch (heard.frame()) {
       case Frame.Hello it -> greet(it);
@@ -127,13 +131,13 @@ final class Link extends AbstractBehavior<Link.Word> {
       case Frame.Settled it -> settle(it);
       case Frame.Leaving it -> leave(it.why());
       case Frame.Welcome _, Frame.Carry _, Frame.Abandon _, Frame.Echo _ ->
-          over("it said what only the gateway says");
+          over("the connector sent a frame that only the gateway may send");
     };
   }
 
   private Behavior<Word> greet(Frame.Hello said) {
     if (hello.isPresent()) {
-      return over("it greeted twice");
+      return over("the connector sent a second hello frame");
     }
     hello = Optional.of(said);
     state = state.greeted(Math.clamp(said.places(), 1, most));
@@ -141,7 +145,7 @@ final class Link extends AbstractBehavior<Link.Word> {
     receptionist.tell(Receptionist.register(ConnectorCommand.allOf(line.id().tenant()), desk));
     receptionist.tell(Receptionist.register(ConnectorCommand.of(line.id()), desk));
     CONNECTED.withTag("connector", line.id().name()).increment();
-    LOG.info("connector {} is connected from {}", line.id().text(), line.address());
+    LOG.info("Connector {} connected from {}.", line.id().text(), line.address());
     return say(new Frame.Welcome(line.id(), Instant.now(), line.frameLimit()));
   }
 
@@ -169,14 +173,14 @@ final class Link extends AbstractBehavior<Link.Word> {
                 failure == null ? new Unpacked(call, whole) : new Missing(call, failure));
   }
 
-  /** The connector is told what it needs, and nothing of budgets and guardrails. */
+  /** Sends the call without its budget and guardrail data, which the connector does not need. */
   private Behavior<Word> send(Unpacked it) {
     if (!state.waiting().containsKey(it.call())) {
       return this;
     }
     Perform order = it.order().billed(Optional.empty()).guarded(Optional.empty());
     if (!line.say().test(new Frame.Carry(it.call(), order))) {
-      answer(it.call(), new ConnectorReply.NotTaken("too much is on its way to it"));
+      answer(it.call(), new ConnectorReply.NotTaken("its send buffer is full"));
     }
     return this;
   }
@@ -190,7 +194,7 @@ final class Link extends AbstractBehavior<Link.Word> {
   private Behavior<Word> settle(Frame.Settled it) {
     ActorRef<ConnectorReply> who = state.waiting().get(it.call());
     if (who == null) {
-      return this; // given up meanwhile
+      return this; // The call was abandoned in the meantime.
     }
     if (who.path().address().hasLocalScope()) {
       answer(it.call(), new ConnectorReply.Settled(it.outcome()));
@@ -200,10 +204,10 @@ final class Link extends AbstractBehavior<Link.Word> {
           blobs
               .checkIn(line.id().tenant(), it.outcome())
               .exceptionally(
-                  failure -> new Outcome.Unknown("its result cannot be kept: " + failure))
+                  failure -> new Outcome.Unknown("its result cannot be stored: " + failure))
               .thenAccept(light -> who.tell(new ConnectorReply.Settled(light)));
     }
-    return state.done() ? over("it left") : this;
+    return state.done() ? over("the connector left") : this;
   }
 
   private void answer(String call, ConnectorReply reply) {
@@ -226,7 +230,7 @@ final class Link extends AbstractBehavior<Link.Word> {
 
   private Behavior<Word> look() {
     if (System.nanoTime() - heardAt > Frame.SILENCE.toNanos()) {
-      return over("nothing was heard of it for " + Frame.SILENCE.toSeconds() + " s");
+      return over("the connector sent nothing for " + Frame.SILENCE.toSeconds() + " s");
     }
     if (!looking) {
       looking = true;
@@ -252,7 +256,8 @@ final class Link extends AbstractBehavior<Link.Word> {
       return this;
     }
     state = state.leaving();
-    if (hello.isPresent()) { // the receptionist breaks down over somebody it does not know
+    if (hello
+        .isPresent()) { // The receptionist fails if an actor that never registered is deregistered.
       var receptionist = getContext().getSystem().receptionist();
       receptionist.tell(Receptionist.deregister(ConnectorCommand.of(line.id()), desk));
     }
@@ -261,7 +266,7 @@ final class Link extends AbstractBehavior<Link.Word> {
   }
 
   private Behavior<Word> say(Frame frame) {
-    return line.say().test(frame) ? this : over("it does not read what it is told");
+    return line.say().test(frame) ? this : over("the connector is not reading its frames");
   }
 
   private Behavior<Word> over(String why) {
@@ -270,7 +275,7 @@ final class Link extends AbstractBehavior<Link.Word> {
   }
 
   private Behavior<Word> stopped() {
-    LOG.info("connector {} at {} is gone: {}", line.id().text(), line.address(), end);
+    LOG.info("Connector {} at {} disconnected: {}", line.id().text(), line.address(), end);
     if (hello.isPresent()) {
       CONNECTED.withTag("connector", line.id().name()).decrement();
     }

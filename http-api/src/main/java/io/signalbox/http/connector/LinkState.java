@@ -5,14 +5,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far a connection is, and who waits for which call on it.
+ * The phase of a connector connection and the callers that wait for its calls.
  *
- * @param <W> whoever waits
- * @param places calls that it takes at the same time
- * @param taken calls so far
+ * @param <W> the type of a waiting caller
+ * @param places the maximum number of concurrent calls
+ * @param taken the number of calls accepted so far
  */
 record LinkState<W>(Phase phase, int places, Map<String, W> waiting, long taken) {
-  /** The life of a connection; its end is the end of the state. */
+  /**
+   * The phases of a connection. There is no closed phase, because the state ends with the
+   * connection.
+   */
   enum Phase {
     GREETING,
     CONNECTED,
@@ -23,17 +26,17 @@ record LinkState<W>(Phase phase, int places, Map<String, W> waiting, long taken)
     waiting = Map.copyOf(waiting);
   }
 
-  /** Connected, and nothing said yet. */
+  /** Returns the state of a new connection that has not received a hello frame. */
   static <W> LinkState<W> greeting() {
     return new LinkState<>(Phase.GREETING, 0, Map.of(), 0);
   }
 
-  /** The connector has said who it is; only its first word counts. */
+  /** Applies the connector's hello frame. Only the first one has an effect. */
   LinkState<W> greeted(int room) {
     return phase == Phase.GREETING ? new LinkState<>(Phase.CONNECTED, room, waiting, taken) : this;
   }
 
-  /** Why no further call is taken; empty if one is. */
+  /** Returns why another call cannot be accepted, or empty if it can. */
   Optional<String> objection() {
     return switch (phase) {
       case GREETING -> Optional.of("it is connecting");
@@ -41,7 +44,7 @@ record LinkState<W>(Phase phase, int places, Map<String, W> waiting, long taken)
       case CONNECTED ->
           waiting.size() < places
               ? Optional.empty()
-              : Optional.of(places + " calls are under way, and it takes no more");
+              : Optional.of(places + " calls are in flight, which is its limit");
     };
   }
 
@@ -51,7 +54,7 @@ record LinkState<W>(Phase phase, int places, Map<String, W> waiting, long taken)
     return new LinkState<>(phase, places, more, taken + 1);
   }
 
-  /** Without this call, which is answered or which nobody waits for any more. */
+  /** Removes a call that has been answered or abandoned. */
   LinkState<W> without(String call) {
     Map<String, W> fewer = new LinkedHashMap<>(waiting);
     fewer.remove(call);
@@ -62,7 +65,7 @@ record LinkState<W>(Phase phase, int places, Map<String, W> waiting, long taken)
     return new LinkState<>(Phase.LEAVING, places, waiting, taken);
   }
 
-  /** Whether nothing keeps the connection open. */
+  /** Returns whether the connection is leaving and has no calls in flight. */
   boolean done() {
     return phase == Phase.LEAVING && waiting.isEmpty();
   }

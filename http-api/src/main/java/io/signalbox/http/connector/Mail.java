@@ -19,11 +19,14 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The messages of one connection, in and out. What they hold in memory comes out of the room that
- * those of all connections share, and goes back there at the latest when this one is over.
+ * Buffers the inbound and outbound frames of one connection. Their memory is reserved from a
+ * capacity that all connections share, and is released at the latest when this connection ends.
  */
 final class Mail {
-  /** Of each message that comes in so much is free: however full it is, beats and news pass. */
+  /**
+   * This much of each inbound message is not charged, so heartbeats and status frames pass even
+   * when the capacity is exhausted.
+   */
   private static final int FREE = 64 * 1024;
 
   private final ActorSystem<?> system;
@@ -37,10 +40,10 @@ final class Mail {
   private record Letter(String text, long held) {}
 
   /**
-   * For a connection on which so many frames may be on their way out.
+   * Creates a buffer that queues up to {@code most} outbound frames.
    *
-   * @param longest characters of a frame that comes in
-   * @param room characters that all connections together may still hold
+   * @param longest the maximum length of an inbound frame, in characters
+   * @param room the remaining capacity of all connections, in characters
    */
   Mail(ActorSystem<?> system, int most, long longest, AtomicLong room) {
     Pair<BoundedSourceQueue<Letter>, Source<Letter, NotUsed>> out =
@@ -52,10 +55,11 @@ final class Mail {
     this.queued = out.second();
   }
 
-  /** Puts a frame on its way; false if there is no room. */
+  /** Queues a frame for sending. Returns false if the buffer is full. */
   boolean say(Frame frame) {
     String text = text(frame);
-    long size = frame instanceof Frame.Carry ? text.length() : 0; // all others are short and few
+    long size =
+        frame instanceof Frame.Carry ? text.length() : 0; // All other frames are short and rare.
     if (!take(size)) {
       return false;
     }
@@ -66,16 +70,16 @@ final class Mail {
     return false;
   }
 
-  /** Ends the connection after what is on its way. */
+  /** Closes the connection after the queued frames have been sent. */
   void close() {
     try {
       queue.complete();
     } catch (IllegalStateException _) {
-      // either side may have closed it a moment before
+      // Either side may have just closed the connection.
     }
   }
 
-  /** The connection is over, and with it all that was on its way. */
+  /** Releases all memory reserved by this connection, which has ended. */
   synchronized void over() {
     over = true;
     room.addAndGet(held);
@@ -86,7 +90,7 @@ final class Mail {
     return queued.map(this::message);
   }
 
-  /** Reads one frame after the other, each once the one before was heard. */
+  /** Reads frames one at a time, each after the previous one has been handled. */
   Sink<Message, CompletionStage<Done>> in(Function<Frame, CompletionStage<Done>> hear) {
     return Flow.of(Message.class)
         .mapAsync(1, this::whole)
@@ -109,7 +113,9 @@ final class Mail {
 
   private StringBuilder append(StringBuilder text, String part) {
     if (!take(counted(text.length() + part.length()) - counted(text.length()))) {
-      throw new IllegalStateException("messages of connectors take all the memory they may");
+      throw new IllegalStateException(
+          "Connector messages have reached their memory limit"
+              + " (signalbox.http.connectors.frames-limit).");
     }
     return text.append(part);
   }
@@ -118,7 +124,7 @@ final class Mail {
     return Math.max(0, length - FREE);
   }
 
-  /** A long one leaves in parts, and is held until the last of them has left. */
+  /** Sends a long frame in chunks, and keeps its memory reserved until the last chunk is sent. */
   private Message message(Letter letter) {
     String text = letter.text();
     if (text.length() <= FREE) {
@@ -150,7 +156,7 @@ final class Mail {
     try {
       return Json.MAPPER.writeValueAsString(frame);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a frame can be written", e);
+      throw new IllegalStateException("A connector frame could not be serialized.", e);
     }
   }
 }

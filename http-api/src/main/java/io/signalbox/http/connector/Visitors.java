@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Who is let in as a connector; everybody who comes, and who is turned away, is on record. */
+/**
+ * Authenticates connectors by their certificates, and records every accepted and rejected
+ * connection in the audit trail.
+ */
 final class Visitors {
   private static final String ACT = "connector.connect";
   private static final int URI_NAME = 6;
@@ -29,12 +32,13 @@ final class Visitors {
     this.homes = homes;
   }
 
-  /** A connector whose certificate says who it is. */
+  /** A connector that its certificate has identified. */
   record Guest(ConnectorId id, String address) {}
 
   /**
-   * Its certificate is not of an authority that counts, has ended, or was revoked. Who it says it
-   * is counts only if an authority said so: else anybody could write into any tenant's trail.
+   * Records a certificate that is expired, revoked or not from a trusted authority. Its claimed
+   * identity counts only if a trusted authority issued it, because otherwise any client could write
+   * to any tenant's audit trail.
    */
   void distrusted(X509Certificate shown, boolean issued, String why) {
     Optional<ConnectorId> claimed = identity(shown);
@@ -46,29 +50,30 @@ final class Visitors {
   }
 
   /**
-   * The connector that the certificates speak of; fails where they speak of none, or count no more:
-   * the connection may be much older than the request, or go on with the secrets of another.
+   * Returns the connector that the certificate chain identifies. Fails if the chain names no
+   * connector or is no longer trusted. Trust is checked again because the connection may be much
+   * older than the request, or may have resumed an earlier TLS session.
    */
   Guest admit(X509Certificate[] chain, String address, LiveTls tls) {
     if (chain.length == 0) {
       throw turnedAway(
           refused(Optional.empty(), "unknown", "no-certificate").with("address", address),
-          "a connector must show its certificate");
+          "A connector must show its certificate.");
     }
     Optional<ConnectorId> id = identity(chain[0]);
     if (id.isEmpty()) {
       throw turnedAway(
           refused(id, subject(chain[0]), "identity").with("address", address),
-          "the certificate of "
+          "The certificate of "
               + subject(chain[0])
-              + " has no URI spiffe://DOMAIN/tenant/TENANT/connector/NAME among its names, or"
-              + " further URIs");
+              + " must have exactly one URI among its subject alternative names, of the form"
+              + " spiffe://DOMAIN/tenant/TENANT/connector/NAME.");
     }
     Optional<Home> home = homes.elsewhere(id.get().tenant());
     if (home.isPresent()) {
       throw turnedAway(
           refused(Optional.empty(), "unknown", "home").with("address", address),
-          "this connector's tenant is at home in another cluster: call " + home.get().url());
+          "This connector's tenant has another home cluster. Connect to " + home.get().url());
     }
     Optional<String> objection = tls.objection(chain);
     if (objection.isPresent()) {
@@ -78,9 +83,17 @@ final class Visitors {
     return new Guest(id.get(), address);
   }
 
-  /** One connector must not take the places of all others. */
+  /**
+   * Rejects a connector that has reached its connection limit, so that it cannot crowd out the
+   * others.
+   */
   Problem tooMany(Guest guest, int most) {
-    String why = guest.id().name() + " has " + most + " connections here already";
+    String why =
+        "Connector "
+            + guest.id().name()
+            + " already has "
+            + most
+            + " connections to this node, which is the limit.";
     trail.tell(
         refused(Optional.of(guest.id()), actor(guest.id()), "connections")
             .with("address", guest.address())
@@ -88,7 +101,7 @@ final class Visitors {
     return Problem.of(429, "limited", "Limited", why);
   }
 
-  /** Somebody was let in. */
+  /** Records an accepted connection. */
   void welcomed(Guest guest, X509Certificate shown) {
     trail.tell(
         AuditNote.done(guest.id().tenant(), actor(guest.id()), ACT, actor(guest.id()))
@@ -96,7 +109,10 @@ final class Visitors {
             .with("certificate", shown.getSerialNumber().toString(16)));
   }
 
-  /** Says, whenever asked, why somebody who was let in must go; reads files. */
+  /**
+   * Returns a check that reports why an accepted connector must be disconnected. The check reads
+   * files.
+   */
   Supplier<Optional<String>> watching(Guest guest, X509Certificate[] chain, LiveTls tls) {
     Instant until = chain[0].getNotAfter().toInstant();
     AtomicReference<String> seen = new AtomicReference<>("");
@@ -104,7 +120,7 @@ final class Visitors {
       String now = tls.state();
       Optional<String> why =
           Instant.now().isAfter(until)
-              ? Optional.of("its certificate has ended")
+              ? Optional.of("its certificate has expired")
               : now.equals(seen.getAndSet(now)) ? Optional.empty() : tls.objection(chain);
       why.ifPresent(
           it ->
@@ -139,7 +155,10 @@ final class Visitors {
     return certificate.getSubjectX500Principal().getName();
   }
 
-  /** Of several URIs none is the identity, as SPIFFE has it. */
+  /**
+   * Extracts the connector ID. As SPIFFE specifies, a certificate with several URIs has no
+   * identity.
+   */
   private static Optional<ConnectorId> identity(X509Certificate certificate) {
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();

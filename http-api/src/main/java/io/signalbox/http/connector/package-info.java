@@ -1,4 +1,4 @@
-/** The door at which connectors of private networks call, and their connections. */
+/** The endpoint that connectors in private networks connect to, and their connections. */
 @NullMarked
 package io.signalbox.http.connector;
 

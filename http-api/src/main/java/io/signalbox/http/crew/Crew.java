@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads a crew's definition, with every fault at once, and makes its workflow. */
+/** Validates a crew definition, reporting all errors at once, and compiles it to a workflow. */
 final class Crew {
   private static final List<String> PROCESSES =
       List.of(
@@ -23,7 +23,8 @@ final class Crew {
           "swarm",
           "debate");
   private static final String SPENT =
-      "{tokens: ($context.tokens + .usage.inputTokens + .usage.outputTokens), money: ($context.money + (.usage.costMicros // 0) / 1000000)}";
+      "{tokens: ($context.tokens + .usage.inputTokens + .usage.outputTokens), money:"
+          + " ($context.money + (.usage.costMicros // 0) / 1000000)}";
   private static final int USUAL_TURNS = 50;
   private final Fields fields;
   private final Roster roster;
@@ -67,13 +68,13 @@ final class Crew {
     return roster.needs;
   }
 
-  /** Fails with all faults, those of missing needs included. */
+  /** Returns the workflow. Fails with all validation errors, including missing dependencies. */
   JsonNode workflow(String version) {
     fields.check();
     return parts.put("version", version).make("workflow");
   }
 
-  /** Whatever the conditions, it ends. */
+  /** Limits the number of turns, so that the crew ends whatever its other conditions are. */
   private void bound(int needed) {
     int most =
         fields.integer(
@@ -89,7 +90,8 @@ final class Crew {
     if (ends.finish.isPresent() || !ends.handoffs.isEmpty()) {
       fields.fault(
           "until",
-          "finish and handoff end a round-robin, a selector or a swarm; a task has output and accept");
+          "finish and handoff apply only to the round-robin, selector and swarm processes; use"
+              + " output and accept for a task");
     }
   }
 
@@ -158,7 +160,7 @@ final class Crew {
             .formatted(members));
     parts.put("agents", roster.names("agent")).put("holding", parts.make("holding"));
     if (roster.members.stream().limit(1).anyMatch(it -> !it.kind().equals("agent"))) {
-      fields.fault("members", "a swarm begins with an agent");
+      fields.fault("members", "must start with an agent in a swarm");
     }
     ends.also(
         "answered",
@@ -169,7 +171,7 @@ final class Crew {
     Optional<String> agent = roster.need(selector, "agent", "agent");
     Optional<String> expression = selector.text("expression").map(Parts::bare);
     if (agent.isPresent() == expression.isPresent()) {
-      selector.faultAt("", "needs agent or expression");
+      selector.faultAt("", "must have exactly one of agent and expression");
     }
     agent.ifPresent(it -> parts.put("selector", it).code("next", ".data.next"));
     expression.ifPresent(
@@ -205,7 +207,7 @@ final class Crew {
     return parts.make("debate");
   }
 
-  /** The function that lets one member speak. */
+  /** Builds the function that gives one member a turn. */
   private void turn() {
     if (!ends.texts.isEmpty()) {
       parts.literal("mentions", ends.texts);

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/** Crews. Each is kept as its workflow alone, which has the definition among its metadata. */
+/**
+ * The routes for crews. A crew is stored only as its compiled workflow, whose metadata holds the
+ * definition.
+ */
 public final class CrewRoutes {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
@@ -80,7 +83,7 @@ public final class CrewRoutes {
   private Resource find(Call call) {
     return newest(call, Names.seek("crew", call.path("name")))
         .filter(CrewRoutes::isCrew)
-        .orElseThrow(() -> Problem.notFound("there is no crew of that name"));
+        .orElseThrow(() -> Problem.notFound("There is no crew with this name."));
   }
 
   private static boolean isCrew(Resource workflow) {
@@ -90,18 +93,20 @@ public final class CrewRoutes {
   private Answer put(Call call) {
     String name = call.path("name");
     if (!NAME.matcher(name).matches()) {
-      throw Problem.invalid("the name of a crew has up to 63 letters, digits and dashes");
+      throw Problem.invalid("A crew name must have at most 63 letters, digits and dashes.");
     }
     if (!(call.json() instanceof ObjectNode definition)
         || !definition.path("name").asText(name).equals(name)) {
-      throw Problem.invalid("the body must be a JSON object with no other name than the path's");
+      throw Problem.invalid(
+          "The body must be a JSON object. If it has a name, the name must match the path.");
     }
     Crew crew =
         new Crew(name, definition.remove(List.of("name", "version", "digest", "createdAt")));
     crew.needs().stream().filter(it -> !exists(call, it)).forEach(it -> it.missing().run());
     Optional<Resource> before = newest(call, name);
     if (before.isPresent() && !isCrew(before.get())) {
-      throw Problem.conflict("the workflow crews/" + name + " is no crew; choose another name");
+      throw Problem.conflict(
+          "The workflow crews/" + name + " exists and is not a crew. Choose another name.");
     }
     if (before.isPresent() && crew.workflow(before.get().version()).equals(before.get().body())) {
       return Answer.ok(shown(before.get()));
@@ -147,7 +152,10 @@ public final class CrewRoutes {
                         : CompletableFuture.failedStage(failure)));
   }
 
-  /** The oldest first, so that it stays what it is where a run keeps a version. */
+  /**
+   * Deletes the oldest version first, so that the latest definition remains if a run still uses a
+   * version.
+   */
   private Answer delete(Call call) {
     String name = find(call).name();
     for (Resource it : page(call, Optional.of(name), PAGE, Optional.empty()).items().reversed()) {

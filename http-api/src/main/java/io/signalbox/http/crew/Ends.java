@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a crew stops: conditions, and {@code any}, {@code all} and {@code not} of them, as jq over
- * {@code $context}.
+ * Compiles a crew's termination conditions, and their combinations with {@code any}, {@code all}
+ * and {@code not}, to jq over {@code $context}.
  */
 final class Ends {
   private static final int DEEPEST = 8;
@@ -21,7 +21,7 @@ final class Ends {
   private final List<String> ways = new ArrayList<>();
   private final List<String> reasons = new ArrayList<>();
 
-  /** One more way to end, and what the result calls it. */
+  /** Adds a termination condition and the name under which the result reports it. */
   void also(String name, String jq) {
     ways.add(named(name, jq));
   }
@@ -34,7 +34,7 @@ final class Ends {
     return String.join(" or ", ways);
   }
 
-  /** The names of the conditions that hold. */
+  /** Returns a jq expression that yields the names of the conditions that hold. */
   String reasons() {
     return String.join(", ", reasons);
   }
@@ -99,14 +99,15 @@ final class Ends {
     it.object("finish")
         .ifPresent(
             _ -> {
-              finish.ifPresent(_ -> it.fault("finish", "a crew has one finish"));
+              finish.ifPresent(_ -> it.fault("finish", "may appear only once in a crew"));
               finish = Optional.of(it.inside("finish"));
               found.add(named("finish", "$context.finished == true"));
             });
     if (found.size() != 1) {
       it.faultAt(
           "",
-          "needs one of messages, text, tokens, time, handoff, budget, expression, finish, any, all and not");
+          "must have exactly one of messages, text, tokens, time, handoff, budget, expression,"
+              + " finish, any, all and not");
       return "false";
     }
     return found.getFirst();

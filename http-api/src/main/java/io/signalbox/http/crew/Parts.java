@@ -21,8 +21,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Fills in the parts of {@code parts.yaml}. What is put in is never looked at again, so a user's
- * text stays text.
+ * Renders the templates in {@code parts.yaml}. Substituted values are never scanned again, so user
+ * text remains plain text.
  */
 final class Parts {
   private static final JsonNode ALL = read();
@@ -37,7 +37,7 @@ final class Parts {
     return other;
   }
 
-  /** Within an expression it stands as JSON. */
+  /** Binds a value. Inside an expression it is substituted as JSON. */
   Parts put(String name, Object value) {
     JsonNode tree = Json.tree(value);
     values.put(name, tree);
@@ -45,7 +45,9 @@ final class Parts {
     return this;
   }
 
-  /** What a user wrote, and no workflow is to take for an expression. */
+  /**
+   * Binds user-supplied text, escaped so that the workflow does not evaluate it as an expression.
+   */
   Parts literal(String name, Object value) {
     String json = Json.tree(value).toString();
     put(name, value);
@@ -56,7 +58,7 @@ final class Parts {
     return this;
   }
 
-  /** A piece of jq. */
+  /** Binds a jq fragment. */
   Parts code(String name, String jq) {
     code.put(name, jq);
     values.put(name, TextNode.valueOf("${ " + jq + " }"));
@@ -67,7 +69,7 @@ final class Parts {
     return fill(ALL.path(part));
   }
 
-  /** A user's expression, with or without its brackets. */
+  /** Strips the optional expression delimiters from a user's expression. */
   static String bare(String expression) {
     String it = expression.strip();
     return it.startsWith("${") && it.endsWith("}") ? it.substring(2, it.length() - 1).strip() : it;
@@ -103,7 +105,10 @@ final class Parts {
                             Objects.requireNonNull(code.get(it.group(1)), it.group()))));
   }
 
-  /** Jackson's YAML knows no aliases, and the gateway's mapper would sort the fields. */
+  /**
+   * Uses SnakeYAML, because Jackson's YAML parser does not support aliases and the gateway's mapper
+   * would sort the fields.
+   */
   private static JsonNode read() {
     try (InputStream in = Parts.class.getResourceAsStream("parts.yaml")) {
       return new ObjectMapper()

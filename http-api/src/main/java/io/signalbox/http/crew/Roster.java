@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The members of a crew, and all else that its definition names and that has to be there. */
+/**
+ * The members of a crew, and all other resources that its definition refers to and that must exist.
+ */
 final class Roster {
   static final Pattern PERSON = Pattern.compile("(user|role):\\S{1,128}");
   static final String PERSON_RULE = "must be user:ID or role:NAME";
@@ -18,7 +20,7 @@ final class Roster {
   final List<Member> members = new ArrayList<>();
   final List<Need> needs = new ArrayList<>();
 
-  /** {@code kind} is {@code agent}, {@code person} or {@code crew}. */
+  /** A crew member. {@code kind} is {@code agent}, {@code person} or {@code crew}. */
   record Member(
       String name,
       String kind,
@@ -28,7 +30,7 @@ final class Roster {
       Optional<String> person,
       List<String> channels) {}
 
-  /** An agent, a tool or a crew, and how to tell that it is missing. */
+  /** A required agent, tool or crew, with a callback that reports it as missing. */
   record Need(String kind, String name, Runnable missing) {}
 
   Roster(Fields crew) {
@@ -38,11 +40,11 @@ final class Roster {
       crew.fault("members", "must have 1 to " + MOST + " members");
     }
     if (names().stream().distinct().count() < members.size()) {
-      crew.fault("members", "has a name twice");
+      crew.fault("members", "must not contain the same name twice");
     }
     for (int i = 0; i < members.size(); i++) {
       if (!names().containsAll(members.get(i).handoffs())) {
-        all.get(i).fault("handoffs", "must be members");
+        all.get(i).fault("handoffs", "must name members of the crew");
       }
     }
   }
@@ -52,7 +54,7 @@ final class Roster {
     Optional<String> crew = need(it, "crew", "crew");
     Optional<String> person = it.matching("person", PERSON, PERSON_RULE);
     if (Stream.of(agent, crew, person).flatMap(Optional::stream).count() != 1) {
-      it.faultAt("", "needs one of agent, person and crew");
+      it.faultAt("", "must have exactly one of agent, person and crew");
     }
     return new Member(
         agent
@@ -67,7 +69,7 @@ final class Roster {
         person.isPresent() ? it.texts("notify") : List.of());
   }
 
-  /** The name in this field, of something that has to exist. */
+  /** Reads the name in this field and records it as a dependency. */
   Optional<String> need(Fields at, String field, String kind) {
     Optional<String> name = at.matching(field, Names.FORM, Names.RULE);
     name.ifPresent(
@@ -86,14 +88,14 @@ final class Roster {
     return members.stream().filter(it -> it.kind().equals(kind)).map(Member::name).toList();
   }
 
-  /** As a manager is told of them. */
+  /** Describes the members for a manager's prompt. */
   String text() {
     return members.stream()
         .map(it -> it.name() + (it.description().isBlank() ? "" : " (" + it.description() + ")"))
         .collect(Collectors.joining(", "));
   }
 
-  /** The task that says whether a result does what is wanted. */
+  /** Builds the task that checks whether a result meets the requirement. */
   JsonNode check(Fields accept, Parts parts, String wanted) {
     Parts own = parts.copy().literal("wanted", wanted);
     accept

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A crew's tasks as steps: one after the other, or in stages of those that wait for nothing else.
+ * Compiles a crew's tasks to workflow steps, either in sequence or in stages of tasks that do not
+ * depend on each other.
  */
 final class Tasks {
   private static final Pattern NAME =
@@ -47,10 +48,11 @@ final class Tasks {
         task.matching(
                 "name",
                 NAME,
-                "must be a word of letters, digits, _ and -, and none of begin, result, continue, exit, end")
+                "must consist of letters, digits, _ and -, and must not be begin, result, continue,"
+                    + " exit or end")
             .orElse("");
     if (tasks.containsKey(name)) {
-      task.fault("name", "is there twice");
+      task.fault("name", "must be unique");
     }
     boolean staged = process.equals("parallel") || process.equals("graph");
     List<String> context = earlier(task, "context");
@@ -98,7 +100,7 @@ final class Tasks {
             it -> {
               own.literal("output", it);
               if (member.filter(who -> !roster.names("agent").contains(who)).isPresent()) {
-                task.fault("output", "is for tasks of agents");
+                task.fault("output", "is allowed only for tasks assigned to agents");
               }
             });
     if (led) {
@@ -117,7 +119,7 @@ final class Tasks {
   private List<String> earlier(Fields task, String field) {
     List<String> names = task.texts(field);
     if (!tasks.keySet().containsAll(names)) {
-      task.fault(field, "must name tasks that stand before this one");
+      task.fault(field, "must name tasks that are listed before this one");
     }
     return names;
   }
@@ -129,7 +131,7 @@ final class Tasks {
   private Back back(Fields back, int from) {
     String to = back.need("to");
     if (!tasks.containsKey(to) || stage(to) >= from) {
-      back.fault("to", "must name a task that is done before this one");
+      back.fault("to", "must name a task that completes before this one");
     }
     return new Back(stage(to), Parts.bare(back.need("when")));
   }
@@ -156,8 +158,8 @@ final class Tasks {
                       it.back()
                           .ifPresent(
                               back -> {
-                                // only on a result that has not been sent back yet, so that every
-                                // round has a turn
+                                // Loop back only for a result that has not been sent back yet, so
+                                // that every round includes a turn.
                                 String position =
                                     "$context.tasks[" + Json.tree(it.name()) + "].position";
                                 ObjectNode step =

@@ -1,4 +1,4 @@
-/** Crews: read, and compiled to workflows like those that people write (docs/crews.md). */
+/** Validates crew definitions and compiles them to ordinary workflows (see docs/crews.md). */
 @NullMarked
 package io.signalbox.http.crew;
 

@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A cluster with a database of its own, and whose data lives there.
+ * A cluster with its own database, and the tenants whose data it stores.
  *
- * @param url where its gateway is reached: scheme, host and port
- * @param forward whether requests of its tenants may pass through other clusters
+ * @param url the scheme, host and port of its gateway
+ * @param forward whether other clusters may forward its tenants' requests
  */
 public record Home(String name, String url, Set<String> tenants, boolean forward) {
-  /** All tenants that no home names. */
+  /** Matches all tenants that no home cluster lists. */
   static final String OTHERS = "*";
 
   private static final Set<String> KEYS = Set.of("name", "url", "tenants", "forward");
@@ -26,7 +26,9 @@ public record Home(String name, String url, Set<String> tenants, boolean forward
     tenants = Set.copyOf(tenants);
   }
 
-  /** One of {@code signalbox.http.homes.all}; what is wrong with it is added to the faults. */
+  /**
+   * Reads one entry of {@code signalbox.http.homes.all} and adds its validation errors to the list.
+   */
   static Home from(Config c, List<String> faults) {
     String name = c.hasPath("name") ? c.getString("name") : "";
     String url = c.hasPath("url") ? c.getString("url") : "";
@@ -43,19 +45,19 @@ public record Home(String name, String url, Set<String> tenants, boolean forward
     }
     if (!isOrigin(url)) {
       own.add(
-          "url must be https://HOST or https://HOST:PORT (http on loopback alone), not '"
+          "url must be https://HOST or https://HOST:PORT (http is allowed only on loopback), not '"
               + url
               + "'");
     }
     home.tenants().stream()
         .sorted()
         .filter(it -> !it.equals(OTHERS) && !it.matches(NAME))
-        .forEach(it -> own.add("'" + it + "' is no name of a tenant"));
+        .forEach(it -> own.add("'" + it + "' is not a valid tenant name"));
     own.forEach(it -> faults.add("home '" + name + "': " + it));
     return home;
   }
 
-  /** Credentials go there, so nobody between may read along. */
+  /** Requires TLS except on loopback, because credentials are forwarded to this URL. */
   private static boolean isOrigin(String url) {
     try {
       URI uri = new URI(url);

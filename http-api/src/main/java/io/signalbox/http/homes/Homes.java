@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where each tenant is at home; reference.conf says what each key means.
+ * Maps each tenant to its home cluster. reference.conf describes each key.
  *
- * @param here which of them this cluster is; empty where there are none
- * @param connections to one home from one node, at most
+ * @param here the name of this cluster, or empty if no home clusters are configured
+ * @param connections the maximum number of connections from one node to one home cluster
  */
 public record Homes(String here, List<Home> all, int connections) {
-  /** Who runs a cluster belongs to this tenant, so each cluster has its own. */
+  /** The tenant of a cluster's operators. Each cluster has its own. */
   private static final String OPERATORS = "default";
 
   private static final Set<String> KEYS = Set.of("here", "all", "connections");
@@ -26,9 +26,9 @@ public record Homes(String here, List<Home> all, int connections) {
   }
 
   /**
-   * From {@code signalbox.http.homes}.
+   * Reads {@code signalbox.http.homes}.
    *
-   * @throws IllegalArgumentException with everything that is wrong
+   * @throws IllegalArgumentException with all validation errors
    */
   public static Homes from(Config c) {
     List<String> faults = new ArrayList<>();
@@ -49,36 +49,39 @@ public record Homes(String here, List<Home> all, int connections) {
     Map<String, Home> names = new HashMap<>();
     for (Home home : all) {
       if (names.put(home.name(), home) != null) {
-        faults.add("home '" + home.name() + "' is there twice");
+        faults.add("home '" + home.name() + "' is listed twice");
       }
       for (String tenant : home.tenants().stream().sorted().toList()) {
         String other = places.put(tenant, home.name());
         if (other != null) {
           faults.add(
-              "tenant '%s' is at home in '%s' and in '%s'".formatted(tenant, other, home.name()));
+              "tenant '%s' is assigned to both '%s' and '%s'"
+                  .formatted(tenant, other, home.name()));
         }
       }
     }
     if (places.containsKey(OPERATORS)) {
-      faults.add("tenant 'default' has no home: each cluster has its own, for who runs it");
+      faults.add(
+          "tenant 'default' cannot be assigned to a home, because each cluster has its own for its"
+              + " operators");
     }
     if (all.size() > 1 && !places.containsKey(Home.OTHERS)) {
       faults.add(
-          "one home must have the tenant \"*\": there all are at home that no home names, in"
-              + " whichever cluster they ask");
+          "one home must have the tenant \"*\", which assigns all unlisted tenants to that"
+              + " cluster");
     }
     if (!all.isEmpty() && !names.containsKey(here)) {
-      faults.add("here must say which home this cluster is, one of " + names.keySet());
+      faults.add("here must name this cluster's home, one of " + names.keySet());
     }
     if (all.isEmpty() && !here.isEmpty()) {
-      faults.add("here is '" + here + "', but all names no home");
+      faults.add("here is '" + here + "', but the list 'all' is empty");
     }
     if (connections < 1 || connections > MOST) {
       faults.add("connections must be from 1 to " + MOST);
     }
   }
 
-  /** Where the tenant is at home, if that is not here. */
+  /** Returns the tenant's home cluster, or empty if it is this cluster. */
   public Optional<Home> elsewhere(String tenant) {
     return tenant.equals(OPERATORS)
         ? Optional.empty()

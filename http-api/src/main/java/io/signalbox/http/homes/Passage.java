@@ -38,18 +38,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes requests on to where their tenant is at home, and the answers back: as streams, of which
- * nothing is kept here. The home judges the credential itself. A request is passed on once.
+ * Forwards requests to their tenant's home cluster and returns the responses. Both are streamed,
+ * and nothing is stored here. The home cluster verifies the credential itself. A request is
+ * forwarded at most once.
  */
 public final class Passage {
   private static final Logger LOG = LoggerFactory.getLogger(Passage.class);
 
-  /** Says by which cluster a request was passed on. */
+  /** The header that names the cluster that forwarded a request. */
   static final String PASSED = "Signalbox-Passed-On";
 
   private static final Duration LATER = Duration.ofSeconds(5);
 
-  /** What concerns one connection and not the message (RFC 9110, section 7.6.1). */
+  /** The headers that apply to one connection instead of the message (RFC 9110, section 7.6.1). */
   private static final Set<String> OF_THE_CONNECTION =
       Set.of(
           "connection",
@@ -66,7 +67,8 @@ public final class Passage {
           "upgrade");
 
   private static final Metric.Counter REQUESTS =
-      Kamon.counter("signalbox.http.elsewhere", "Requests of tenants that are at home elsewhere");
+      Kamon.counter(
+          "signalbox.http.elsewhere", "Requests of tenants whose home is another cluster");
 
   private final ActorSystem<?> system;
   private final Homes homes;
@@ -76,9 +78,9 @@ public final class Passage {
   private final Set<String> away = ConcurrentHashMap.newKeySet();
 
   /**
-   * A way to all homes.
+   * Creates a proxy to all home clusters.
    *
-   * @param patience how long the head of an answer may take, and a stream be silent
+   * @param patience how long the response headers may take, and how long a stream may be idle
    */
   public Passage(ActorSystem<?> system, Homes homes, Duration patience) {
     this.system = system;
@@ -88,24 +90,27 @@ public final class Passage {
     try {
       this.trust = ConnectionContext.httpsClient(SSLContext.getDefault());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the trust store of this Java cannot be read", e);
+      throw new IllegalStateException("The JVM's default trust store cannot be read.", e);
     }
   }
 
-  /** The home's answer; fails with a {@link Problem} where there is none. */
+  /** Returns the home cluster's response, or fails with a {@link Problem} if there is none. */
   public CompletionStage<HttpResponse> pass(HttpRequest request, String tenant) {
     Home home =
         homes
             .elsewhere(tenant)
-            .orElseThrow(() -> new IllegalStateException("a tenant that is at home here"));
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "A request cannot be forwarded for a tenant whose home is this cluster."));
     if (request.getHeader(PASSED).isPresent()) {
       count(home, "loop");
       throw Problem.of(
               508,
               "home-unclear",
               "Sent in a circle",
-              "the clusters do not agree on where this tenant is at home: give all of them the same"
-                  + " signalbox.http.homes.all")
+              "The clusters disagree about this tenant's home cluster. Give all of them the same"
+                  + " signalbox.http.homes.all.")
           .withCode(ErrorCode.WRONG_CLUSTER);
     }
     if (!home.forward()) {
@@ -114,7 +119,8 @@ public final class Passage {
               421,
               "home-elsewhere",
               "At home elsewhere",
-              "this tenant's data may not pass through here: ask " + home.url())
+              "This tenant's data may not pass through this cluster. Send the request to "
+                  + home.url())
           .withCode(ErrorCode.WRONG_CLUSTER)
           .with("home", TextNode.valueOf(home.url()));
     }
@@ -129,7 +135,7 @@ public final class Passage {
               }
               count(home, "passed");
               if (away.remove(home.name())) {
-                LOG.info("the home {} answers again", home.name());
+                LOG.info("Home cluster {} is reachable again.", home.name());
               }
               return stripped(response);
             });
@@ -140,7 +146,7 @@ public final class Passage {
     return stripped(request)
         .withUri(request.getUri().scheme(to.scheme()).host(to.host()).port(to.port()).userInfo(""))
         .withProtocol(HttpProtocols.HTTP_1_1)
-        // streamed, never held: how much is too much is the home's to say
+        // The body is streamed and never buffered, so the home cluster enforces the size limit.
         .withEntity((RequestEntity) request.entity().withoutSizeLimit())
         .addHeader(RawHeader.create(PASSED, homes.here()));
   }
@@ -170,7 +176,9 @@ public final class Passage {
     return StreamSupport.stream(message.getHeaders().spliterator(), false);
   }
 
-  /** Told once in the log, until it answers again; of the request nothing is told. */
+  /**
+   * Logs the outage once until the cluster is reachable again. Nothing from the request is logged.
+   */
   private Problem unreachable(Home home, Throwable failure) {
     count(home, "unreachable");
     Throwable cause =
@@ -178,13 +186,14 @@ public final class Passage {
             ? failure.getCause()
             : failure;
     if (away.add(home.name())) {
-      LOG.warn("no answer from the home {} at {}: {}", home.name(), home.url(), cause.toString());
+      LOG.warn(
+          "Home cluster {} at {} is unreachable: {}", home.name(), home.url(), cause.toString());
     }
     return Problem.notReady(
-        "this tenant's data lives at "
+        "This tenant's home cluster at "
             + home.url()
-            + ", which does not answer now; ask again, with the same Idempotency-Key if something"
-            + " is to be done once",
+            + " is not responding. Retry later, with the same Idempotency-Key if the request must"
+            + " take effect only once.",
         LATER);
   }
 
@@ -193,8 +202,8 @@ public final class Passage {
   }
 
   /**
-   * Nothing is sent twice, and a home that was away is tried again at once. What waits for a
-   * connection is bounded as well, by a power of two.
+   * Disables retries, so nothing is sent twice, and backoff, so a cluster that was unreachable is
+   * tried again immediately. The number of queued requests is bounded by a power of two.
    */
   private static ConnectionPoolSettings pool(Config config, int connections, Duration patience) {
     return ConnectionPoolSettings.create(

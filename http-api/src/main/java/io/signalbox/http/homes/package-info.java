@@ -1,4 +1,7 @@
-/** Tenants whose data lives in another cluster: which, where, and how their requests get there. */
+/**
+ * Assigns tenants to home clusters and forwards the requests of tenants whose data is stored in
+ * another cluster.
+ */
 @NullMarked
 package io.signalbox.http.homes;
 

@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns verified deliveries into CloudEvents whose id is the delivery's own, so one acts once. */
+/**
+ * Converts verified webhook deliveries to CloudEvents. The event ID is the delivery ID, so a
+ * repeated delivery takes effect once.
+ */
 final class Deliveries {
   private Deliveries() {}
 
@@ -43,7 +46,7 @@ final class Deliveries {
             : "com.slack." + kind;
     String team =
         text(payload.path("team_id")).or(() -> text(payload.at("/team/id"))).orElse("unknown");
-    // interactions carry no id of their own: the same signed request is the same delivery
+    // Interactions have no ID, so an identical signed request counts as the same delivery.
     String id =
         text(payload.path("event_id"))
             .orElseGet(() -> call.header("X-Slack-Request-Timestamp").orElse("") + "-" + bodyHash);
@@ -57,7 +60,10 @@ final class Deliveries {
     return event(id, "urn:signalbox:hook:" + hook, type, Optional.empty(), now, payload);
   }
 
-  /** Slack sends events as JSON, interactions as a form field of JSON, commands as a form. */
+  /**
+   * Parses a Slack payload. Slack sends events as JSON, interactions as JSON in a form field, and
+   * commands as a form.
+   */
   static JsonNode slackPayload(Call call) {
     if (!call.mediaType().equals("application/x-www-form-urlencoded")) {
       return call.json();
@@ -79,7 +85,7 @@ final class Deliveries {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw Problem.malformed("the form is not percent-encoded: " + e.getMessage());
+      throw Problem.malformed("The form is not correctly percent-encoded: " + e.getMessage());
     }
   }
 
@@ -92,7 +98,10 @@ final class Deliveries {
   private static String needed(Call call, String header) {
     return call.header(header)
         .filter(value -> !value.isBlank() && value.length() <= 256)
-        .orElseThrow(() -> Problem.malformed("the header " + header + " is missing"));
+        .orElseThrow(
+            () ->
+                Problem.malformed(
+                    "The header " + header + " is missing, blank or longer than 256 characters."));
   }
 
   private static Optional<String> text(JsonNode node) {

@@ -20,14 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Inbound webhooks by configured name. Before the signature is right nothing is even parsed. */
+/**
+ * Receives inbound webhooks by their configured name. Nothing is parsed until the signature is
+ * verified.
+ */
 public final class HookRoutes {
   private final Map<String, HookSettings> hooks;
   private final Door<EventCommand, EventCommand.Reply> events;
   private final InstantSource clock;
   private final Buttons buttons;
 
-  /** What takes a pressed button of a message of ours, by tenant and payload; others not. */
+  /**
+   * Handles a button press on a message that Signalbox sent. It returns empty for any other
+   * payload.
+   */
   @FunctionalInterface
   public interface Buttons {
     Optional<CompletionStage<Answer>> take(String tenant, JsonNode payload);
@@ -51,7 +57,7 @@ public final class HookRoutes {
   private CompletionStage<Answer> deliver(Call call) {
     HookSettings hook = hooks.get(call.path("name"));
     if (hook == null) {
-      throw Problem.notFound("there is no webhook of that name");
+      throw Problem.notFound("There is no webhook with this name.");
     }
     Instant now = clock.instant();
     if (!genuine(hook, call, now)) {
@@ -86,7 +92,10 @@ public final class HookRoutes {
     };
   }
 
-  /** Told apart in the audit trail: one that is sent once more was genuine, one made up was not. */
+  /**
+   * Distinguishes a stale timestamp from a wrong signature, so that the audit trail separates
+   * replays from forgeries.
+   */
   private static Problem refused(HookSettings hook, Call call, Instant now) {
     String sent =
         switch (hook.kind()) {
@@ -107,9 +116,12 @@ public final class HookRoutes {
 
   private static String expected(HookSettings hook) {
     return switch (hook.kind()) {
-      case GITHUB -> "X-Hub-Signature-256 must sign the body with the hook's secret";
-      case SLACK -> "X-Slack-Signature must sign the body, no more than five minutes ago";
-      case STANDARD -> "webhook-signature must sign the body, no more than five minutes ago";
+      case GITHUB ->
+          "X-Hub-Signature-256 must be a signature of the body made with the webhook's secret.";
+      case SLACK ->
+          "X-Slack-Signature must be a signature of the body made within the last five minutes.";
+      case STANDARD ->
+          "webhook-signature must be a signature of the body made within the last five minutes.";
     };
   }
 

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One configured webhook; its secret never shows in a log. */
+/** The settings of one webhook. {@code toString} omits the secret, so it never appears in a log. */
 public record HookSettings(String name, Kind kind, String secret, String tenant) {
   private static final Set<String> KEYS = Set.of("type", "secret", "tenant");
 
-  /** Whose deliveries these are. */
+  /** The sender's signature scheme and payload format. */
   public enum Kind {
     GITHUB,
     SLACK,
@@ -45,7 +45,7 @@ public record HookSettings(String name, Kind kind, String secret, String tenant)
     return new HookSettings(name, kind, config.getString("secret"), tenant);
   }
 
-  /** All hooks of a configuration object, by name. */
+  /** Reads all webhooks of a configuration object, keyed by name. */
   public static Map<String, HookSettings> all(Config hooks) {
     Map<String, HookSettings> all = new TreeMap<>();
     for (String name : hooks.root().keySet()) {

@@ -11,25 +11,34 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Checks webhook signatures over the raw body, in constant time. No signature is no match. */
+/**
+ * Verifies webhook signatures over the raw body in constant time. A missing signature never
+ * matches.
+ */
 public final class Signatures {
   private static final Duration WINDOW = Duration.ofMinutes(5);
 
   private Signatures() {}
 
-  /** GitHub: {@code sha256=} and the hex HMAC of the body. */
+  /** Verifies a GitHub signature, which is {@code sha256=} followed by the hex HMAC of the body. */
   public static boolean github(String secret, byte[] body, String signature) {
     return same("sha256=" + hex(mac(utf8(secret), body)), signature);
   }
 
-  /** Slack: {@code v0=} and the hex HMAC of {@code v0:TIMESTAMP:BODY}, not older than minutes. */
+  /**
+   * Verifies a recent Slack signature, which is {@code v0=} followed by the hex HMAC of {@code
+   * v0:TIMESTAMP:BODY}.
+   */
   public static boolean slack(
       String secret, byte[] body, String timestamp, String signature, Instant now) {
     byte[] signed = joined("v0:" + timestamp + ":", body);
     return recent(timestamp, now) && same("v0=" + hex(mac(utf8(secret), signed)), signature);
   }
 
-  /** Standard Webhooks: any of the {@code v1,BASE64} signatures of {@code ID.TIMESTAMP.BODY}. */
+  /**
+   * Verifies that any of the Standard Webhooks signatures ({@code v1,BASE64}) signs {@code
+   * ID.TIMESTAMP.BODY}.
+   */
   public static boolean standard(
       String secret, byte[] body, String id, String timestamp, String signatures, Instant now) {
     byte[] key =
@@ -45,7 +54,7 @@ public final class Signatures {
     return found && !id.isEmpty() && recent(timestamp, now);
   }
 
-  /** Whether it was sent within five minutes of now; no time is none. */
+  /** Returns whether the timestamp is within five minutes of now. An invalid timestamp is not. */
   static boolean recent(String timestamp, Instant now) {
     try {
       Instant sent = Instant.ofEpochSecond(Long.parseLong(timestamp));
@@ -65,7 +74,7 @@ public final class Signatures {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(message);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HmacSHA256", e);
+      throw new IllegalStateException("HmacSHA256 is not available in this JVM.", e);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Inbound webhooks: signatures, and deliveries turned into CloudEvents. */
+/** Verifies inbound webhooks and converts their deliveries to CloudEvents. */
 @NullMarked
 package io.signalbox.http.hooks;
 

@@ -25,9 +25,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Opens and ends jobs, and brings requests to them. Waits, on virtual threads. */
+/**
+ * Opens and ends jobs, and submits requests to them. Methods block, so call them on a virtual
+ * thread.
+ */
 public record Jobs(Rooms rooms, Starter starter) {
-  /** Below which a job's doors lie. */
+  /** The path prefix of a job's endpoints. */
   public static final String PATH = "/jobs/{job}";
 
   private static final Duration USUAL_IDLE = Duration.ofHours(24);
@@ -35,12 +38,15 @@ public record Jobs(Rooms rooms, Starter starter) {
   private static final int LONGEST_NAME = 200;
 
   /**
-   * Names that stand in their run's id as they are: short, and unlike the ids of a job's child
-   * runs.
+   * Names that appear unchanged in the run ID. They are short and cannot be confused with the IDs
+   * of a job's child runs.
    */
   private static final Pattern READABLE = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
-  /** A job is its opener's own, and needs no permission besides those for what it calls. */
+  /**
+   * Returns the job endpoints. A job belongs to the caller that opened it, and needs no permissions
+   * beyond those for the calls it makes.
+   */
   public List<Endpoint> endpoints() {
     return List.of(
         Endpoint.put(PATH, Endpoint.waiting(call -> Answer.ok(open(call)))).needs("mcp:write"),
@@ -48,23 +54,23 @@ public record Jobs(Rooms rooms, Starter starter) {
         Endpoint.delete(PATH, Endpoint.waiting(this::end)).needs("mcp:write"));
   }
 
-  /** Whether the request came through a job's door. */
+  /** Returns whether the request arrived at one of a job's endpoints. */
   public static boolean has(Call call) {
     return call.path().containsKey(JobWish.JOB);
   }
 
-  /** The run of the job that the path names. */
+  /** Returns the run ID of the job named in the path. */
   public static RunId run(Call call) {
     String name = call.path(JobWish.JOB);
     if (name.length() > LONGEST_NAME) {
-      throw Problem.invalid("the name of a job has at most " + LONGEST_NAME + " characters");
+      throw Problem.invalid("A job name may have at most " + LONGEST_NAME + " characters.");
     }
     return new RunId(
         call.tenant(),
         READABLE.matcher(name).matches() ? name + ".job" : RunIds.derived(name) + "_job");
   }
 
-  /** The caller's job, which is begun where there is none. */
+  /** Returns the caller's job, and starts it if it does not exist. */
   public RunView open(Call call) {
     Duration idle = span(call, "idle", LONGEST_IDLE).orElse(USUAL_IDLE);
     try {
@@ -85,19 +91,23 @@ public record Jobs(Rooms rooms, Starter starter) {
       }
       RunView job = own(call);
       if (job.status().ended()) {
-        throw Problem.conflict("this job has ended; a new one needs a new name")
+        throw Problem.conflict("This job has ended. Use a new name to start another job.")
             .withCode(ErrorCode.JOB_ENDED);
       }
       return job;
     }
   }
 
-  /** The caller's job; 404 where there is none, 409 where it is somebody else's. */
+  /**
+   * Returns the caller's job. Fails with 404 if it does not exist, and with 409 if another caller
+   * owns it.
+   */
   public RunView own(Call call) {
     RunView job = Patiently.get(rooms.runs().get(run(call)));
     if (!job.workflow().namespace().equals(Origin.DIRECT)
         || !job.input().path("owner").asText().equals(call.by().id())) {
-      throw Problem.conflict("somebody else has a job of this name").withCode(ErrorCode.JOB_IN_USE);
+      throw Problem.conflict("Another caller owns a job with this name.")
+          .withCode(ErrorCode.JOB_IN_USE);
     }
     return job;
   }
@@ -117,8 +127,8 @@ public record Jobs(Rooms rooms, Starter starter) {
   }
 
   /**
-   * The call that the wish means, new or not; 503 where the job cannot be reached in that time, as
-   * while it moves from a node that died.
+   * Submits the request and returns the new or existing call that it maps to. Fails with 503 if the
+   * job is unreachable within the timeout, for example while it moves away from a failed node.
    */
   public RunReply.IsCall ask(Call call, JobWish wish, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
@@ -143,7 +153,8 @@ public record Jobs(Rooms rooms, Starter starter) {
         open(call);
       }
     } while (System.nanoTime() < end);
-    throw Problem.notReady("the job is out of reach for a moment", Duration.ofSeconds(1));
+    throw Problem.notReady(
+        "The job is temporarily unreachable. Retry in a moment.", Duration.ofSeconds(1));
   }
 
   private static Optional<String> process(Call call) {
@@ -153,8 +164,8 @@ public record Jobs(Rooms rooms, Starter starter) {
   }
 
   /**
-   * A time that the caller sets as {@code ?NAME=} or {@code Signalbox-NAME:}, in seconds or by ISO
-   * 8601.
+   * Reads a duration from the query parameter {@code NAME} or the header {@code Signalbox-NAME}, in
+   * seconds or in ISO 8601 format.
    */
   public static Optional<Duration> span(Call call, String name, Duration most) {
     return call.query(name)
@@ -163,7 +174,7 @@ public record Jobs(Rooms rooms, Starter starter) {
             text -> {
               Problem wrong =
                   Problem.invalid(
-                      "%s must be from 1 to %d seconds, or such a time as PT1M"
+                      "%s must be from 1 to %d seconds, given as a number or as a duration such as PT1M."
                           .formatted(name, most.toSeconds()));
               try {
                 return Optional.of(Duration.parse(text.startsWith("P") ? text : "PT" + text + "S"))

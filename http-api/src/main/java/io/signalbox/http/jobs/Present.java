@@ -8,21 +8,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds where a prompt says what time it is. Any other time stays: a meeting at another hour is
- * another request. Pure.
+ * Masks statements of the current time in a prompt. Other times are kept, because a meeting at a
+ * different hour is a different request. All methods are pure.
  */
 final class Present {
   private static final Pattern TIME =
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)([T ,at]{1,4}\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?)?");
   private static final Pattern CUE =
       Pattern.compile(
-          "(?i)(\\bcurrent (utc |local )?(date|time|datetime|timestamp|date and time)|\\btoday('s date)?|\\bthe time( now)?|(^|[.\\n] ?)(now|it is( now)?|it's))( is)?[\\s:=]*$");
+          "(?i)(\\bcurrent (utc |local )?(date|time|datetime|timestamp|date and time)|\\btoday('s"
+              + " date)?|\\bthe time( now)?|(^|[.\\n"
+              + "] ?)(now|it is( now)?|it's))( is)?[\\s:=]*$");
   private static final int BEFORE = 40;
 
   private Present() {}
 
   /**
-   * Without the times in ISO 8601 that are called the present, and lie within a day or two of it.
+   * Masks the ISO 8601 times that are introduced as the current time and lie within a day or two of
+   * it.
    */
   static String without(String text, Instant now) {
     LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);

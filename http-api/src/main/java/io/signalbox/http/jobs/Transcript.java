@@ -21,11 +21,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a request to a model is known by when a process that was begun anew sends it again. Left out
- * is what differs between two lives of one agent: ids of calls, the present time, and the rounds in
- * which it was told to call again. Pure.
+ * Identifies a model request so that it is recognized when a restarted process sends it again. The
+ * digest omits everything that differs between two executions of an agent: call IDs, the current
+ * time, and rounds in which the agent was asked to call again. All methods are pure.
  *
- * @param shown its last tool calls
+ * @param shown the most recent tool calls in the request
  */
 public record Transcript(String print, List<JobWish.Seen> shown) {
   private static final int MOST_SHOWN = 256;
@@ -40,16 +40,21 @@ public record Transcript(String print, List<JobWish.Seen> shown) {
           "prompt_cache_key",
           "safety_identifier");
 
-  /** How the gateway and the frameworks word a call that gave no result. */
+  /**
+   * Matches the phrases with which the gateway and agent frameworks report a call that produced no
+   * result.
+   */
   private static final Pattern FAILURE =
       Pattern.compile(
-          "(?i)^\\W*(type\\W+text\\W+text\\W+)?(an? )?(\\w*(error|exception)\\b(?![\"']: ?(null|none|false))|(mcp|tool|function)\\b[^{]{0,80}\\b(failed|error)|failed)|\\btimed out\\b|\\bconnection (error|failed|refused|reset|closed|lost)");
+          "(?i)^\\W*(type\\W+text\\W+text\\W+)?(an? )?(\\w*(error|exception)\\b(?![\"']:"
+              + " ?(null|none|false))|(mcp|tool|function)\\b[^{]{0,80}\\b(failed|error)|failed)|\\btimed"
+              + " out\\b|\\bconnection (error|failed|refused|reset|closed|lost)");
 
   public Transcript {
     shown = List.copyOf(shown);
   }
 
-  /** Of a request for a chat completion or for embeddings that is made at this time. */
+  /** Computes the fingerprint of a chat completion or embeddings request made at the given time. */
   public static Transcript of(ObjectNode request, Instant now) {
     ObjectNode essence = Json.object().<ObjectNode>setAll(request).remove(INCIDENTAL);
     ArrayNode lines = essence.putArray("messages");
@@ -62,7 +67,7 @@ public record Transcript(String print, List<JobWish.Seen> shown) {
       JsonNode message = messages.get(i);
       List<Want> wants = Want.in(message);
       if (wants.isEmpty()) {
-        // some frameworks say the same after each round of calls
+        // Some frameworks repeat the same prompt after each round of calls.
         if (!isResult(message) && !(repeating && message.equals(prodded))) {
           lines.add(said(message, now));
           prodded = message;
@@ -89,7 +94,7 @@ public record Transcript(String print, List<JobWish.Seen> shown) {
         Prints.of(essence), shown.subList(Math.max(0, shown.size() - MOST_SHOWN), shown.size()));
   }
 
-  /** A result that came late stands where its call was first made. */
+  /** Adds one round of tool calls. A late result is placed where its call was first made. */
   private static List<JobWish.Seen> round(
       List<Want> wants,
       Map<String, String> results,

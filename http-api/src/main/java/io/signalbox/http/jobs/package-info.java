@@ -1,4 +1,6 @@
-/** Jobs: runs that an agent elsewhere drives through a door for models and one for tools. */
+/**
+ * Jobs, which are runs that an external agent drives through a model endpoint and a tool endpoint.
+ */
 @NullMarked
 package io.signalbox.http.jobs;
 

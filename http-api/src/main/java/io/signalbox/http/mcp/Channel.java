@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * One stream of a session: its messages are numbered and kept for a while, so that a reader who was
- * cut off goes on where it was.
+ * One event stream of an MCP session. It numbers its messages and buffers the latest ones, so that
+ * a disconnected reader can resume.
  */
 final class Channel {
   private final String id;
@@ -40,13 +40,13 @@ final class Channel {
     return reader.filter(it::equals).isPresent();
   }
 
-  /** A new reader takes the place of an old one. */
+  /** Attaches a reader and ends the stream of the previous one. */
   void attach(ActorRef<Frame> sink) {
     reader.ifPresent(it -> it.tell(new Frame.End()));
     reader = Optional.of(sink);
   }
 
-  /** Gives the reader a place to go on from before there is anything to say. */
+  /** Sends an empty event, so that the reader has an ID to resume from before the first message. */
   void prime() {
     add(Optional.empty());
   }
@@ -55,7 +55,7 @@ final class Channel {
     add(Optional.of(message));
   }
 
-  /** What came after this number, once more. */
+  /** Resends the buffered events after the given sequence number. */
   void replay(long after) {
     reader.ifPresent(
         sink -> {
@@ -75,13 +75,13 @@ final class Channel {
     release();
   }
 
-  /** Ends the reader's stream; what comes is kept for when it asks again. */
+  /** Ends the reader's stream. Later events are buffered until it reconnects. */
   void release() {
     reader.ifPresent(it -> it.tell(new Frame.End()));
     reader = Optional.empty();
   }
 
-  /** The reader is gone by itself. */
+  /** Removes a reader that has disconnected. */
   void lost() {
     reader = Optional.empty();
   }
@@ -95,7 +95,7 @@ final class Channel {
     reader.ifPresent(it -> it.tell(event));
   }
 
-  /** The number within an event's id, {@code STREAM-NUMBER}. */
+  /** Returns the sequence number of an event ID of the form {@code STREAM-NUMBER}. */
   static long number(String event) {
     try {
       return Long.parseLong(event.substring(event.lastIndexOf('-') + 1));
@@ -104,7 +104,7 @@ final class Channel {
     }
   }
 
-  /** The stream within an event's id. */
+  /** Returns the stream part of an event ID. */
   static String stream(String event) {
     int dash = event.lastIndexOf('-');
     return dash < 0 ? event : event.substring(0, dash);

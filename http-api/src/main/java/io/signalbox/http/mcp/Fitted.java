@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a client of an older revision gets to see: strict ones refuse what has fields that came
- * later. Rules by the changelogs of the revisions. Pure.
+ * Removes fields that a client's protocol revision does not define, because strict clients reject
+ * them. The rules follow the changelogs of the revisions. It performs no I/O.
  */
 public final class Fitted {
-  /** The revision that brought a field, by the field. */
+  /** Maps each field to the revision that introduced it. */
   private static final Map<String, String> SINCE =
       Map.of(
           "title", "2025-06-18",
@@ -20,7 +20,7 @@ public final class Fitted {
           "websiteUrl", "2025-11-25",
           "execution", "2025-11-25");
 
-  /** Of all revisions only that one has tasks of tools. */
+  /** This field exists only in the one revision that supports tool tasks. */
   private static final String EXECUTION = "execution";
 
   private static final List<String> LISTS =
@@ -28,13 +28,13 @@ public final class Fitted {
 
   private Fitted() {}
 
-  /** The items of a list without what the revision does not know. */
+  /** Removes the fields that the revision does not define from the items of a list result. */
   public static JsonNode list(String version, JsonNode result) {
     LISTS.forEach(name -> result.path(name).forEach(item -> item(version, item)));
     return result;
   }
 
-  /** One tool, prompt, resource or server, changed in place. */
+  /** Adapts one tool, prompt, resource or server description in place. */
   public static void item(String version, JsonNode item) {
     if (item instanceof ObjectNode fields) {
       SINCE.forEach(

@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One request for a tool of a job, held until its call has ended or its client would give up. Used
- * by one thread at a time.
+ * A job's tool request, held open until the call ends or the client would time out. Only one thread
+ * may use an instance at a time.
  */
 final class HeldCall {
   private final Jobs jobs;
@@ -31,7 +31,8 @@ final class HeldCall {
   private boolean over;
 
   /**
-   * {@code raw}: the result is an MCP server's already. {@code end} is by {@link System#nanoTime}.
+   * Creates a pending call. {@code raw} means that the result is already in MCP format. {@code end}
+   * is a {@link System#nanoTime} value.
    */
   HeldCall(Jobs jobs, Call call, JobWish wish, boolean raw, long end) {
     this.jobs = jobs;
@@ -49,7 +50,7 @@ final class HeldCall {
     return why;
   }
 
-  /** The answer, if there is to be one within this time. */
+  /** Waits up to the given time and returns the response, or empty if the request is still held. */
   Optional<JsonNode> within(Duration time) {
     long until = Math.min(end, System.nanoTime() + time.toNanos());
     do {
@@ -83,12 +84,13 @@ final class HeldCall {
               .orElseGet(() -> jobs.ask(call, wish, left));
       stand = Optional.of(now);
       now.waitsFor()
-          .ifPresent(it -> why = "It waits for %s %s.".formatted(it.kind(), it.id().orElse("")));
+          .ifPresent(
+              it -> why = "It is waiting for %s %s.".formatted(it.kind(), it.id().orElse("")));
     } catch (Problem | Refusing e) {
       if (Problems.of(e).status() != 503) {
         throw e;
       }
-      why = "It waits: " + e.getMessage() + ".";
+      why = "It is waiting: " + e.getMessage();
       Patiently.pause(Duration.ofMillis(200));
     }
   }

@@ -26,15 +26,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * A job's door for tools. It keeps nothing between requests, so any node answers: the id of a
- * session only tells processes apart.
+ * The MCP endpoint of a job. It keeps no state between requests, so any node can serve it. The
+ * session ID only distinguishes client processes.
  */
 record JobTools(McpDoors doors, McpCatalog catalog, Jobs jobs, Lasting lasting) {
   private static final String PATH = Jobs.PATH + "/mcp";
   private static final String VERSION = "MCP-Protocol-Version";
   private static final String SESSION = "Mcp-Session-Id";
 
-  /** The least patient clients give up after five seconds. */
+  /** The clients with the shortest timeouts give up after five seconds. */
   private static final Duration HOLD = Duration.ofSeconds(4);
 
   private static final Duration HOLD_WITH_PROGRESS = Duration.ofSeconds(25);
@@ -59,10 +59,12 @@ record JobTools(McpDoors doors, McpCatalog catalog, Jobs jobs, Lasting lasting) 
       return McpAnswers.json(
               barred.isPresent() ? 403 : 400,
               Rpc.error(
-                  id, Rpc.INVALID_REQUEST, barred.orElse("one JSON-RPC 2.0 message is needed")))
+                  id,
+                  Rpc.INVALID_REQUEST,
+                  barred.orElse("The body must be a single JSON-RPC 2.0 message.")))
           .done();
     }
-    // a request that its client gives up goes on: the client will come again
+    // A request that the client cancels keeps running, because the client will send it again.
     if (!message.hasNonNull("id") || !message.has("method")) {
       return McpAnswers.accepted();
     }
@@ -92,14 +94,14 @@ record JobTools(McpDoors doors, McpCatalog catalog, Jobs jobs, Lasting lasting) 
                 told.apply(hello(call).set("supportedVersions", Json.tree(Modern.versions()))));
         case "ping" -> McpAnswers.preferred(call, told.apply(Json.object()));
         case "tools/list" -> McpAnswers.preferred(call, told.apply(tools(call)));
-        // some clients ask for these whatever a server says that it has
+        // Some clients request these lists regardless of the server's capabilities.
         case "prompts/list", "resources/list" ->
             McpAnswers.preferred(
                 call,
                 told.apply(
                     Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode())));
         case "tools/call" -> call(call, message.path("params"), told);
-        default -> throw new McpFault(Rpc.METHOD_NOT_FOUND, "there is no method " + method);
+        default -> throw new McpFault(Rpc.METHOD_NOT_FOUND, "There is no method " + method + ".");
       };
     } catch (McpFault | Problem | Refusing e) {
       return McpAnswers.json(200, McpFault.of(e).message(id)).done();
@@ -107,7 +109,7 @@ record JobTools(McpDoors doors, McpCatalog catalog, Jobs jobs, Lasting lasting) 
   }
 
   private ObjectNode hello(Call call) {
-    // a job that is moving between nodes must not keep its client from connecting
+    // A job that is moving between nodes must not prevent its client from connecting.
     Patiently.get(
         Patiently.<Object>run(() -> jobs.open(call))
             .completeOnTimeout(call, PROGRESS.toMillis(), TimeUnit.MILLISECONDS));
@@ -116,7 +118,7 @@ record JobTools(McpDoors doors, McpCatalog catalog, Jobs jobs, Lasting lasting) 
     return hello.set("serverInfo", Rpc.server().without("title"));
   }
 
-  /** Without output schemas: clients would hold "not done yet" against them. */
+  /** Omits output schemas, because clients would validate a "not done yet" result against them. */
   private JsonNode tools(Call call) {
     ArrayNode tools = Patiently.get(catalog.tools(call));
     tools.forEach(it -> ((ObjectNode) it).remove(List.of("execution", "outputSchema")));

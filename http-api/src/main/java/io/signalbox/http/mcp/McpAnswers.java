@@ -15,7 +15,10 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
-/** Answers of {@code /mcp}: JSON-RPC whatever the status. */
+/**
+ * Builds the responses of {@code /mcp}. Their bodies are JSON-RPC messages regardless of the HTTP
+ * status.
+ */
 record McpAnswers(HttpResponse response) {
   private static final String STREAM = "text/event-stream";
 
@@ -26,7 +29,7 @@ record McpAnswers(HttpResponse response) {
             .withEntity(ContentTypes.APPLICATION_JSON, Responses.bytes(body)));
   }
 
-  /** A document, or a stream with this one message where the client would rather have one. */
+  /** Returns the message as JSON, or as a single-event stream if the client prefers a stream. */
   static Answer preferred(Call call, JsonNode body) {
     String accept = call.header("Accept").orElse("");
     int stream = accept.indexOf(STREAM);

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Has the client behind a call ask its user for the decision that the call waits for, where that
- * user may decide it: never somebody else's, and never the requester's own. The run is the judge of
- * the answer, as of any.
+ * Asks the calling client's user to decide the approval that a call is waiting for. It does so only
+ * if that user is an eligible approver, which excludes the requester. The run validates the
+ * decision like any other.
  */
 final class McpApprovals {
   private final Rooms rooms;
@@ -30,7 +30,7 @@ final class McpApprovals {
     this.decisions = decisions;
   }
 
-  /** The approval that the run waits for, if it waits for one. */
+  /** Returns the ID of the approval that the run is waiting for, if any. */
   static Optional<String> of(RunView run) {
     return run.waitingFor().stream()
         .filter(it -> it.kind().equals("approval"))
@@ -38,13 +38,13 @@ final class McpApprovals {
         .findFirst();
   }
 
-  /** Whether a client of these capabilities shows its user a form. */
+  /** Returns whether a client with these capabilities can show its user a form. */
   static boolean canAsk(JsonNode capabilities) {
     JsonNode elicitation = capabilities.path("elicitation");
     return elicitation.isObject() && (elicitation.isEmpty() || elicitation.has("form"));
   }
 
-  /** The approval that the run waits for, where this caller may be asked about it. */
+  /** Returns the approval that the run is waiting for, if this caller may decide it. */
   CompletionStage<Optional<ApprovalView>> askable(Call call, JsonNode capabilities, RunView run) {
     Optional<String> id = of(run);
     if (id.isEmpty() || !canAsk(capabilities)) {
@@ -71,7 +71,7 @@ final class McpApprovals {
                 && approval.approvers().stream().anyMatch(by::matches)));
   }
 
-  /** What is asked: the parameters of {@code elicitation/create}. */
+  /** Builds the parameters of {@code elicitation/create}. */
   static ObjectNode form(ApprovalView approval) {
     ObjectNode form = Json.object();
     String what =
@@ -79,7 +79,7 @@ final class McpApprovals {
             .tool()
             .map(
                 tool ->
-                    "The tool %s is to be called with %s."
+                    "The tool %s will be called with %s."
                         .formatted(tool, approval.arguments().orElseGet(Json::object)))
             .orElse(approval.title());
     form.put("message", what + " Approve it? (" + approval.id() + ")");
@@ -100,7 +100,7 @@ final class McpApprovals {
     return form;
   }
 
-  /** Takes the user's answer to the form; whoever does not answer has not decided. */
+  /** Submits the user's response to the form. A declined or cancelled form is not a decision. */
   CompletionStage<Boolean> decided(Call call, ApprovalView approval, JsonNode answer) {
     if (!answer.path("action").asText().equals("accept")) {
       return CompletableFuture.completedStage(false);

@@ -16,8 +16,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Several messages in one request, as revision 2025-03-26 has it and no other (basic/transports):
- * their responses come over one stream, each as soon as it is there.
+ * Handles JSON-RPC batches, which only revision 2025-03-26 allows (basic/transports). The responses
+ * share one stream, and each is sent as soon as it is ready.
  */
 final class McpBatch {
   static final String VERSION = "2025-03-26";
@@ -26,7 +26,7 @@ final class McpBatch {
 
   private McpBatch() {}
 
-  /** Whether a body is a batch that can be taken. */
+  /** Returns whether the body is a batch of an acceptable size. */
   static boolean is(JsonNode body) {
     return body.isArray() && !body.isEmpty() && body.size() <= MOST;
   }

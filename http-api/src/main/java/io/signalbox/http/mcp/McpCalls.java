@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The protocol's requests that reach outside: each is a run, under the same rules as any, answered
- * over a stream of its own. The run's id follows from the session's, so that what a server says
- * meanwhile finds its way back. Longer than 300 lines because it is one way: from a request to its
- * run, through what people decide meanwhile, to the answer.
+ * Handles the MCP requests that reach external systems. Each request becomes a run under the usual
+ * rules and is answered on its own stream. The run ID is derived from the session ID, so that
+ * messages a server sends during the call reach the right client. Longer than 300 lines because it
+ * is one flow: from a request to its run, through any human decisions, to the response.
  */
 final class McpCalls {
   private static final Logger LOG = LoggerFactory.getLogger(McpCalls.class);
@@ -54,10 +54,10 @@ final class McpCalls {
   private final McpTasks tasks;
   private final McpOwed owed;
 
-  /** What is to be run, and what is made of its output. */
+  /** The run to start, and the function that converts its output to the result. */
   record Work(Starter.Wanted wanted, Function<RunView, JsonNode> result) {}
 
-  /** One request, and the stream it is answered over. */
+  /** One request and the stream on which it is answered. */
   private record Asked(
       Call call,
       String session,
@@ -70,18 +70,24 @@ final class McpCalls {
       return Modern.is(begun.version());
     }
 
-    /** A client that knows tasks is not kept waiting for one. */
+    /**
+     * Returns whether the client supports tasks, so that a slow call can become one instead of
+     * blocking.
+     */
     boolean mayBecomeTask() {
       return modern() && method.equals("tools/call") && Modern.knowsTasks(begun.capabilities());
     }
 
-    /** A task is answered at once, and its result is asked for later. */
+    /**
+     * Returns whether the client requested a task, which is acknowledged immediately and whose
+     * result is fetched later.
+     */
     boolean asTask() {
       return begun.version().equals(Rpc.TASKS) && params.path("task").isObject();
     }
   }
 
-  /** How a run stands, and the decision that its caller can be asked for. */
+  /** The state of a run, and the approval that its caller can be asked to decide. */
   private record Stand(RunView run, Optional<ApprovalView> ask) {}
 
   McpCalls(
@@ -144,7 +150,7 @@ final class McpCalls {
                 });
   }
 
-  /** Goes on with a request of the stateless revision that needed its client's input. */
+  /** Resumes a request of the stateless revision that required input from its client. */
   CompletionStage<Answer> resume(Call call, JsonNode id, JsonNode params) {
     String state = params.path("requestState").asText();
     String run = state.replaceFirst("~\\d+$", "");
@@ -171,7 +177,10 @@ final class McpCalls {
               }
               sessions.drop(stream);
               return McpAnswers.error(
-                  400, id, Rpc.INVALID_PARAMS, "this requestState is not known here; begin anew");
+                  400,
+                  id,
+                  Rpc.INVALID_PARAMS,
+                  "This requestState is unknown. Send the request again without it.");
             });
   }
 
@@ -183,7 +192,7 @@ final class McpCalls {
             .whenComplete(
                 (message, failure) -> {
                   if (failure != null) {
-                    LOG.error("the answer of run {} is lost", it.begun().run(), failure);
+                    LOG.error("The response for run {} was lost.", it.begun().run(), failure);
                   } else {
                     sessions
                         .entity(it.call().tenant(), it.session())
@@ -211,7 +220,7 @@ final class McpCalls {
         : anew(it);
   }
 
-  /** The same call has been made before, and its caller was told to come back. */
+  /** Handles a repeated call whose caller was asked to come back for the result. */
   private CompletionStage<JsonNode> earlier(Asked it, String run) {
     return tasks
         .find(it.call(), run)
@@ -230,7 +239,7 @@ final class McpCalls {
                             stand -> told(it, it.method(), McpResults.of(stand.run()), stand)));
   }
 
-  /** Answers, and keeps in mind whether the answer is the last word on the call. */
+  /** Builds the response, and records whether the call's result still has to be delivered. */
   private CompletionStage<JsonNode> told(
       Asked it, String method, Function<RunView, JsonNode> result, Stand stand) {
     RunView run = stand.run();
@@ -268,7 +277,7 @@ final class McpCalls {
                                             s -> told(it, it.method(), work.result(), s))));
   }
 
-  /** The result, or the task that the call has become. */
+  /** Returns the result if the run ends soon, and otherwise the task that the call has become. */
   private CompletionStage<JsonNode> soon(Asked it, String run, Work work) {
     RunId id = new RunId(it.call().tenant(), run);
     return rooms
@@ -297,7 +306,7 @@ final class McpCalls {
     return Rpc.result(it.id(), result);
   }
 
-  /** A call whose decision comes with the request that asks for it once more. */
+  /** Handles a repeated request that carries the decision its call was waiting for. */
   private CompletionStage<JsonNode> again(Asked it) {
     return tasks
         .find(it.call(), it.params().path("requestState").asText())
@@ -306,7 +315,7 @@ final class McpCalls {
             run -> {
               if (!McpResults.isOf(run, it.params())) {
                 throw new McpFault(
-                    Rpc.INVALID_PARAMS, "this requestState belongs to another request");
+                    Rpc.INVALID_PARAMS, "This requestState belongs to another request.");
               }
               return approvals
                   .askable(it.call(), it.begun().capabilities(), run)
@@ -323,14 +332,12 @@ final class McpCalls {
             });
   }
 
-  /** The client does not want the answer any more. */
+  /** Cancels the run of a request that the client has cancelled. */
   CompletionStage<Optional<RunView>> cancel(Call call, String run) {
     return rooms
         .runs()
         .cancel(
-            new RunId(call.tenant(), run),
-            call.by().id(),
-            "the MCP client has cancelled its request")
+            new RunId(call.tenant(), run), call.by().id(), "The MCP client cancelled its request.")
         .thenApply(Optional::of)
         .exceptionallyCompose(
             failure ->
@@ -366,7 +373,8 @@ final class McpCalls {
         found.orElseThrow(
             () ->
                 new McpFault(
-                    Rpc.INVALID_PARAMS, "there is no prompt " + params.path("name").asText()));
+                    Rpc.INVALID_PARAMS,
+                    "There is no prompt " + params.path("name").asText() + "."));
     ObjectNode arguments = Json.object().put("name", it.own());
     if (params.path("arguments").isObject()) {
       arguments.set("arguments", params.path("arguments"));
@@ -409,7 +417,7 @@ final class McpCalls {
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Agents and workflows are tools too. */
+  /** Plans a call to an agent or workflow, which are also exposed as tools. */
   private static CompletionStage<Work> other(
       Call call, String run, String name, JsonNode arguments) {
     Map<String, String> labels = McpTasks.labels(call, name, false);
@@ -440,7 +448,9 @@ final class McpCalls {
             McpResults::structured));
   }
 
-  /** The same for what is not there and for what the caller may not see. */
+  /**
+   * Returns the same error for a tool that does not exist and for one that the caller may not see.
+   */
   private static McpFault unknown(String name) {
     return new McpFault(Rpc.INVALID_PARAMS, "Unknown tool: " + name);
   }
@@ -474,7 +484,10 @@ final class McpCalls {
     };
   }
 
-  /** What waits for people goes on without its client: the answer says for what, and how to ask. */
+  /**
+   * Responds for a run that is waiting for a person and continues without its client. The response
+   * says what the run is waiting for and how to get the result.
+   */
   private static JsonNode unfinished(Asked it, String method, Stand stand) {
     RunView view = stand.run();
     if (stand.ask().isPresent()) {
@@ -489,10 +502,10 @@ final class McpCalls {
     String what =
         McpApprovals.of(view)
             .map(id -> "it is waiting for approval " + id)
-            .orElse("somebody has to say how a call of it ended");
+            .orElse("a person must resolve the outcome of one of its calls");
     String told =
-        ("Not done yet: %s. The call is run %s and goes on by itself; its result is then that of"
-                + " the task of this id, and of the same call made again.")
+        ("Not done yet: %s. The call is run %s and continues in the background. To get its result,"
+             + " fetch the task with this ID or make the same call again.")
             .formatted(what, view.id());
     if (!method.equals("tools/call")) {
       return new McpFault(Rpc.INTERNAL, told).message(it.id());
@@ -515,11 +528,11 @@ final class McpCalls {
   }
 
   /**
-   * The run once it has ended, with all its values, or once it waits for people; whoever behind the
-   * client may decide is asked on the way.
+   * Waits until the run ends or is waiting for a person, and returns an ended run with all its
+   * values loaded. The client's user is asked for any approval that they may decide.
    *
-   * @param patient whether it is waited for although people have to decide first
-   * @param asked the decisions that its client was asked for already
+   * @param patient whether to keep waiting while the run waits for a person
+   * @param asked the approvals that the client has already been asked to decide
    */
   private CompletionStage<Stand> standing(
       Asked it, String run, boolean patient, Set<String> asked) {
@@ -538,7 +551,8 @@ final class McpCalls {
               if (System.nanoTime() > it.deadline()) {
                 return CompletableFuture.failedStage(
                     new McpFault(
-                        Rpc.INTERNAL, "run " + run + " goes on; it was waited for too long"));
+                        Rpc.INTERNAL,
+                        "The request timed out. Run " + run + " continues in the background."));
               }
               return approvals
                   .askable(it.call(), it.begun().capabilities(), view)
@@ -564,7 +578,9 @@ final class McpCalls {
         : Patterns.after(PACE, system, () -> standing(it, view.id(), patient, asked));
   }
 
-  /** Asks over the request's own stream; a decision that is refused is nobody's. */
+  /**
+   * Asks for the decision on the request's own stream. A rejected submission counts as no decision.
+   */
   private CompletionStage<Boolean> elicited(Asked it, ApprovalView approval) {
     Duration patience = settings.decision();
     return sessions

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the gateway offers to an MCP client: the tools, agents, workflows, prompts and resources
- * that its caller may use, so that each role sees a server of its own.
+ * Lists the tools, agents, workflows, prompts and resources that an MCP caller may use, so that
+ * each role sees its own view of the server.
  */
 final class McpCatalog {
   static final String AGENT = "agent.";
@@ -48,7 +48,7 @@ final class McpCatalog {
         .thenApply(it -> new McpOffers(it.standings(), McpSight.of(call)::tool));
   }
 
-  /** What the servers say of themselves, as far as it was accepted. */
+  /** Returns the accepted instructions of the federated servers. */
   Optional<String> instructions(McpOffers offers) {
     String all =
         offers.seen().stream()
@@ -65,7 +65,7 @@ final class McpCatalog {
         .map(text -> it.server().name() + ": " + text.asText());
   }
 
-  /** A tool of the registry, by its name. */
+  /** Finds a registered tool by name. */
   CompletionStage<Resource> tool(Call call, String name) {
     return rooms
         .catalog()
@@ -74,7 +74,7 @@ final class McpCatalog {
         .thenApply(CatalogReply.Found::resource);
   }
 
-  /** All that the caller may call, under names that any model takes. */
+  /** Lists all tools that the caller may call, under names that every model accepts. */
   CompletionStage<ArrayNode> tools(Call call) {
     return offers(call)
         .thenCompose(
@@ -99,7 +99,7 @@ final class McpCatalog {
                         }));
   }
 
-  /** Tools, agents and workflows that the caller sees. */
+  /** Returns the tools, agents and workflows that the caller may see. */
   private CompletionStage<List<Resource>> everything(Call call) {
     McpSight sight = McpSight.of(call);
     return all(call, "tool")
@@ -112,7 +112,7 @@ final class McpCatalog {
                     .toList());
   }
 
-  /** Without the tools that policies refuse to the caller whatever it asks of them. */
+  /** Removes the tools that policies deny to the caller for any arguments. */
   private CompletionStage<List<Resource>> useful(Call call, List<Resource> all) {
     List<String> tools =
         all.stream().filter(it -> it.kind().equals("tool")).map(Resource::name).toList();
@@ -136,7 +136,9 @@ final class McpCatalog {
     };
   }
 
-  /** The request with the name that the tool has here, whichever of its names was called. */
+  /**
+   * Returns the parameters with the tool's canonical name, whichever of its names the client used.
+   */
   CompletionStage<JsonNode> meant(Call call, String method, JsonNode params) {
     String name = params.path("name").asText();
     if (!method.equals("tools/call") || !PlainNames.mayStand(name)) {
@@ -168,7 +170,10 @@ final class McpCatalog {
         .orElse(plain);
   }
 
-  /** What the caller does not see is not there, by whatever name. */
+  /**
+   * Returns whether the tool exists. A tool that the caller may not see does not exist under any
+   * name.
+   */
   private CompletionStage<Boolean> exists(Call call, String name) {
     if (!McpSight.of(call).sees(name)) {
       return CompletableFuture.completedStage(false);
@@ -193,7 +198,10 @@ final class McpCatalog {
     };
   }
 
-  /** Of a federated server just what was accepted; nothing of it where that has changed. */
+  /**
+   * Converts a registered tool. For a federated server only the accepted definition is shown, and
+   * nothing if that definition has changed.
+   */
   private static Optional<ObjectNode> tool(McpOffers offers, Resource it) {
     JsonNode body = it.body();
     JsonNode config = body.path("config");

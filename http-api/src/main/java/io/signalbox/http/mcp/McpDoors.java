@@ -10,30 +10,33 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Who may knock at {@code /mcp}: a page in somebody's browser that has had its name point at this
- * machine (DNS rebinding) may not.
+ * Checks the Host and Origin headers of MCP requests to prevent DNS rebinding attacks from web
+ * pages, and derives the public URLs of {@code /mcp}.
  *
- * @param host the address the gateway listens on
+ * @param host the address that the gateway listens on
  */
 public record McpDoors(String host, McpHttpSettings settings) {
   private static final Set<String> LOCAL = Set.of("localhost", "127.0.0.1", "[::1]");
 
-  /** Why the request is turned away, if it is. */
+  /** Returns the reason for rejecting the request, if there is one. */
   public Optional<String> refusal(HttpRequest request) {
     String called = name(header(request, "Host").orElse(""));
     if (!isKnown(called)) {
-      return Optional.of("the gateway does not go by the name '" + called + "'");
+      return Optional.of(
+          "The host name '" + called + "' is not allowed. Add it to signalbox.http.mcp.hosts.");
     }
     return header(request, "Origin")
         .filter(origin -> !mayCall(origin, called))
-        .map(origin -> "pages of " + origin + " may not call here");
+        .map(
+            origin ->
+                "The origin " + origin + " is not allowed. Add it to signalbox.http.mcp.origins.");
   }
 
   private boolean isKnown(String called) {
     if (LOCAL.contains(host) || host.equals("::1")) {
       return LOCAL.contains(called) || settings.hosts().contains(called);
     }
-    // behind a name of its own: whoever lists the names has it checked
+    // On a non-loopback address, the host name is checked only if allowed names are configured.
     return settings.hosts().isEmpty() || called.equals(host) || settings.hosts().contains(called);
   }
 
@@ -49,7 +52,7 @@ public record McpDoors(String host, McpHttpSettings settings) {
     }
   }
 
-  /** Where {@code /mcp} is, as the client knows it. */
+  /** Returns the URL of {@code /mcp} as the client sees it. */
   public String resource(HttpRequest request) {
     return settings
         .resource()
@@ -61,7 +64,7 @@ public record McpDoors(String host, McpHttpSettings settings) {
                     + "/mcp");
   }
 
-  /** Where the client learns who gives out credentials for it. */
+  /** Returns the URL of the metadata that names the authorization servers. */
   public String metadata(HttpRequest request) {
     URI resource = URI.create(resource(request));
     return resource.getScheme()
@@ -71,7 +74,9 @@ public record McpDoors(String host, McpHttpSettings settings) {
         + resource.getRawPath();
   }
 
-  /** Tells a client that is turned away for its credential where to get one (RFC 9728). */
+  /**
+   * Adds the metadata URL to a 401 response, so that the client can obtain a credential (RFC 9728).
+   */
   public Answer.Document around(HttpRequest request, Answer.Document answer) {
     String scheme = answer.headers().getOrDefault("WWW-Authenticate", "");
     return answer.status() == 401
@@ -86,7 +91,7 @@ public record McpDoors(String host, McpHttpSettings settings) {
     return request.getHeader(name).map(HttpHeader::value);
   }
 
-  /** Without the port. */
+  /** Returns the authority in lower case without its port. */
   private static String name(String authority) {
     return authority.replaceFirst(":\\d*$", "").toLowerCase(ROOT);
   }

@@ -7,7 +7,7 @@ import io.signalbox.http.wire.Problems;
 import io.signalbox.protocol.ErrorCode;
 import java.util.concurrent.CompletionException;
 
-/** Why a request of an MCP client is answered with an error. */
+/** A failure that is returned to an MCP client as a JSON-RPC error. */
 final class McpFault extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -28,7 +28,7 @@ final class McpFault extends RuntimeException {
 
   static McpFault noResource(String uri) {
     return new McpFault(
-        Rpc.RESOURCE_NOT_FOUND, "there is no resource " + uri, uri, ErrorCode.NOT_FOUND.id());
+        Rpc.RESOURCE_NOT_FOUND, "There is no resource " + uri, uri, ErrorCode.NOT_FOUND.id());
   }
 
   ObjectNode message(JsonNode id) {
@@ -40,7 +40,7 @@ final class McpFault extends RuntimeException {
     return message;
   }
 
-  /** Whether a request was refused for what it asks, and not because something broke. */
+  /** Returns whether the failure was caused by the request instead of by an internal error. */
   static boolean is(Throwable failure) {
     return cause(failure) instanceof McpFault;
   }

@@ -14,12 +14,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The front door of the MCP server, which puts its parts together.
+ * Assembles the MCP server from its parts.
  *
- * @param host where the gateway listens
- * @param patience how long a session may take to answer
- * @param callPatience how long a call is waited for before it is told as still running
- * @param federated asks servers that lend their prompts and resources
+ * @param host the address that the gateway listens on
+ * @param patience how long a session may take to respond
+ * @param callPatience how long to wait for a call before reporting it as still running
+ * @param federated sends requests to the federated servers that provide prompts and resources
  */
 public record McpFront(
     ActorSystem<?> system,
@@ -30,7 +30,7 @@ public record McpFront(
     Duration heartbeat,
     ActorRef<McpOrder> federated) {
 
-  /** Everything that is served at {@code /mcp}, also of jobs, and what describes it. */
+  /** Returns the endpoints of {@code /mcp}, its metadata, and the MCP endpoint of jobs. */
   public List<Endpoint> endpoints(
       Rooms rooms, Starter starter, Decisions decisions, Lasting lasting) {
     McpSessions sessions = new McpSessions(system, settings, patience, heartbeat);

@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How {@code /mcp} is served; reference.conf says what each key means.
+ * The settings of {@code /mcp}. reference.conf describes each key.
  *
- * @param hosts names under which the gateway may be called, beside its own
- * @param origins web pages that may call it
- * @param resource the address clients know {@code /mcp} by, where it is not the one they call
- * @param polling how long a call's stream is held open without news before the client is asked to
- *     come again
- * @param decision how long a client's user is given to decide what a call waits for
+ * @param hosts the additional host names under which the gateway may be called
+ * @param origins the web origins that may call it
+ * @param resource the URL that identifies {@code /mcp} to clients, if it differs from the one they
+ *     call
+ * @param polling how long an idle stream of a call stays open before the client is asked to
+ *     reconnect
+ * @param decision how long a client's user has to decide an approval that a call is waiting for
  */
 public record McpHttpSettings(
     List<String> hosts,
@@ -54,7 +55,7 @@ public record McpHttpSettings(
     require(streams > 0 && events > 0, "streams and events must be positive");
   }
 
-  /** From {@code signalbox.http.mcp}. */
+  /** Reads the settings from the {@code signalbox.http.mcp} section. */
   public static McpHttpSettings from(Config c) {
     for (String key : c.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);

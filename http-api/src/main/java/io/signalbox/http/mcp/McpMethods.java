@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** The protocol's requests that change nothing outside and are answered at once. */
+/** Handles the MCP requests that have no external side effects and are answered immediately. */
 final class McpMethods {
   private static final List<String> LEVELS =
       List.of("debug", "info", "notice", "warning", "error", "critical", "alert", "emergency");
@@ -35,7 +35,7 @@ final class McpMethods {
     this.catalog = catalog;
   }
 
-  /** What the gateway says of itself. */
+  /** Returns the gateway's capabilities and server information. */
   CompletionStage<JsonNode> hello(Call call, String version) {
     return catalog
         .offers(call)
@@ -61,7 +61,7 @@ final class McpMethods {
             });
   }
 
-  /** The same for the revision without sessions: page server/discover. */
+  /** Returns the same information for {@code server/discover} of the stateless revision. */
   CompletionStage<JsonNode> discovery(Call call) {
     return catalog
         .offers(call)
@@ -100,13 +100,13 @@ final class McpMethods {
           catalog.offers(call).thenCompose(it -> complete(call, session, it, params));
       default ->
           CompletableFuture.failedStage(
-              new McpFault(Rpc.METHOD_NOT_FOUND, "there is no method " + method));
+              new McpFault(Rpc.METHOD_NOT_FOUND, "There is no method " + method + "."));
     };
   }
 
   private CompletionStage<JsonNode> level(Call call, String session, String level) {
     if (!LEVELS.contains(level)) {
-      return invalid("level must be one of " + String.join(", ", LEVELS));
+      return invalid("level must be one of " + String.join(", ", LEVELS) + ".");
     }
     return sessions
         .ask(call, session, to -> new McpSessionCommand.SetLevel(call.by(), level, to))
@@ -129,7 +129,7 @@ final class McpMethods {
     String named = prompt ? params.at("/ref/name").asText() : params.at("/ref/uri").asText();
     Optional<McpOffers.Found> found = prompt ? offers.prompt(named) : offers.resource(named);
     if (found.isEmpty()) {
-      return invalid("there is nothing named " + named + " to complete for");
+      return invalid("There is no prompt or resource named " + named + " to complete.");
     }
     if (!found
         .get()

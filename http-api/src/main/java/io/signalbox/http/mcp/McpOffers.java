@@ -15,11 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What federated servers offer, under the names it has here. Tools and prompts carry the server's
- * prefix; where there is one, addresses of resources carry the server's name in their scheme. Pure.
+ * Maps the tools, prompts and resources of federated servers to their names at the gateway. Tools
+ * and prompts get the server's prefix. If a server has a prefix, its resource URIs get the server's
+ * name in their scheme. All methods are pure.
  *
- * @param callable whether the caller may call the gateway's tool of this name; who may not read a
- *     server's resources or get its prompts does not see that there are any
+ * @param callable whether the caller may call the gateway tool of this name; a caller that may not
+ *     read a server's resources or get its prompts does not see them
  */
 public record McpOffers(List<McpStanding> standings, Predicate<String> callable) {
   private static final Pattern PLACE = Pattern.compile("\\{[^}]*}");
@@ -32,7 +33,7 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
     return standings.stream().filter(it -> callable.test(it.server().name() + "." + by)).toList();
   }
 
-  /** The servers of which the caller sees anything at all. */
+  /** Returns the servers of which the caller can see at least one item. */
   public List<McpStanding> seen() {
     return standings.stream()
         .filter(
@@ -47,10 +48,10 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
         .toList();
   }
 
-  /** One thing of one server, by the server's own name or address. */
+  /** An item of a federated server, with the name or URI that the server uses for it. */
   public record Found(McpStanding standing, String own) {}
 
-  /** The accepted tool behind one of the gateway's tools, under its name here. */
+  /** Returns the accepted definition behind a gateway tool, under its name at the gateway. */
   public Optional<ObjectNode> tool(JsonNode config, String name) {
     String server = config.path("server").asText();
     return standings.stream()
@@ -60,7 +61,7 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
         .map(item -> item.deepCopy().put("name", name));
   }
 
-  /** All prompts that count. */
+  /** Returns all accepted and unchanged prompts that the caller may get. */
   public ArrayNode prompts() {
     ArrayNode all = Json.object().putArray("prompts");
     for (McpStanding it : open("get-prompt")) {
@@ -89,7 +90,10 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
         .findFirst();
   }
 
-  /** {@code resources} or {@code resourceTemplates}, with {@code uri} or {@code uriTemplate}. */
+  /**
+   * Lists {@code resources} with the field {@code uri}, or {@code resourceTemplates} with the field
+   * {@code uriTemplate}.
+   */
   public ArrayNode resources(String kind, String address) {
     ArrayNode all = Json.object().putArray(kind);
     for (McpStanding it : open("read-resource")) {
@@ -103,7 +107,7 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
     return all;
   }
 
-  /** The server that has this resource, and the resource's address there. */
+  /** Finds the server that has this resource, and the resource's URI on that server. */
   public Optional<Found> resource(String uri) {
     List<McpStanding> open = open("read-resource");
     for (McpStanding it : open) {
@@ -120,7 +124,7 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
         .map(it -> new Found(it, uri));
   }
 
-  /** The address of a server's resource as it is here. */
+  /** Returns the URI under which the gateway exposes a server's resource. */
   public static String outside(McpStanding standing, String uri) {
     return standing.server().prefix().isEmpty() ? uri : standing.server().name() + "+" + uri;
   }
@@ -141,7 +145,7 @@ public record McpOffers(List<McpStanding> standings, Predicate<String> callable)
             .anyMatch(it -> fits(it.path("uriTemplate").asText(), uri));
   }
 
-  /** Whether an address may have been made of a template. */
+  /** Returns whether the URI could be an expansion of the template. */
   private static boolean fits(String template, String uri) {
     String form =
         PLACE

@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Calls that were answered before they were done, since people had to decide. A client that knows
- * no tasks can only make the call again: it then gets the answer of the first, once.
+ * Tracks calls that were answered before they finished because a person had to decide. A client
+ * without task support can only repeat the call, and then receives the result of the first call
+ * once.
  */
 record McpOwed(Rooms rooms) {
-  /** The run whose answer is owed to who makes this call. */
+  /** Finds the run whose result is pending for this caller and call. */
   CompletionStage<Optional<String>> find(Call call, JsonNode params) {
     return rooms
         .access()
@@ -27,7 +28,7 @@ record McpOwed(Rooms rooms) {
         .thenApply(Reply.Owed::run);
   }
 
-  /** The caller was told to come back for the run's answer. */
+  /** Records that the caller was asked to come back for the run's result. */
   CompletionStage<?> owe(Call call, JsonNode params, String run) {
     return rooms
         .access()
@@ -36,7 +37,7 @@ record McpOwed(Rooms rooms) {
             to -> new AccessCommand.Owe(call.tenant(), key(call, params), run, to));
   }
 
-  /** Whether the answer was still owed; it is not from now on. */
+  /** Marks the result as delivered, and returns whether it was still pending. */
   CompletionStage<Boolean> pay(Call call, String run) {
     return rooms
         .access()

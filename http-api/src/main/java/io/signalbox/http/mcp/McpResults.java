@@ -7,18 +7,18 @@ import io.signalbox.protocol.mcp.McpStanding;
 import io.signalbox.protocol.run.RunView;
 import java.util.function.Function;
 
-/** What MCP clients get to see of a run's output. */
+/** Converts the output of a run to an MCP result. */
 final class McpResults {
   private McpResults() {}
 
-  /** The output of a call, as its run remembers that it is to be told. */
+  /** Returns the output converter that the run's labels select. */
   static Function<RunView, JsonNode> of(RunView run) {
     return McpTasks.isRaw(run.labels())
         ? view -> view.output().orElseGet(Json::object)
         : McpResults::structured;
   }
 
-  /** Whether a run is that of a call with these parameters. */
+  /** Returns whether the run was started by a call with these parameters. */
   static boolean isOf(RunView run, JsonNode params) {
     String tool = McpTasks.tool(run);
     JsonNode given = params.path("arguments");
@@ -32,14 +32,14 @@ final class McpResults {
     return same && !tool.isEmpty() && tool.equals(params.path("name").asText());
   }
 
-  /** The result of a tool that has not done what it was asked. */
+  /** Builds the result of a failed tool call. */
   static ObjectNode failure(String why) {
     ObjectNode result = Json.object().put("isError", true);
     result.putArray("content").addObject().put("type", "text").put("text", why);
     return result;
   }
 
-  /** The output of what is no MCP tool, as one would give it. */
+  /** Converts the output of a non-MCP tool to an MCP tool result. */
   static JsonNode structured(RunView view) {
     return told(view.output().orElseGet(Json::object));
   }
@@ -64,7 +64,7 @@ final class McpResults {
     return result;
   }
 
-  /** The contents' addresses as they are here. */
+  /** Rewrites the URIs of the contents to those that the gateway exposes. */
   static JsonNode outside(McpStanding standing, JsonNode result) {
     JsonNode copy = result.deepCopy();
     for (JsonNode content : copy.path("contents")) {

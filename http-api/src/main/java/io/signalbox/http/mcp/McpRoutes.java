@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The Model Context Protocol over streamable HTTP. */
+/** Serves the Model Context Protocol over streamable HTTP. */
 final class McpRoutes {
   private static final String SESSION = "Mcp-Session-Id";
   private static final String VERSION = "MCP-Protocol-Version";
@@ -82,15 +82,23 @@ final class McpRoutes {
       message = Json.MAPPER.readTree(call.body().toArrayUnsafe());
     } catch (JsonProcessingException e) {
       return McpAnswers.error(
-          400, MissingNode.getInstance(), Rpc.PARSE_ERROR, "not JSON: " + e.getOriginalMessage());
+          400,
+          MissingNode.getInstance(),
+          Rpc.PARSE_ERROR,
+          "The body is not JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       return McpAnswers.error(
-          400, MissingNode.getInstance(), Rpc.PARSE_ERROR, "cannot be read: " + e.getMessage());
+          400,
+          MissingNode.getInstance(),
+          Rpc.PARSE_ERROR,
+          "The body cannot be read: " + e.getMessage());
     }
     return message.isArray() ? batch(call, message) : one(call, message);
   }
 
-  /** Of a session that was opened in the one revision that has them. */
+  /**
+   * Handles a batch, which is allowed only in a session of the one revision that supports batches.
+   */
   private CompletionStage<Answer> batch(Call call, JsonNode batch) {
     return look(
         call,
@@ -104,14 +112,15 @@ final class McpRoutes {
                     400,
                     MissingNode.getInstance(),
                     Rpc.INVALID_REQUEST,
-                    "one JSON-RPC 2.0 message is needed; only revision %s has batches, of up to 100"
+                    "The body must be a single JSON-RPC 2.0 message. Only revision %s supports batches, of up to 100 messages."
                         .formatted(McpBatch.VERSION)));
   }
 
   private CompletionStage<Answer> one(Call call, JsonNode message) {
     JsonNode id = message.path("id");
     if (!message.path("jsonrpc").asText().equals("2.0")) {
-      return McpAnswers.error(400, id, Rpc.INVALID_REQUEST, "one JSON-RPC 2.0 message is needed");
+      return McpAnswers.error(
+          400, id, Rpc.INVALID_REQUEST, "The body must be a single JSON-RPC 2.0 message.");
     }
     if (Modern.speaks(message, call.header(VERSION), call.header(SESSION).isPresent())) {
       return stateless.lasts(message)
@@ -124,7 +133,7 @@ final class McpRoutes {
     Optional<String> session = call.header(SESSION);
     if (session.isEmpty()) {
       return McpAnswers.error(
-          400, id, Rpc.INVALID_REQUEST, "send " + SESSION + ", or initialize first");
+          400, id, Rpc.INVALID_REQUEST, "Send the " + SESSION + " header, or initialize first.");
     }
     Optional<String> version = call.header(VERSION);
     if (version.isPresent() && !Rpc.VERSIONS.contains(version.get())) {
@@ -156,7 +165,7 @@ final class McpRoutes {
                 McpAnswers.json(200, Rpc.result(id, hello)).withHeader(SESSION, session).done());
   }
 
-  /** A notification of the client. */
+  /** Handles a notification from the client. */
   private CompletionStage<Answer> told(Call call, String session, JsonNode message) {
     if (message.path("method").asText().equals("notifications/cancelled")) {
       JsonNode request = message.at("/params/requestId");
@@ -172,7 +181,7 @@ final class McpRoutes {
     return look(call, session, _ -> CompletableFuture.completedStage(McpAnswers.accepted()));
   }
 
-  /** The client's response to something it was asked. */
+  /** Handles the client's response to a request from the server. */
   private CompletionStage<Answer> answered(Call call, String session, JsonNode message) {
     return within(
         call,
@@ -217,7 +226,10 @@ final class McpRoutes {
     }
     if (!call.header("Accept").orElse("").contains("text/event-stream")) {
       return McpAnswers.error(
-          406, MissingNode.getInstance(), Rpc.INVALID_REQUEST, "accept text/event-stream");
+          406,
+          MissingNode.getInstance(),
+          Rpc.INVALID_REQUEST,
+          "The Accept header must include text/event-stream.");
     }
     return lasting.streaming(
         call.tenant(),
@@ -247,7 +259,7 @@ final class McpRoutes {
                         404,
                         MissingNode.getInstance(),
                         Rpc.INVALID_REQUEST,
-                        "there is no such session; initialize anew")
+                        "The session does not exist. Initialize a new one.")
                     : then.with(reply));
   }
 }

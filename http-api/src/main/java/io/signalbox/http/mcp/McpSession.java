@@ -29,9 +29,10 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 
 /**
- * The session of one MCP client: its streams, its requests under way, and what servers ask of it.
- * It lives in memory, on one node of the cluster; the runs behind its requests live on without it.
- * Longer than 300 lines because it is one life: every message of it is handled here.
+ * The session of one MCP client: its streams, its active requests, and the requests that servers
+ * send to it. The session lives in memory on one cluster node, and the runs behind its requests
+ * outlive it. Longer than 300 lines because it is one lifecycle: every message of the session is
+ * handled here.
  */
 public final class McpSession {
   private static final List<String> LEVELS =
@@ -51,25 +52,28 @@ public final class McpSession {
   private String level = "debug";
   private long number;
 
-  /** Whose session it is, and what was agreed with it. */
+  /** The session's owner, and the negotiated version and capabilities. */
   private record Client(Principal by, String version, JsonNode capabilities) {}
 
-  /** A request that a run carries out. */
+  /** A request that a run is executing. */
   private record Going(
       String channel, JsonNode request, Optional<JsonNode> progress, Optional<JsonNode> essence) {}
 
-  /** Own messages. */
+  /** The messages that the session sends to itself. */
   private sealed interface Own extends McpSessionCommand {
     record Idle() implements Own {}
 
-    /** A stream has been quiet for long enough. */
+    /** A stream has been quiet for the polling interval. */
     record Quiet(String channel) implements Own {}
 
     record Lost(String channel, ActorRef<Frame> reader) implements Own {}
 
     record Unanswered(String id) implements Own {}
 
-    /** What a server asks at once is told at once. */
+    /**
+     * Ends the short delay in which a server's concurrent requests are collected, so that they
+     * reach the client together.
+     */
     record Gathered(String run) implements Own {}
   }
 
@@ -84,7 +88,7 @@ public final class McpSession {
     this.settings = settings;
   }
 
-  /** Makes sessions known to the cluster. */
+  /** Registers sessions with cluster sharding. */
   public static void shard(ActorSystem<?> system, McpHttpSettings settings) {
     ClusterSharding.get(system)
         .init(
@@ -143,7 +147,7 @@ public final class McpSession {
     }
     client = Optional.of(new Client(it.by(), it.version(), it.capabilities()));
     if (stateless()) {
-      level = "off"; // until the request says that it wants log messages
+      level = "off"; // Log messages stay off until a request asks for them.
     }
     return answer(it.replyTo(), there());
   }
@@ -170,7 +174,9 @@ public final class McpSession {
 
   private Reply beginCall(McpSessionCommand.Begin it) {
     if (going.size() >= settings.streams()) {
-      return new Reply.Busy("this session has %d requests under way".formatted(going.size()));
+      return new Reply.Busy(
+          "This session already has %d requests in flight, which is the limit."
+              .formatted(going.size()));
     }
     long call = number++;
     Channel channel = channel("c" + call);
@@ -183,7 +189,10 @@ public final class McpSession {
     return new Reply.Begun(run, who.version(), who.capabilities());
   }
 
-  /** The request once more: with what was asked for, or for an answer that came meanwhile. */
+  /**
+   * Handles a repeated request, which either supplies the requested input or collects a response
+   * that arrived in the meantime.
+   */
   private Reply resume(McpSessionCommand.Resume it) {
     Going before = going.get(it.run());
     if (before == null
@@ -265,7 +274,7 @@ public final class McpSession {
     return rest();
   }
 
-  /** What the client gets to see of it, if anything. */
+  /** Returns the notification parameters that the client should see, if any. */
   private Optional<JsonNode> params(McpSessionCommand.Tell it, Optional<Going> call) {
     return switch (it.method()) {
       case "notifications/message" ->
@@ -288,7 +297,7 @@ public final class McpSession {
     Optional<Going> call = it.run().flatMap(run -> Optional.ofNullable(going.get(run)));
     Optional<Channel> to = channelFor(call);
     if (client.isEmpty() || to.isEmpty() || asked.size() >= MOST_ASKED) {
-      it.replyTo().tell(refused("there is no stream to ask the client over"));
+      it.replyTo().tell(refused("No stream is available for sending a request to the client."));
       return rest();
     }
     String id = "signalbox-" + number++;
@@ -301,12 +310,15 @@ public final class McpSession {
     return rest();
   }
 
-  /** Asks by answering: the client sends its request once more with what is asked for. */
+  /**
+   * Sends the server's request as a result. The client then repeats its own request with the
+   * required input.
+   */
   private Behavior<McpSessionCommand> round(
       McpSessionCommand.Ask it, Going call, Channel channel, String key) {
     Optional<String> lacking = Modern.lacking(client.orElseThrow().capabilities(), it.method());
     if (lacking.isPresent()) {
-      it.replyTo().tell(refused("the client cannot be asked for " + lacking.get()));
+      it.replyTo().tell(refused("The client does not support " + lacking.get() + "."));
       channel.say(Modern.missingCapability(call.request(), lacking.get()));
       channel.finish();
       going.remove(it.run().orElseThrow());
@@ -332,7 +344,7 @@ public final class McpSession {
     rounds.forget(it.id());
     ActorRef<ClientReply> waiting = asked.remove(it.id());
     if (waiting != null) {
-      waiting.tell(refused("the client did not answer in time"));
+      waiting.tell(refused("The client did not answer in time."));
     }
     return rest();
   }
@@ -342,7 +354,10 @@ public final class McpSession {
     return new ClientReply(Optional.empty(), Optional.of(error));
   }
 
-  /** The request's own stream; what belongs to none goes over the latest general one. */
+  /**
+   * Returns the request's own stream, or the latest general stream for a message that belongs to no
+   * request.
+   */
   private Optional<Channel> channelFor(Optional<Going> call) {
     Optional<Channel> own = call.flatMap(it -> Optional.ofNullable(channels.get(it.channel())));
     return own.isPresent()
@@ -384,7 +399,9 @@ public final class McpSession {
     }
   }
 
-  /** A call that takes long does not hold a connection: the client comes again for the rest. */
+  /**
+   * Releases the connection of a long call. The client reconnects to receive the remaining events.
+   */
   private Behavior<McpSessionCommand> quiet(Own.Quiet it) {
     Channel channel = channels.get(it.channel());
     if (channel != null && !channel.done() && channel.id().startsWith("c") && asked.isEmpty()) {
@@ -406,7 +423,7 @@ public final class McpSession {
     return rest();
   }
 
-  /** In the stateless revision a client that closes a request's stream has cancelled it. */
+  /** In the stateless revision, closing a request's stream cancels the request. */
   private void abandoned(Channel channel) {
     String tenant = entity.substring(0, entity.indexOf('|'));
     for (var call : List.copyOf(going.entrySet())) {
@@ -418,7 +435,7 @@ public final class McpSession {
                 new RunCommand.Control(
                     RunCommand.Verb.CANCEL,
                     client.orElseThrow().by().id(),
-                    Optional.of("the MCP client has closed its request"),
+                    Optional.of("The MCP client closed its request."),
                     Optional.empty(),
                     context.getSystem().ignoreRef()));
       }
@@ -442,7 +459,7 @@ public final class McpSession {
 
   private Behavior<McpSessionCommand> end() {
     channels.values().forEach(Channel::release);
-    asked.values().forEach(it -> it.tell(refused("the session has ended")));
+    asked.values().forEach(it -> it.tell(refused("The session has ended.")));
     return Behaviors.stopped();
   }
 
@@ -463,7 +480,10 @@ public final class McpSession {
     return rest();
   }
 
-  /** One that nobody has begun is gone at once; others stay for as long as they may be idle. */
+  /**
+   * A session that was never opened stops within seconds. Other sessions stop after the idle
+   * timeout.
+   */
   private Behavior<McpSessionCommand> rest() {
     boolean over = client.isEmpty() || (stateless() && going.isEmpty());
     Duration stay = over ? Duration.ofSeconds(5) : settings.idle();

@@ -32,7 +32,10 @@ import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The sessions of MCP clients, wherever in the cluster they live, and their streams. */
+/**
+ * Sends commands to MCP sessions anywhere in the cluster, and turns their streams into HTTP
+ * responses.
+ */
 final class McpSessions {
   private static final Pattern ID = Pattern.compile("mcp-[0-9a-f]{32}");
   private static final int BUFFER = 1000;
@@ -46,19 +49,19 @@ final class McpSessions {
   private final Duration patience;
   private final Duration heartbeat;
 
-  /** What a session is asked. */
+  /** Builds a session command for a reply address. */
   @FunctionalInterface
   interface Order {
     McpSessionCommand to(ActorRef<Reply> replyTo);
   }
 
-  /** What is done with its reply. */
+  /** Handles a session's reply. */
   @FunctionalInterface
   interface Then {
     CompletionStage<Answer> with(Reply reply);
   }
 
-  /** A stream to be answered with, and where its messages go in. */
+  /** A response stream and the actor that receives its messages. */
   record Stream(ActorRef<Frame> sink, Source<Frame, NotUsed> source) {}
 
   McpSessions(
@@ -70,7 +73,7 @@ final class McpSessions {
     McpSession.shard(system, settings);
   }
 
-  /** One that cannot exist is gone. */
+  /** Sends a command to the session. A malformed session ID is reported as gone. */
   CompletionStage<Reply> ask(Call call, String session, Order order) {
     return ID.matcher(session).matches()
         ? entity(call.tenant(), session).ask(order::to, patience)
@@ -98,7 +101,7 @@ final class McpSessions {
         404,
         MissingNode.getInstance(),
         Rpc.INVALID_REQUEST,
-        "there is no such session; initialize anew");
+        "The session does not exist. Initialize a new one.");
   }
 
   Stream stream() {
@@ -115,7 +118,7 @@ final class McpSessions {
     return new Stream(Adapter.toTyped(made.first()), made.second().map(Frame.class::cast));
   }
 
-  /** An id for a session. */
+  /** Generates a random session ID. */
   static String fresh() {
     byte[] random = new byte[16];
     RANDOM.nextBytes(random);
@@ -123,8 +126,8 @@ final class McpSessions {
   }
 
   /**
-   * The answer to a request of the stateless revision: a document where the response comes alone
-   * and soon, else a stream without numbers, since nobody can come back to it.
+   * Responds to a request of the stateless revision. The response is plain JSON if it arrives soon
+   * and alone. Otherwise it is a stream without event IDs, because such a stream cannot be resumed.
    */
   CompletionStage<Answer> direct(Stream stream) {
     Source<Frame, NotUsed> ticking =
@@ -154,7 +157,7 @@ final class McpSessions {
             });
   }
 
-  /** One message, and then a stream that stays open until the client goes. */
+  /** Sends one message and keeps the stream open until the client disconnects. */
   Answer still(JsonNode first) {
     return open(
         Source.<Frame>single(new Frame.Event("", Optional.of(first))).concat(Source.maybe()));
@@ -178,7 +181,7 @@ final class McpSessions {
                 HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), bytes)));
   }
 
-  /** A stream that nobody will read. */
+  /** Cancels a stream that will not be read. */
   void drop(Stream stream) {
     stream.source().runWith(org.apache.pekko.stream.javadsl.Sink.cancelled(), system);
   }

@@ -4,8 +4,8 @@ import io.signalbox.http.wire.Call;
 import io.signalbox.protocol.access.Rights;
 
 /**
- * What the caller of {@code /mcp} sees: just what it may use, by the same permissions as
- * everywhere. What it does not see is answered as what does not exist.
+ * Decides what an MCP caller can see, using the same permissions as the rest of the API. Anything
+ * the caller may not use is reported as nonexistent.
  */
 record McpSight(Rights rights) {
   static McpSight of(Call call) {
@@ -24,7 +24,7 @@ record McpSight(Rights rights) {
     return rights.within(namespace, "run:start");
   }
 
-  /** Whatever it is that goes by this name there. */
+  /** Returns whether the caller can see the tool, agent or workflow with this MCP name. */
   boolean sees(String name) {
     if (name.startsWith(McpCatalog.AGENT)) {
       return agent(name.substring(McpCatalog.AGENT.length()));

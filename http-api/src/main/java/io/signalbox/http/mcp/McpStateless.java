@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Requests of revision 2026-07-28, each for itself. What reaches outside has a session of the
- * gateway's own for as long as it is under way, so that news of it find their way; the client never
- * hears of it.
+ * Handles the self-contained requests of revision 2026-07-28. A request that reaches an external
+ * system gets an internal session while it is in flight, so that notifications can be routed to it.
+ * The client never sees that session.
  */
 final class McpStateless {
   private static final Set<String> AT_ONCE =
@@ -47,7 +47,7 @@ final class McpStateless {
     this.tasks = tasks;
   }
 
-  /** Whether the answer may be a stream. */
+  /** Returns whether the response may be a stream. */
   boolean lasts(JsonNode message) {
     String method = message.path("method").asText();
     return CALLS.contains(method) || method.equals(LISTEN);
@@ -97,10 +97,13 @@ final class McpStateless {
     return AT_ONCE.contains(method)
         ? methods.answer(call, "", method, params).thenApply(it -> Fitted.list(Modern.VERSION, it))
         : CompletableFuture.failedStage(
-            new McpFault(Rpc.METHOD_NOT_FOUND, "there is no method " + method));
+            new McpFault(Rpc.METHOD_NOT_FOUND, "There is no method " + method + "."));
   }
 
-  /** No kind of news is sent: what lists hold is fresh for seconds only. */
+  /**
+   * Acknowledges a subscription to no notifications. Lists are cacheable for only seconds, so none
+   * are sent.
+   */
   private static ObjectNode acknowledged(JsonNode id) {
     ObjectNode params = Json.object();
     params.putObject("_meta").set("io.modelcontextprotocol/subscriptionId", id);
@@ -143,10 +146,10 @@ final class McpStateless {
         : CompletableFuture.completedStage(null);
   }
 
-  /** A decision is brought to the run it is about; other input to the call that waits for it. */
+  /** Routes a decision to its run, and any other input to the call that is waiting for it. */
   private CompletionStage<Answer> resumed(Call call, JsonNode id, String method, JsonNode params) {
     String run = params.path("requestState").asText();
-    // what a server asks has a round, what people decide has not: it outlives any session
+    // A server's request has a round number. An approval has none, because it outlives any session.
     boolean decision =
         run.indexOf('~') < 0
             && params.path("inputResponses").properties().stream()

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
- * Tasks as revision 2025-11-25 has them (basic/utilities/tasks): each is the run behind a call,
- * known by the run's id, so that it outlives the session, the connection and the node. It belongs
- * to who began it, whatever session asks.
+ * Implements the tasks of revision 2025-11-25 (basic/utilities/tasks). A task is the run behind a
+ * call and has the run's ID, so it outlives the session, the connection and the node. It belongs to
+ * the caller that started it, in any session.
  */
 final class McpTasks {
   private static final String OWNER = "mcp.owner";
@@ -47,7 +47,7 @@ final class McpTasks {
     return METHODS.contains(method);
   }
 
-  /** What a call's run remembers of it. */
+  /** Returns the labels that record the call on its run. */
   static Map<String, String> labels(Call call, String tool, boolean raw) {
     return Map.of(OWNER, call.by().id(), TOOL, tool, RESULT, raw ? RAW : "structured");
   }
@@ -76,7 +76,7 @@ final class McpTasks {
     };
   }
 
-  /** The caller's own task; anybody else's is not there. */
+  /** Finds the caller's own task. Another caller's task is reported as not found. */
   CompletionStage<RunView> find(Call call, String id) {
     if (!ID.matcher(id).matches()) {
       return CompletableFuture.failedStage(missing(id));
@@ -97,18 +97,18 @@ final class McpTasks {
   }
 
   private static McpFault missing(String id) {
-    return new McpFault(Rpc.INVALID_PARAMS, "there is no task " + id);
+    return new McpFault(Rpc.INVALID_PARAMS, "There is no task " + id + ".");
   }
 
   private CompletionStage<JsonNode> cancel(Call call, RunView run) {
     if (run.status().ended()) {
       return CompletableFuture.failedStage(
-          new McpFault(Rpc.INVALID_PARAMS, "task " + run.id() + " has ended already"));
+          new McpFault(Rpc.INVALID_PARAMS, "Task " + run.id() + " has already ended."));
     }
     RunId id = new RunId(call.tenant(), run.id());
     return rooms
         .runs()
-        .cancel(id, call.by().id(), "the MCP client has cancelled its task")
+        .cancel(id, call.by().id(), "The MCP client cancelled its task.")
         .thenCompose(_ -> rooms.runs().settled(id, SOON))
         .thenApply(it -> shown(it, false).put("status", "cancelled"));
   }
@@ -151,7 +151,7 @@ final class McpTasks {
             });
   }
 
-  /** The task as it stands. */
+  /** Converts the run's current state to a task. */
   static ObjectNode shown(RunView run, boolean asking) {
     ObjectNode task =
         task(
@@ -170,7 +170,9 @@ final class McpTasks {
         .put("status", status)
         .put("createdAt", created)
         .put("lastUpdatedAt", updated)
-        .putNull("ttl") // runs are kept for as long as retention says
+        .putNull(
+            "ttl") // A task has no TTL of its own, because the retention settings determine how
+                   // long runs are kept.
         .put("pollInterval", POLL);
   }
 

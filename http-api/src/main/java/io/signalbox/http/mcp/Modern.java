@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The words of revision 2026-07-28, which knows no sessions: each request says for itself which
- * revision it speaks and what its client can do. Rules by the specification's pages {@code
+ * Implements the message rules of revision 2026-07-28, which has no sessions: each request states
+ * its revision and its client's capabilities. The rules follow the specification pages {@code
  * basic/index} (metadata, error codes), {@code basic/versioning}, {@code
  * basic/transports/streamable-http} (headers, server validation), {@code basic/patterns/mrtr}
- * (input that is required) and {@code server/utilities/caching}. Pure.
+ * (required input) and {@code server/utilities/caching}. It performs no I/O.
  */
 public final class Modern {
   public static final String VERSION = "2026-07-28";
@@ -53,14 +53,14 @@ public final class Modern {
 
   private Modern() {}
 
-  /** A request that is refused before it is looked at. */
+  /** The response to a request that is rejected before it is processed. */
   public record Refused(int status, ObjectNode message) {}
 
   public static boolean is(String version) {
     return version.equals(VERSION);
   }
 
-  /** Whether a message is of this kind and not of the revisions with sessions. */
+  /** Returns whether a message belongs to this revision instead of one with sessions. */
   public static boolean speaks(JsonNode message, Optional<String> header, boolean session) {
     return message.at("/params/_meta").has(PREFIX + "protocolVersion")
         || message.path("method").asText().equals("server/discover")
@@ -71,19 +71,20 @@ public final class Modern {
     return meta(params, "clientCapabilities");
   }
 
-  /** Whether a client of these capabilities can be answered with a task. */
+  /** Returns whether a client with these capabilities accepts a task as a response. */
   public static boolean knowsTasks(JsonNode capabilities) {
     return capabilities.path("extensions").has(TASKS);
   }
 
-  /** Says that tasks are served. */
+  /** Adds the tasks extension to the capabilities. */
   public static void offerTasks(ObjectNode capabilities) {
     capabilities.putObject("extensions").putObject(TASKS);
   }
 
   public static ObjectNode missingTasks(JsonNode id) {
     ObjectNode no =
-        Rpc.error(id, MISSING_CAPABILITY, "the client has not declared the extension " + TASKS);
+        Rpc.error(
+            id, MISSING_CAPABILITY, "The client has not declared the extension " + TASKS + ".");
     offerTasks(
         no.withObjectProperty("error")
             .withObjectProperty("data")
@@ -100,7 +101,9 @@ public final class Modern {
     return params.path("_meta").path(PREFIX + key);
   }
 
-  /** Why the request is no good, by its metadata and its headers. */
+  /**
+   * Validates the request's metadata and headers, and returns the rejection if they are invalid.
+   */
   public static Optional<Refused> refusal(
       JsonNode message, Function<String, Optional<String>> header) {
     JsonNode id = message.path("id");
@@ -111,7 +114,7 @@ public final class Modern {
           Rpc.error(
               id,
               Rpc.INVALID_PARAMS,
-              "params._meta needs %sprotocolVersion and %sclientCapabilities"
+              "params._meta requires %sprotocolVersion and %sclientCapabilities."
                   .formatted(PREFIX, PREFIX)));
     }
     String said = version.asText();
@@ -144,14 +147,14 @@ public final class Modern {
         Rpc.error(
             id,
             HEADER_MISMATCH,
-            "Header mismatch: %s does not say '%s' as the body does".formatted(header, body)));
+            "Header mismatch: %s must be '%s', as in the body.".formatted(header, body)));
   }
 
   private static Optional<Refused> refused(ObjectNode message) {
     return Optional.of(new Refused(400, message));
   }
 
-  /** What cannot stand in a header as it is, is carried in Base64. */
+  /** Decodes a value that was sent in Base64 because it is not valid in a header. */
   private static String decoded(String value) {
     if (!value.startsWith(ENCODED) || !value.endsWith("?=")) {
       return value;
@@ -159,7 +162,7 @@ public final class Modern {
     try {
       String inner = value.substring(ENCODED.length(), value.length() - 2);
       if (inner.length() % 4 != 0) {
-        return value; // the decoder would take it without its padding
+        return value; // The decoder would accept the value without its padding.
       }
       return new String(Base64.getDecoder().decode(inner), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException _) {
@@ -168,8 +171,8 @@ public final class Modern {
   }
 
   /**
-   * Why a tool's call is no good: arguments that its schema wants mirrored in headers ({@code
-   * x-mcp-header}) are not, or otherwise.
+   * Rejects a tool call if an argument that its schema marks with {@code x-mcp-header} is missing
+   * from the headers or differs there.
    */
   public static Optional<Refused> unmirrored(
       JsonNode id, JsonNode schema, JsonNode arguments, Function<String, Optional<String>> header) {
@@ -202,14 +205,14 @@ public final class Modern {
     return said.equals(value.asText());
   }
 
-  /** All that are served, newest first. */
+  /** Returns all supported revisions, newest first. */
   public static List<String> versions() {
     List<String> all = new ArrayList<>(List.of(VERSION));
     all.addAll(Rpc.VERSIONS);
     return all;
   }
 
-  /** The response as this revision has it. */
+  /** Converts a response to the format of this revision. */
   public static JsonNode dressed(JsonNode message, String method) {
     JsonNode error = message.path("error");
     if (error.path("code").asInt() == Rpc.RESOURCE_NOT_FOUND && error instanceof ObjectNode no) {
@@ -223,7 +226,7 @@ public final class Modern {
       result.put("resultType", "complete");
     }
     if (CACHEABLE.contains(method) && result.path("resultType").asText().equals("complete")) {
-      // what a caller sees depends on its rights
+      // The cache is private because the result depends on the caller's rights.
       result.put("ttlMs", FRESH).put("cacheScope", "private");
     }
     result.withObjectProperty("_meta").set(PREFIX + "serverInfo", Rpc.server());
@@ -232,7 +235,7 @@ public final class Modern {
     return dressed;
   }
 
-  /** The result that asks the client to send its request once more with this input. */
+  /** Builds the result that asks the client to repeat its request with this input. */
   public static ObjectNode inputRequired(String state, String key, String method, JsonNode params) {
     ObjectNode question = Json.object().put("method", method);
     question.set("params", params);
@@ -246,7 +249,7 @@ public final class Modern {
     return result.put("requestState", state);
   }
 
-  /** The capability a client must have declared to be asked this, where it has not. */
+  /** Returns the capability that this method requires, if the client has not declared it. */
   public static Optional<String> lacking(JsonNode capabilities, String method) {
     return Optional.ofNullable(ABILITIES.get(method)).filter(it -> !capabilities.has(it));
   }
@@ -254,7 +257,9 @@ public final class Modern {
   public static ObjectNode missingCapability(JsonNode id, String capability) {
     ObjectNode no =
         Rpc.error(
-            id, MISSING_CAPABILITY, "the client has not declared the capability " + capability);
+            id,
+            MISSING_CAPABILITY,
+            "The client has not declared the capability " + capability + ".");
     no.withObjectProperty("error")
         .withObjectProperty("data")
         .putObject("requiredCapabilities")
@@ -262,7 +267,9 @@ public final class Modern {
     return no;
   }
 
-  /** The parameters without what a retry adds to them, by which the request is known again. */
+  /**
+   * Removes the fields that a retry adds, which leaves the parameters that identify the request.
+   */
   public static JsonNode essence(JsonNode params) {
     if (!(params instanceof ObjectNode all)) {
       return params;
@@ -272,7 +279,7 @@ public final class Modern {
     return rest;
   }
 
-  /** The HTTP status of a response that comes alone. */
+  /** Returns the HTTP status for a response that is not streamed. */
   public static int status(JsonNode message) {
     return switch (message.at("/error/code").asInt()) {
       case Rpc.METHOD_NOT_FOUND -> 404;

@@ -5,9 +5,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Names that clients can hand to any model, which take letters, digits, {@code _} and {@code -}, 64
- * at most. A name is the same whatever else there is, unless another tool is called so itself.
- * Pure.
+ * Maps tool names to names that every model accepts: at most 64 letters, digits, {@code _} and
+ * {@code -}. The mapping does not depend on other tools, unless another tool already has the mapped
+ * name. All methods are pure.
  */
 public final class PlainNames {
   private static final int LONGEST = 64;
@@ -18,10 +18,10 @@ public final class PlainNames {
   private PlainNames() {}
 
   /**
-   * The name under which something is offered: {@code shop_weather} for {@code shop.weather}; where
-   * that could stand for something else too, with a few digits of its digest.
+   * Returns the name under which a tool is offered, such as {@code shop_weather} for {@code
+   * shop.weather}. An ambiguous name gets a short hash suffix.
    *
-   * @param taken whether something is called so itself
+   * @param taken whether a tool with the given name exists
    */
   public static String of(String name, Predicate<String> taken) {
     if (PLAIN.matcher(name).matches()) {
@@ -32,23 +32,23 @@ public final class PlainNames {
     return clear && !taken.test(plain) ? plain : digested(name);
   }
 
-  /** Whether a name may stand for another one. */
+  /** Returns whether the name could be the encoding of another name. */
   public static boolean mayStand(String name) {
     return name.indexOf('_') > 0 && PLAIN.matcher(name).matches();
   }
 
-  /** What a plain name stands for, where nothing is called so itself and it has no digits. */
+  /** Decodes a name, assuming that no tool has this exact name and that it has no hash suffix. */
   public static String meant(String plain) {
     String first = plain.replaceFirst("_", ".");
     return plain.startsWith(WORKFLOW) ? first.replaceFirst("_", ".") : first;
   }
 
-  /** Whether a name may end with the digits of another one's digest. */
+  /** Returns whether the name ends in what could be a hash suffix. */
   public static boolean mayBeDigested(String plain) {
     return CUT.matcher(plain).matches();
   }
 
-  /** The plain name that hardly another one has. */
+  /** Returns the portable name with a hash suffix, which makes a collision unlikely. */
   public static String digested(String name) {
     String plain = name.replaceAll("[^A-Za-z0-9_-]", "_");
     String end = "_" + McpNames.digits(name);

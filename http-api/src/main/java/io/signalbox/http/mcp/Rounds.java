@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What servers ask in the middle of a request of the stateless revision: it is told as the result
- * of the request, and answered when the client sends it once more.
+ * Tracks the requests that servers make during a request of the stateless revision. They are
+ * returned as the request's result, and answered when the client repeats the request.
  */
 final class Rounds {
   private final Map<String, Question> open = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class Rounds {
     open.put(key, new Question(request, asker));
   }
 
-  /** Hands on what is answered; whatever else is sent is nobody's. */
+  /** Delivers the responses to open requests and ignores all others. */
   void answer(JsonNode responses) {
     for (var response : responses.properties()) {
       Question question = open.remove(response.getKey());
@@ -44,7 +44,7 @@ final class Rounds {
     return !open.isEmpty();
   }
 
-  /** The run, and how often its client was asked by now: a state that has been used is none. */
+  /** Returns the run ID and the round number, so that a state cannot be used twice. */
   String state(String run) {
     return run + "~" + number;
   }
@@ -56,7 +56,7 @@ final class Rounds {
     return Modern.inputRequired(state(run), requests);
   }
 
-  /** The answer came while nobody was there to read it. */
+  /** Stores a response that arrived while no client was connected. */
   void keep(JsonNode response) {
     finished = Optional.of(response);
   }

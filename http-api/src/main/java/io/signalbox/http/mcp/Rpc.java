@@ -7,7 +7,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import java.util.List;
 
-/** The words of JSON-RPC and of the protocol's revisions. */
+/** JSON-RPC error codes and message builders, and the MCP revisions with sessions. */
 public final class Rpc {
   public static final int PARSE_ERROR = -32700;
   public static final int INVALID_REQUEST = -32600;
@@ -16,10 +16,10 @@ public final class Rpc {
   public static final int INTERNAL = -32603;
   public static final int RESOURCE_NOT_FOUND = -32002;
 
-  /** Revisions with sessions, newest first. */
+  /** The revisions with sessions, newest first. */
   public static final List<String> VERSIONS = List.of("2025-11-25", "2025-06-18", "2025-03-26");
 
-  /** The revision whose streams begin with a place to go on from and may end early. */
+  /** The revision whose streams start with a resumable event ID and may be closed early. */
   private static final String POLLING = "2025-11-25";
 
   /** The revision that has tasks. */
@@ -31,12 +31,12 @@ public final class Rpc {
     return version.equals(POLLING);
   }
 
-  /** What the gateway says it is. */
+  /** Returns the gateway's server information. */
   public static ObjectNode server() {
     return Json.object().put("name", "signalbox").put("title", "Signalbox").put("version", "0.1.0");
   }
 
-  /** What the client asked for, or else the newest there is. */
+  /** Returns the requested revision if it is supported, and otherwise the newest one. */
   public static String agreed(String asked) {
     return VERSIONS.contains(asked) ? asked : VERSIONS.getFirst();
   }

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tasks of revision 2026-07-28 (extension {@code io.modelcontextprotocol/tasks}): the gateway
- * itself makes one of a call that takes long or waits for people. The task is the call's run, as in
- * {@link McpTasks}.
+ * Implements the tasks of revision 2026-07-28 (extension {@code io.modelcontextprotocol/tasks}).
+ * The gateway turns a call into a task if it is slow or is waiting for a person. As in {@link
+ * McpTasks}, the task is the call's run.
  */
 final class StatelessTasks {
   private static final Set<String> METHODS = Set.of("tasks/get", "tasks/update", "tasks/cancel");
@@ -38,7 +38,7 @@ final class StatelessTasks {
     return METHODS.contains(method);
   }
 
-  /** What a call is answered whose run goes on. */
+  /** Builds the response to a call whose run is still active. */
   static ObjectNode created(RunView run) {
     return shown(run, status(run)).put("resultType", "task");
   }
@@ -75,7 +75,7 @@ final class StatelessTasks {
     return task;
   }
 
-  /** A tool that has not done what it was asked has a result; what broke on the way has none. */
+  /** Converts an ended run. A failed tool call has a result, whereas a protocol error has none. */
   private static ObjectNode ended(RunView run) {
     ObjectNode task = shown(run, status(run));
     switch (run.status()) {
@@ -98,7 +98,7 @@ final class StatelessTasks {
     return task;
   }
 
-  /** Whether a federated server answered with an error of the protocol. */
+  /** Returns whether a federated server responded with a protocol error. */
   private static boolean broken(RunView run) {
     Optional<WorkflowError> error = run.error();
     return McpTasks.isRaw(run.labels())
@@ -121,13 +121,15 @@ final class StatelessTasks {
             .put("status", status)
             .put("createdAt", run.startedAt().toString())
             .put("lastUpdatedAt", run.endedAt().orElse(run.startedAt()).toString())
-            .putNull("ttlMs") // runs are kept for as long as retention says
+            .putNull(
+                "ttlMs") // A task has no TTL of its own, because the retention settings determine
+                         // how long runs are kept.
             .put("pollIntervalMs", McpTasks.POLL);
     McpApprovals.of(run).ifPresent(id -> task.put("statusMessage", "waiting for approval " + id));
     return task;
   }
 
-  /** Takes what was asked for; what is asked no more, or never was, changes nothing. */
+  /** Applies the response to the pending input request. Responses to other requests are ignored. */
   private CompletionStage<JsonNode> update(Call call, RunView run, JsonNode responses) {
     CompletionStage<?> decided =
         approvals
@@ -152,7 +154,7 @@ final class StatelessTasks {
                 new RunCommand.Control(
                     RunCommand.Verb.CANCEL,
                     call.by().id(),
-                    Optional.of("the MCP client has cancelled its task"),
+                    Optional.of("The MCP client cancelled its task."),
                     Optional.empty(),
                     to))
         .thenApply(_ -> Json.object());

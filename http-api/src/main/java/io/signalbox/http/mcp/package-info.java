@@ -1,4 +1,4 @@
-/** The server of the Model Context Protocol; its front door is {@link McpFront}. */
+/** The Model Context Protocol server. Its entry point is {@link McpFront}. */
 @NullMarked
 package io.signalbox.http.mcp;
 

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 
-/** Chat completions and embeddings. */
+/** Writes responses in the format of the Chat Completions and Embeddings APIs. */
 final class ChatTelling implements Telling {
   private final JsonNode request;
   private final ObjectNode head;
@@ -30,7 +30,7 @@ final class ChatTelling implements Telling {
 
   @Override
   public ObjectNode whole(ObjectNode completion) {
-    // OpenAI's clients ask for this by themselves, and not every server knows it
+    // OpenAI's clients request Base64 by default, and not every provider supports it.
     if (request.path("encoding_format").asText().equals("base64")) {
       for (JsonNode it : completion.path("data")) {
         if (it.path("embedding") instanceof ArrayNode numbers) {

@@ -29,15 +29,15 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * One question to a model, followed until the journal has its answer. Used by one thread at a time,
- * which may wait.
+ * Follows one model call until its response is in the journal. Methods block, and only one thread
+ * may use an instance at a time.
  */
 final class Exchange {
   private static final Duration LOOK = Duration.ofSeconds(5);
 
   /**
-   * So long the status can still tell of a failure; then the answer has to begin, or connections
-   * would be closed.
+   * A failure can be reported in the HTTP status until this time. After it the response must start,
+   * or the connection would be closed as idle.
    */
   private static final Duration SILENCE = Duration.ofSeconds(55);
 
@@ -112,7 +112,10 @@ final class Exchange {
     }
   }
 
-  /** Tool calls are told only from the journal: nobody acts on what could still be lost. */
+  /**
+   * Returns the next stream events. Tool calls are sent only once they are journaled, so that a
+   * client never acts on a response that could still be lost.
+   */
   private String events(Telling telling) {
     Optional<ObjectNode> done = done();
     String all =
@@ -122,7 +125,8 @@ final class Exchange {
               502,
               "stream-broken",
               "No reply",
-              "the model broke off after these words, and the reply was begun anew; ask again")
+              "The model's response was interrupted and restarted with different text. Send the"
+                  + " request again.")
           .withCode(ErrorCode.STREAM_INTERRUPTED);
     }
     String words = all.length() > told ? telling.words(all.substring(told)) : "";
@@ -138,7 +142,11 @@ final class Exchange {
               504,
               "timeout",
               "No reply",
-              "no reply within " + Chat.LONGEST + "; run " + run.id() + " goes on"));
+              "The model did not respond within "
+                  + Chat.LONGEST
+                  + ". Run "
+                  + run.id()
+                  + " continues."));
     }
     if (stand.waitsFor().isPresent() && !agent && (stand.call() == 0 || isPast(LATER))) {
       throw noted(held(stand.waitsFor().get()));
@@ -156,28 +164,33 @@ final class Exchange {
             });
   }
 
-  /** Only in a job could the caller come back for the reply. */
+  /**
+   * Builds the error for a blocked call. Only a job's caller can come back for the response, so any
+   * other run is cancelled.
+   */
   private Problem held(RunView.WaitingFor by) {
     if (stand.call() > 0) {
       return Problem.of(
               409,
               "approval-pending",
               "Not yet",
-              "this waits for %s %s: %s; send the same request again"
+              "The request is waiting for %s %s: %s. Send the same request again."
                   .formatted(by.kind(), by.id().orElse(""), by.what()))
           .withCode(ErrorCode.APPROVAL_PENDING)
           .retryAfter(LATER);
     }
-    Patiently.get(runs.cancel(run, "system:models", "its caller cannot wait for: " + by.what()));
+    Patiently.get(runs.cancel(run, "system:models", "The caller cannot wait for: " + by.what()));
     return by.kind().equals("approval")
         ? Problem.of(
                 403,
                 "not-allowed",
                 "Not permitted",
-                "a person would have to decide, which only a job can wait for: " + by.what())
+                "The request requires a person's approval, which only a job can wait for: "
+                    + by.what())
             .withCode(ErrorCode.APPROVAL_REQUIRED)
             .with("rule", TextNode.valueOf("guardrail"))
-        : Problem.notReady("held by a " + by.kind() + " of " + by.what(), LATER);
+        : Problem.notReady(
+            "The request is held by a " + by.kind() + " of " + by.what() + ".", LATER);
   }
 
   private boolean isPast(Duration time) {
@@ -202,8 +215,8 @@ final class Exchange {
   }
 
   /**
-   * An agent's reply does not say, but its run does: in a job that is a child, named after the
-   * call.
+   * Reads the usage from the run, because an agent's reply does not include it. In a job this is
+   * the child run named after the call.
    */
   private ObjectNode drawn() {
     Usage it =
@@ -220,7 +233,7 @@ final class Exchange {
         .put("total_tokens", it.inputTokens() + it.outputTokens());
   }
 
-  /** A copy of what a model gave, or what an agent replied in that form. */
+  /** Returns a copy of a model's response, or an agent's reply converted to a chat completion. */
   static ObjectNode completion(String id, String model, JsonNode result) {
     if (!model.startsWith(Exchanges.AGENT)) {
       return result.deepCopy();

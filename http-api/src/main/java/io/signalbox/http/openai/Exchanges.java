@@ -30,29 +30,32 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Has a model or an agent asked, by a job or by a run of its own, and finds in the journal what was
- * asked before. Waits.
+ * Starts model and agent calls, either inside a job or as standalone runs, and loads earlier
+ * responses from the journal. Methods block, so call them on a virtual thread.
  */
 record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
   static final String AGENT = "agent:";
 
-  /** A response's id has its run's, or the number of its call in the job. */
+  /** A response ID contains either its run ID or the number of its call in the job. */
   private static final Pattern ID =
       Pattern.compile("(?:resp|msg|fc)_(([0-9a-f-]{36})|[0-9a-f]{16}-([1-9]\\d{0,8}))(?:_\\d+)?");
 
-  /** Longer than a cluster takes to go on without a node. */
+  /** This is longer than the cluster needs to recover from the loss of a node. */
   private static final Duration FAILOVER = Duration.ofSeconds(45);
 
   private static final Duration SOON = Duration.ofSeconds(4);
 
-  /** An exchange that is over; its instructions are not among the messages. */
+  /** A completed exchange. Its messages do not include its instructions. */
   record Past(String id, List<JsonNode> messages, JsonNode reply) {}
 
   static String permission(String model) {
     return model.startsWith(AGENT) ? model + ":message" : Chat.permission(model);
   }
 
-  /** {@code instructed}: whether the first message is for this request alone. */
+  /**
+   * Starts a call. {@code instructed} is true if the first message holds instructions for this
+   * request only.
+   */
   Exchange begin(Call call, ObjectNode request, boolean instructed) {
     String model = request.path("model").asText();
     if (!call.by().rights().anywhere(permission(model))) {
@@ -79,7 +82,8 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
               FAILOVER);
       return new Exchange(rooms.runs(), Jobs.run(call), id(call, taken.call()), model, taken);
     }
-    // who wants no words on the way is spared a question to the run, where the model is quick
+    // Without streaming, wait briefly for the result, which saves a query to the run if the model
+    // is fast.
     RunView begun =
         Patiently.get(
             starter.found(
@@ -105,12 +109,14 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
     return Hashes.sha256(Jobs.run(call).text()).substring(0, 16) + "-" + number;
   }
 
-  /** The last message is the agent's task, and those before it are its data. */
+  /**
+   * Builds an agent's input. The last message is its task, and the earlier messages are its data.
+   */
   private static ObjectNode message(String model, JsonNode request) {
     List<JsonNode> messages = request.path("messages").valueStream().toList();
     if (messages.isEmpty() || !request.path("tools").isEmpty()) {
       throw OpenAiErrors.wrong(
-          "model", "names an agent, which takes messages and has tools of its own");
+          "model", "names an agent, so the request must have messages and must not have tools");
     }
     ObjectNode data = Json.object();
     messages
@@ -123,11 +129,15 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
         .set("data", data);
   }
 
-  /** One of the caller's own, from behind the same door. */
+  /**
+   * Loads one of the caller's own earlier exchanges. An exchange of a job is found only through
+   * that job's endpoint.
+   */
   Past past(Call call, String id) {
     Problem missing =
         OpenAiErrors.wrong(
-                "previous_response_id", "or an item's id names nothing that you were told here")
+                "previous_response_id",
+                "or an item ID does not refer to a response that you received from this endpoint")
             .withCode(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND);
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
@@ -150,7 +160,10 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
           rooms
               .runs()
               .call(run, SOON, to -> new RunCommand.Follow(number, 0, false, to))
-              .orElseThrow(() -> Problem.notReady("the earlier response is not at hand yet", SOON));
+              .orElseThrow(
+                  () ->
+                      Problem.notReady(
+                          "The earlier response is not available yet. Retry in a moment.", SOON));
       if (!(stand.outcome().orElse(null) instanceof Outcome.Succeeded ok)) {
         throw missing;
       }
@@ -168,7 +181,7 @@ record Exchanges(Rooms rooms, Starter starter, Jobs jobs, InstantSource clock) {
     }
   }
 
-  /** What a job's call was sent with stands in the event after its first. */
+  /** Loads the input of a job's call, which is in the event that follows the call's first event. */
   private CompletionStage<JsonNode> asked(RunId run, long number) {
     return rooms
         .views()

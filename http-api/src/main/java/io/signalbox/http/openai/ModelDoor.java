@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * OpenAI's API for models, at {@code /v1} and below each job. Whoever comes here may ask just the
- * models, routes and agents that their rights name.
+ * Serves the OpenAI-compatible API at {@code /v1} and below each job. A caller can use only the
+ * models, routes and agents that its rights allow.
  */
 public final class ModelDoor {
   private static final Pattern MODEL = Pattern.compile("[\\x21-\\x7e]{1,256}");
@@ -34,7 +34,9 @@ public final class ModelDoor {
   private final Lasting lasting;
   private final Set<String> priced;
 
-  /** {@code priced}: the providers' models that the configuration names. */
+  /**
+   * Creates the endpoint. {@code priced} holds the provider models that the configuration lists.
+   */
   public ModelDoor(Jobs jobs, Lasting lasting, Set<String> priced, InstantSource clock) {
     this.exchanges = new Exchanges(jobs.rooms(), jobs.starter(), jobs, clock);
     this.lasting = lasting;
@@ -97,7 +99,7 @@ public final class ModelDoor {
   private Answer embeddings(Call call, ObjectNode request) {
     JsonNode input = request.path("input");
     if (!input.isTextual() && !(input.isArray() && !input.isEmpty())) {
-      throw OpenAiErrors.wrong("input", "must be a text or a list of them");
+      throw OpenAiErrors.wrong("input", "must be a string or a non-empty array");
     }
     Exchange it =
         exchanges.begin(
@@ -117,7 +119,7 @@ public final class ModelDoor {
     for (String name : List.of("max_tokens", "max_completion_tokens", "n")) {
       if (request.hasNonNull(name)
           && !(request.get(name).canConvertToInt() && request.get(name).asInt() > 0)) {
-        throw OpenAiErrors.wrong(name, "must be a whole number above 0");
+        throw OpenAiErrors.wrong(name, "must be a positive integer");
       }
     }
     return request;

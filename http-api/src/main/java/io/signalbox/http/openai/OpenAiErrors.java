@@ -18,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Problems as OpenAI's clients read them. */
+/** Converts problems to the error format that OpenAI's clients expect. */
 public final class OpenAiErrors {
   private static final Pattern DOOR =
       Pattern.compile("/jobs/.+/v1/.*|/v1/(chat/completions|responses|embeddings|models)(/.*)?");
@@ -27,7 +27,10 @@ public final class OpenAiErrors {
 
   private OpenAiErrors() {}
 
-  /** The answer, in that form where it is a problem at this door. */
+  /**
+   * Converts the response if it is an error from an OpenAI-compatible endpoint, and returns any
+   * other response unchanged.
+   */
   public static Answer at(HttpRequest request, Answer answer) {
     if (!(answer instanceof Answer.Document it)
         || it.status() < 400
@@ -82,7 +85,7 @@ public final class OpenAiErrors {
 
   static Problem of(Outcome outcome) {
     if (!(outcome instanceof Outcome.Failed it)) {
-      return Problem.conflict("the job has ended before the model answered")
+      return Problem.conflict("The job ended before the model responded.")
           .withCode(ErrorCode.JOB_ENDED);
     }
     Problem plain =

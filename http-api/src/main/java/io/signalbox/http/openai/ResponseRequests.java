@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A request of the Responses API as one for a chat completion, which every provider takes. What
- * only OpenAI's servers can do is refused by name.
+ * Converts a Responses API request to a chat completion request, which every provider accepts.
+ * Features that only OpenAI's servers offer are rejected by name.
  *
- * @param earlier finds the exchange that an id of a response or of one of its items belongs to
+ * @param earlier finds the exchange that the ID of a response, or of one of its items, belongs to
  */
 record ResponseRequests(Function<String, Exchanges.Past> earlier) {
   private static final int MOST_REFERENCES = 500;
@@ -70,7 +70,7 @@ record ResponseRequests(Function<String, Exchanges.Past> earlier) {
             > MOST_REFERENCES) {
       throw OpenAiErrors.wrong(
           "input",
-          "must be a text or a list of items, at most " + MOST_REFERENCES + " of them references");
+          "must be a string or a list of items with at most " + MOST_REFERENCES + " references");
     }
     input.forEach(it -> add(messages, it));
     return chat;
@@ -81,7 +81,9 @@ record ResponseRequests(Function<String, Exchanges.Past> earlier) {
       if (!tool.path("type").asText().equals("function")) {
         throw OpenAiErrors.wrong(
             "tools",
-            "may hold functions only: " + tool.path("type") + " would act past the gateway");
+            "may contain only functions, because "
+                + tool.path("type")
+                + " would bypass the gateway");
       }
       chat.withArrayProperty("tools").add(nested((ObjectNode) tool));
     }
@@ -94,7 +96,7 @@ record ResponseRequests(Function<String, Exchanges.Past> earlier) {
                     request.get(it) instanceof ObjectNode named ? nested(named) : request.get(it)));
   }
 
-  /** Chat completions have the details below a member that is named after the type. */
+  /** Chat completions nest the details in a field named after the type. */
   private static ObjectNode nested(ObjectNode flat) {
     String type = flat.path("type").asText();
     return Json.object().put("type", type).set(type, flat.deepCopy().removeNulls().without("type"));
@@ -135,11 +137,12 @@ record ResponseRequests(Function<String, Exchanges.Past> earlier) {
                 .filter(it -> it.path("id").equals(item.path("id")))
                 .findAny()
                 .orElseThrow(
-                    () -> OpenAiErrors.wrong("input", "refers to an item that there is not")));
+                    () -> OpenAiErrors.wrong("input", "refers to an item that does not exist")));
       }
-      case "reasoning" -> {} // none comes from here, and no other server could read it
+      case "reasoning" -> {} // The gateway never produces reasoning items, and no other provider
+                             // could read them.
       default ->
-          throw OpenAiErrors.wrong("input", "cannot hold items of type " + item.path("type"));
+          throw OpenAiErrors.wrong("input", "cannot contain items of type " + item.path("type"));
     }
   }
 
@@ -165,7 +168,7 @@ record ResponseRequests(Function<String, Exchanges.Past> earlier) {
             .put("text", it.path("text").asText(it.path("refusal").asText()));
       } else {
         throw OpenAiErrors.wrong(
-            "input", "takes text, images by address and files as data, not " + it.path("type"));
+            "input", "accepts text, images by URL and files as data, but not " + it.path("type"));
       }
     }
     return parts;

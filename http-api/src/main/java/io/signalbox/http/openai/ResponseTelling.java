@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A chat completion as the Responses API tells it. */
+/** Writes a chat completion in the format of the Responses API. */
 final class ResponseTelling implements Telling {
   private final String id;
   private final ObjectNode head;
@@ -47,7 +47,7 @@ final class ResponseTelling implements Telling {
         .forEach(it -> head.set(it, request.get(it)));
   }
 
-  /** What a message is as items, whose ids lead back to it. */
+  /** Converts a message to output items whose IDs refer back to the exchange. */
   static List<ObjectNode> items(String id, JsonNode message) {
     List<ObjectNode> items = new ArrayList<>();
     String text = Chat.text(message.path("content"));

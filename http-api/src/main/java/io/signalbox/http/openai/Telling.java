@@ -2,17 +2,23 @@ package io.signalbox.http.openai;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** How a reply is told in one of OpenAI's APIs. The pieces of a stream are Server-Sent Events. */
+/**
+ * Writes a model response in the format of one client API. The parts of a stream are Server-Sent
+ * Events.
+ */
 interface Telling {
-  /** In one piece. */
+  /** Returns the body of a response that is not streamed. */
   ObjectNode whole(ObjectNode completion);
 
-  /** More words. */
+  /** Returns the events for the next piece of text. */
   String words(String words);
 
-  /** All that follows the last words. */
+  /** Returns all events that follow the last piece of text. */
   String end(ObjectNode completion);
 
-  /** {@code error} is the body that a failure would have had before the stream began. */
+  /**
+   * Returns the events for a failure. {@code error} is the body that the failure would have had
+   * before the stream started.
+   */
   String failure(ObjectNode error);
 }

@@ -1,4 +1,4 @@
-/** The door for models, in the form of OpenAI's API. */
+/** The OpenAI-compatible model API: chat completions, responses, embeddings and the model list. */
 @NullMarked
 package io.signalbox.http.openai;
 

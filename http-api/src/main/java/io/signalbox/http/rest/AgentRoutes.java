@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Agents: define, look at, talk to. */
+/** The routes for defining agents, inspecting their sessions and sending them messages. */
 final class AgentRoutes {
   private static final Pattern MODEL = Pattern.compile("[a-z0-9-]+/.+");
 
@@ -67,7 +67,8 @@ final class AgentRoutes {
   private CompletionStage<Answer> put(Call call) {
     String name = Names.take("agent", call.path("name"));
     AgentDefinition agent = agent(name, Fields.of(call.json()));
-    // else whoever may write agents could read every scope through one
+    // Without this check, any caller that may write agents could read every memory scope through
+    // one.
     Stream.concat(
             agent.abilities().memory().stream()
                 .filter(MemoryScope::isName)
@@ -147,13 +148,15 @@ final class AgentRoutes {
                     || (MemoryScope.isName(it)
                         && !it.startsWith(MemoryScope.KNOWLEDGE)
                         && !it.startsWith("person:")),
-            "scopes: " + MemoryScope.OWN + " or KIND:NAME, but not of a person");
+            "scopes, each one of "
+                + MemoryScope.OWN
+                + " or KIND:NAME, excluding scopes of a person");
     Optional<String> record = fields.text("record");
     record
         .filter(it -> !memory.contains(it))
         .ifPresent(_ -> fields.fault("record", "must be one of the scopes in memory"));
     return new Abilities(
-        all(fields, "fallbacks", MODEL.asMatchPredicate(), "of the form provider/model"),
+        all(fields, "fallbacks", MODEL.asMatchPredicate(), "names of the form provider/model"),
         all(fields, "handoffs", name, "names"),
         all(fields, "messages", pattern, "names or patterns"),
         all(fields, "topics", pattern, "names or patterns"),
@@ -179,7 +182,7 @@ final class AgentRoutes {
   private static List<String> all(Fields fields, String name, Predicate<String> fits, String what) {
     List<String> all = fields.texts(name);
     if (all.size() > MOST_LISTED || !all.stream().allMatch(fits)) {
-      fields.fault(name, "must be at most " + MOST_LISTED + " " + what);
+      fields.fault(name, "must have at most " + MOST_LISTED + " " + what);
     }
     return all;
   }
@@ -206,7 +209,7 @@ final class AgentRoutes {
         .thenApply(
             view -> {
               if (view.transcript().isEmpty() && view.status().equals("idle")) {
-                throw Problem.notFound("nothing was ever said in this session")
+                throw Problem.notFound("This session has no messages.")
                     .withCode(ErrorCode.SESSION_NOT_FOUND);
               }
               return Answer.ok(view);

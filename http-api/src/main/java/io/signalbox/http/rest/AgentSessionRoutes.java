@@ -31,7 +31,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A session beyond its messages: followed, exported, forked, rewound, and its mailbox. */
+/**
+ * The routes for following, exporting, forking and rewinding an agent session, and for managing its
+ * mailbox.
+ */
 record AgentSessionRoutes(
     Named agents, Sessions sessions, SessionJournals journals, Following following) {
   private static final String AT = "/v1/agents/{name}/sessions/{session}";
@@ -39,7 +42,10 @@ record AgentSessionRoutes(
   private static final List<String> ACTS =
       Stream.of(Mailbox.Act.values()).map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
 
-  /** Characters of an edited message; it travels between nodes. */
+  /**
+   * The maximum length of an edited message, in characters. It is limited because the message is
+   * sent between nodes.
+   */
   private static final int LONGEST = 30_000;
 
   List<Endpoint> endpoints() {
@@ -75,7 +81,10 @@ record AgentSessionRoutes(
     return new SessionId(call.tenant(), agent, Reach.session(call, agent, session));
   }
 
-  /** One may follow and pause a session before anything is said in it. */
+  /**
+   * Requires only the agent to exist, because a session can be followed and paused before its first
+   * message.
+   */
   private CompletionStage<SessionId> known(Call call) {
     SessionId id = id(call);
     return agents.find(call, id.agent()).thenApply(_ -> id);
@@ -97,8 +106,7 @@ record AgentSessionRoutes(
     long after = Pages.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
     List<SessionTurn> turns = journals.after(id(call), after);
     if (turns.isEmpty() && after == 0) {
-      throw Problem.notFound("nothing was ever said in this session")
-          .withCode(ErrorCode.SESSION_NOT_FOUND);
+      throw Problem.notFound("This session has no messages.").withCode(ErrorCode.SESSION_NOT_FOUND);
     }
     return Pages.page(
         turns.stream()
@@ -109,7 +117,7 @@ record AgentSessionRoutes(
         turns.isEmpty() ? Optional.empty() : Optional.of(Long.toString(after + turns.size())));
   }
 
-  /** Without how tools are reached and what guardrails look for: those need rights of their own. */
+  /** Omits tool connection details and guardrail rules, which require their own permissions. */
   private static ObjectNode exported(SessionFact fact) {
     ObjectNode it = (ObjectNode) Json.tree(fact);
     if (fact instanceof SessionFact.MessageReceived message) {
@@ -126,7 +134,7 @@ record AgentSessionRoutes(
     SessionId to = id(call, Names.take("session", name));
     Brief.Point from = new Brief.Point(id(call), through);
     if (fork && to.equals(from.session())) {
-      throw Problem.conflict("a fork needs another name");
+      throw Problem.conflict("A fork must have a different name from its source session.");
     }
     return heeded(to, replyTo -> new SessionCommand.Continue(from, call.by().id(), replyTo))
         .thenApply(_ -> Answer.ok(Map.of("session", name)));
@@ -149,9 +157,9 @@ record AgentSessionRoutes(
     steered
         .message()
         .filter(it -> it.length() > LONGEST)
-        .ifPresent(_ -> fields.fault("message", "may have " + LONGEST + " characters"));
+        .ifPresent(_ -> fields.fault("message", "must have at most " + LONGEST + " characters"));
     fields.check();
-    // an operator means the session of this name, never a private one of their own
+    // An operator addresses the session with exactly this name, never their own private session.
     return known(call)
         .thenApply(it -> new SessionId(it.tenant(), it.agent(), call.path("session")))
         .thenCompose(

@@ -6,17 +6,20 @@ import io.signalbox.protocol.RunId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An approval's id is its run's id, a dash and the history number of the question. */
+/**
+ * Parses approval IDs. An ID consists of the run ID, a dash and the history sequence number of the
+ * request.
+ */
 final class ApprovalIds {
   private static final Pattern ID = Pattern.compile("([A-Za-z0-9._-]{1,128})-\\d{1,18}");
 
   private ApprovalIds() {}
 
-  /** The run that asks. */
+  /** Returns the run that requested the approval. */
   static RunId run(String tenant, String id) {
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
-      throw Problem.notFound("there is no approval of that id")
+      throw Problem.notFound("There is no approval with this ID.")
           .withCode(ErrorCode.APPROVAL_NOT_FOUND);
     }
     return new RunId(tenant, parts.group(1));

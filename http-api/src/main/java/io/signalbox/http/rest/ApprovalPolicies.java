@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads how a tool's approvers are asked. */
+/** Parses the approval policy of a tool. */
 final class ApprovalPolicies {
   private static final Pattern APPROVER = Pattern.compile("(role|user):\\S{1,128}");
 
   private ApprovalPolicies() {}
 
-  /** The field {@code approval}, if it is there. */
+  /** Parses the optional field {@code approval}. */
   static Optional<ApprovalPolicy> read(Fields fields, List<String> approvers) {
     if (fields.object("approval").isEmpty()) {
       return Optional.empty();
     }
     if (approvers.isEmpty()) {
-      fields.fault("approval", "says how approvers are asked, but approvers is empty");
+      fields.fault("approval", "requires at least one entry in approvers");
     }
     Fields inside = fields.inside("approval");
     Optional<Duration> expires = inside.duration("expires");
     if (expires.map(it -> !it.isPositive()).orElse(false)) {
-      inside.fault("expires", "must be longer than nothing");
+      inside.fault("expires", "must be a positive duration");
     }
     List<ApprovalPolicy.Step> steps = new ArrayList<>();
     for (Fields step : inside.list("escalate")) {

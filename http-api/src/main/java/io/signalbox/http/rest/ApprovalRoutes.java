@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Approvals: what is asked, and people's decisions. The run that asks is the judge of both. */
+/** The routes for approval requests and decisions. The requesting run is the authority on both. */
 final class ApprovalRoutes {
   private static final List<String> STATUSES =
       List.of("open", "approved", "rejected", "expired", "withdrawn");
@@ -74,10 +74,10 @@ final class ApprovalRoutes {
                                 items.stream().map(Json::tree).toList(), page.nextCursor())));
   }
 
-  /** Those that the caller can decide now. */
+  /** Lists the approvals that the caller can decide now. */
   private CompletionStage<Answer> mine(Call call, int limit, Optional<String> status) {
     if (status.isPresent() && !status.get().equals("open")) {
-      throw Problem.invalid("query parameter mine goes with status open alone");
+      throw Problem.invalid("The query parameter mine can be combined only with status=open.");
     }
     return rooms
         .views()
@@ -100,7 +100,10 @@ final class ApprovalRoutes {
             failure -> Problem.is(404, failure) ? settled(call, id) : failedStage(failure));
   }
 
-  /** The run knows only what it is asking now; what is settled is told by the journal's view. */
+  /**
+   * Reads a settled approval from the journal's view, because the run knows only its open
+   * approvals.
+   */
   private CompletionStage<Answer> settled(Call call, String id) {
     return rooms
         .views()
@@ -113,7 +116,7 @@ final class ApprovalRoutes {
                     .<Answer>map(Answer::ok)
                     .orElseThrow(
                         () ->
-                            Problem.notFound("there is no approval " + id)
+                            Problem.notFound("There is no approval " + id + ".")
                                 .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
   }
 

@@ -33,7 +33,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 
-/** The audit trail: search, verification, export, report, checkpoints, keys and legal holds. */
+/**
+ * The routes of the audit trail: search, verification, export, reports, checkpoints, signing keys,
+ * erasure and legal holds.
+ */
 final class AuditRoutes {
   private static final Duration STALLED = Duration.ofSeconds(60);
   private static final Duration MONTH = Duration.ofDays(30);
@@ -75,7 +78,7 @@ final class AuditRoutes {
             failure -> {
               Throwable cause = failure.getCause() == null ? failure : failure.getCause();
               if (cause instanceof IllegalArgumentException) {
-                throw Problem.invalid("query parameter cursor is not one of this list")
+                throw Problem.invalid("The query parameter cursor does not belong to this list.")
                     .withCode(ErrorCode.INVALID_CURSOR);
               }
               throw new java.util.concurrent.CompletionException(cause);
@@ -109,12 +112,12 @@ final class AuditRoutes {
     Instant to = Pages.time(call, "to").orElseGet(clock::instant);
     Instant from = Pages.time(call, "from").orElseGet(() -> to.minus(MONTH));
     if (!from.isBefore(to)) {
-      throw Problem.invalid("query parameter from must be before to");
+      throw Problem.invalid("The query parameter from must be before to.");
     }
     return shown(archive.report(call.tenant(), from, to));
   }
 
-  /** It stands for all tenants, so only who runs the gateway gets it. */
+  /** A checkpoint covers all tenants, so only an operator may read it. */
   private CompletionStage<Answer> checkpoint(Call call) {
     operator(call);
     Optional<String> what = Pages.choice(call, "with", List.of("heads", "rows"));
@@ -134,7 +137,7 @@ final class AuditRoutes {
     }
   }
 
-  /** Refused as a whole only where nothing that it is about could be erased. */
+  /** Erases the selected data. The request fails as a whole only if none of it could be erased. */
   private CompletionStage<Answer> erase(Call call) {
     Fields fields = Fields.of(call.json());
     List<String> runs = fields.texts("runs");
@@ -145,7 +148,7 @@ final class AuditRoutes {
             ? Optional.empty()
             : Optional.of(session(call.tenant(), fields.inside("session")));
     if (runs.isEmpty() && labels.isEmpty() && value.isEmpty() && session.isEmpty()) {
-      fields.fault("runs", "say what is meant: runs, labels, value or session");
+      fields.fault("runs", "at least one of runs, labels, value and session is required");
     }
     String reason = fields.need("reason");
     fields.check();
@@ -181,19 +184,19 @@ final class AuditRoutes {
         .thenApply(
             was -> {
               if (!was) {
-                throw Problem.notFound("there is no hold " + name);
+                throw Problem.notFound("There is no legal hold " + name + ".");
               }
               return Answer.nothing();
             });
   }
 
-  /** Writes to a stream, and may fail. */
+  /** Writes to an output stream. */
   @FunctionalInterface
   private interface Writing {
     void to(OutputStream out) throws IOException;
   }
 
-  /** As it is written; who stops reading stops the writing. */
+  /** Streams the output while it is written. A client that stops reading stops the writer. */
   private static CompletionStage<Answer> stream(ContentType type, Writing work) {
     Source<ByteString, NotUsed> bytes =
         StreamConverters.asOutputStream(STALLED)
@@ -211,7 +214,7 @@ final class AuditRoutes {
     try (OutputStream buffered = new java.io.BufferedOutputStream(out, 64 * 1024)) {
       work.to(buffered);
     } catch (IOException e) {
-      throw new UncheckedIOException("an export of the audit trail ended early", e);
+      throw new UncheckedIOException("An export of the audit trail ended early.", e);
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Single large values, for answers that only link to them. */
+/** Serves the large values that other responses only link to. */
 record BlobRoutes(Blobs blobs) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
@@ -24,7 +24,7 @@ record BlobRoutes(Blobs blobs) {
   private CompletionStage<Answer> get(Call call) {
     String digest = call.path("digest");
     if (!DIGEST.matcher(digest).matches()) {
-      throw Problem.notFound("there is no value with digest " + digest);
+      throw Problem.notFound("There is no value with digest " + digest + ".");
     }
     Claim claim = new Claim(digest, 0);
     return blobs
@@ -37,7 +37,7 @@ record BlobRoutes(Blobs blobs) {
                       ? failure.getCause()
                       : failure;
               throw cause instanceof MissingBlob
-                  ? Problem.notFound("there is no value with digest " + digest)
+                  ? Problem.notFound("There is no value with digest " + digest + ".")
                   : new CompletionException(cause);
             });
   }

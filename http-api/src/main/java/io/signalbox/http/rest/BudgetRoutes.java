@@ -18,7 +18,10 @@ import io.signalbox.protocol.quota.QuotaReply;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Budgets and limits: set, look at, with what has been drawn, and take away. */
+/**
+ * The routes for creating, reading and deleting budgets and rate limits. Reading one budget
+ * includes its usage.
+ */
 final class BudgetRoutes {
   private static final String KIND = "budget";
 
@@ -84,7 +87,7 @@ final class BudgetRoutes {
             });
   }
 
-  /** A budget of the same name that is made later begins with nothing drawn. */
+  /** Also drops the recorded usage, so that a later budget with the same name starts at zero. */
   private CompletionStage<Answer> delete(Call call) {
     String name = Names.take(KIND, call.path("name"));
     return budgets

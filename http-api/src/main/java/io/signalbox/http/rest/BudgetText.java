@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A budget as it is written in requests and answers. */
+/** Converts budgets to and from the JSON of requests and responses. */
 final class BudgetText {
   private static final BigDecimal MILLION = BigDecimal.valueOf(1_000_000);
   private static final long MOST = 1_000_000_000_000_000L;
@@ -45,16 +45,20 @@ final class BudgetText {
         && rate.isEmpty()
         && concurrency.isEmpty()) {
       fields.fault(
-          "limits", "says nothing: set calls, tokens, money or time in it, or rate or concurrency");
+          "limits",
+          "must set calls, tokens, money or time, unless the budget has rate or concurrency");
     }
     if (scope.containsValue(Budget.EACH) && period.isEmpty() && limited) {
-      fields.fault("period", "is required where each value has a budget of its own");
+      fields.fault("period", "is required if each value of the scope has its own budget");
     }
     fields.check();
     return new Budget(name, scope, calls, tokens, money, time, period, rate, concurrency, onLimit);
   }
 
-  /** {@code agent:NAME}, {@code tenant}, or an object with several of them that must all fit. */
+  /**
+   * Parses a scope, which is {@code agent:NAME}, {@code tenant}, or an object with several
+   * dimensions that must all match.
+   */
   private static Map<String, String> scope(Fields fields) {
     Map<String, String> scope = new HashMap<>();
     Optional<JsonNode> given = fields.any("scope");
@@ -64,7 +68,9 @@ final class BudgetText {
       if (colon > 0) {
         scope.put(text.substring(0, colon), text.substring(colon + 1));
       } else if (!text.equals("tenant")) {
-        fields.fault("scope", "must be tenant, or one of " + Budget.DIMENSIONS + " and :NAME");
+        fields.fault(
+            "scope",
+            "must be tenant or DIMENSION:NAME, where DIMENSION is one of " + Budget.DIMENSIONS);
       }
     } else if (given.isPresent()) {
       scope.putAll(fields.textMap("scope"));
@@ -72,9 +78,10 @@ final class BudgetText {
     scope.forEach(
         (dimension, value) -> {
           if (!Budget.DIMENSIONS.contains(dimension)) {
-            fields.fault("scope", "must be of " + Budget.DIMENSIONS + ", not " + dimension);
+            fields.fault(
+                "scope", "must use the dimensions " + Budget.DIMENSIONS + ", not " + dimension);
           } else if (value.isBlank() || value.length() > 256) {
-            fields.fault("scope", "names no " + dimension);
+            fields.fault("scope", "must give a value of 1 to 256 characters for " + dimension);
           }
         });
     return scope;
@@ -115,7 +122,7 @@ final class BudgetText {
   private static Optional<Long> money(Fields fields) {
     Optional<JsonNode> given = fields.any("money").filter(it -> !it.isNull());
     if (given.filter(it -> !it.isNumber() || !fits(it.asDouble() * 1e6)).isPresent()) {
-      fields.fault("money", "must be dollars from 0 to " + MOST / 1_000_000);
+      fields.fault("money", "must be an amount in dollars from 0 to " + MOST / 1_000_000);
       return Optional.empty();
     }
     return given.map(
@@ -155,7 +162,7 @@ final class BudgetText {
     return limits;
   }
 
-  /** With what has been drawn. */
+  /** Adds the budget's usage. */
   static ObjectNode with(ObjectNode budget, QuotaReply.Gauges gauges) {
     var usage = budget.putArray("usage");
     for (QuotaReply.Gauge gauge : gauges.gauges()) {

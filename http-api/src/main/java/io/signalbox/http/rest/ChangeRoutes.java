@@ -25,8 +25,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What changes for the caller: ids and how things are now, as a stream, or what there is since a
- * place in it. A slow reader slows the looking, and is told each thing once, as it is then.
+ * Reports the IDs and current status of the resources that change for the caller, as a stream or as
+ * the changes since a position. A slow reader slows the polling and receives each resource once, in
+ * its state at that time.
  */
 final class ChangeRoutes {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -90,7 +91,10 @@ final class ChangeRoutes {
                 HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), all)));
   }
 
-  /** The last one bears the new place: who breaks off before it is told the others again. */
+  /**
+   * Only the last event carries the new position, so a client that disconnects before it receives
+   * the others again.
+   */
   private List<ByteString> told(Call call, String before, ViewQuery.Reply.Changed changed) {
     List<Change> items = visible(call, changed);
     return java.util.stream.IntStream.range(0, items.size())

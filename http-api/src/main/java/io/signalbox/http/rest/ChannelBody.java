@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads a channel. A secret is named, and never given: what looks like one is refused. */
+/**
+ * Parses a notification channel. Secrets are referenced by name, and a value that looks like a
+ * secret is rejected.
+ */
 final class ChannelBody {
   private static final List<String> KINDS = Stream.of(Kind.values()).map(Kind::text).toList();
   private static final Pattern PRINCIPAL = Pattern.compile("user:[^\\s]{1,255}");
@@ -49,7 +52,7 @@ final class ChannelBody {
         inside.integer("port", 587, 1, 65_535);
         inside.choice("security", List.of("starttls", "tls", "none"));
         inside.need("from");
-        inside.matching("from", MAILBOX, "must be the address of a mailbox");
+        inside.matching("from", MAILBOX, "must be an email address");
         if (inside.text("username").isPresent()) {
           secret(inside, "password");
         }
@@ -70,29 +73,30 @@ final class ChannelBody {
       one.matching("principal", PRINCIPAL, "must be user:ID");
       List<String> roles = one.texts("roles");
       if (!roles.stream().allMatch(it -> ROLE.matcher(it).matches())) {
-        one.fault("roles", "a role has 1 to 63 letters, digits, '.', '_' and '-'");
+        one.fault("roles", "must contain role names of 1 to 63 letters, digits, '.', '_' and '-'");
       }
       String address = one.text("address").orElse("");
       if (kind == Kind.EMAIL && !MAILBOX.matcher(address).matches()) {
-        one.fault("address", "must be the address of a mailbox");
+        one.fault("address", "must be an email address");
       }
       if (kind == Kind.SLACK && !address.matches("[UW][A-Z0-9]{2,32}")) {
         one.fault("address", "must be a Slack user id such as U012AB3CD");
       }
       if (!seen.add(address)) {
-        one.fault("address", "stands here twice");
+        one.fault("address", "must not appear twice");
       }
       people.add(new Person(address, principal, roles));
     }
     if (kind.sharesItsLink() && people.size() > 1) {
       fields.fault(
-          "people", "one person at most: a link that decides is for one person's eyes only");
+          "people",
+          "must have one person at most, because an approval link is meant for one person only");
     }
     if (kind == Kind.EMAIL && people.isEmpty()) {
-      fields.fault("people", "needs at least one mailbox");
+      fields.fault("people", "must have at least one email recipient");
     }
     if (people.size() > MOST) {
-      fields.fault("people", "at most " + MOST);
+      fields.fault("people", "must have at most " + MOST + " entries");
     }
     return people;
   }
@@ -113,10 +117,10 @@ final class ChannelBody {
       URI uri = new URI(value);
       boolean web = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
       if (!web || uri.getHost() == null || uri.getUserInfo() != null) {
-        config.fault(name, "must be an http or https address without user and password");
+        config.fault(name, "must be an http or https URL without a user name or password");
       }
     } catch (URISyntaxException _) {
-      config.fault(name, "is no address");
+      config.fault(name, "is not a valid URL");
     }
   }
 }

@@ -13,7 +13,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Channels that tell people what they are asked; for administrators. */
+/** The administrator routes for the channels that notify people of approval requests. */
 final class ChannelRoutes {
   private static final String KIND = "channel";
 

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads CloudEvents 1.0 in binary, structured and batched content mode. */
+/** Parses CloudEvents 1.0 in binary, structured and batched content mode. */
 final class CloudEvents {
   private static final int MOST = 1000;
   private static final Pattern EXTENSION = Pattern.compile("[a-z0-9]{1,40}");
@@ -64,10 +64,10 @@ final class CloudEvents {
 
   private static List<CloudEvent> batch(JsonNode body, Instant now, List<Fault> faults) {
     if (!body.isArray()) {
-      throw Problem.invalid("a batch is a JSON array of events");
+      throw Problem.invalid("A batch must be a JSON array of events.");
     }
     if (body.size() > MOST) {
-      throw Problem.invalid("a batch may hold at most " + MOST + " events")
+      throw Problem.invalid("A batch may hold at most " + MOST + " events.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     List<CloudEvent> events = new ArrayList<>();
@@ -77,7 +77,10 @@ final class CloudEvents {
     return events;
   }
 
-  /** Binary mode where the headers say so; else JSON that looks like a structured event. */
+  /**
+   * Uses binary mode if the {@code ce-} headers are present, and otherwise reads plain JSON as a
+   * structured event.
+   */
   private static CloudEvent loose(Call call, String type, Instant now, List<Fault> faults) {
     if (call.header("ce-specversion").isPresent()) {
       return event(fromHeaders(call, type), "", now, faults);
@@ -86,7 +89,8 @@ final class CloudEvents {
       return event(call.json(), "", now, faults);
     }
     throw Problem.unsupported(
-        "send application/cloudevents+json, application/cloudevents-batch+json, or ce- headers");
+        "Send application/cloudevents+json or application/cloudevents-batch+json, or use ce-"
+            + " headers.");
   }
 
   private static ObjectNode fromHeaders(Call call, String type) {
@@ -97,7 +101,7 @@ final class CloudEvents {
             header -> {
               String name = header.lowercaseName();
               if (name.startsWith("ce-")) {
-                // percent-encoded, where a plus sign stands for itself
+                // Header values are percent-encoded, and a plus sign is literal.
                 String value = header.value().replace("+", "%2B");
                 event.put(name.substring(3), URLDecoder.decode(value, StandardCharsets.UTF_8));
               }
@@ -112,7 +116,7 @@ final class CloudEvents {
     return event;
   }
 
-  /** JSON as it is, text as a string, anything else as base64. */
+  /** Keeps JSON as JSON and text as a string, and encodes anything else in Base64. */
   private static JsonNode data(byte[] body, String type) {
     if (type.isEmpty() || Bodies.isJson(type)) {
       return Bodies.parse(body);
@@ -160,7 +164,9 @@ final class CloudEvents {
   private static String needed(JsonNode json, String name, String at, List<Fault> faults) {
     Optional<String> value = optional(json, name, at, faults);
     if (value.isEmpty() || value.get().length() > 1024) {
-      faults.add(new Fault(at + "/" + name, "is required, as text of at most 1024 characters"));
+      faults.add(
+          new Fault(
+              at + "/" + name, "is required and must be a string of at most 1024 characters"));
     }
     return value.orElse("");
   }
@@ -172,7 +178,7 @@ final class CloudEvents {
       return Optional.empty();
     }
     if (!value.isTextual() || value.textValue().isEmpty()) {
-      faults.add(new Fault(at + "/" + name, "must be a string that is not empty"));
+      faults.add(new Fault(at + "/" + name, "must be a non-empty string"));
       return Optional.empty();
     }
     return Optional.of(value.textValue());

@@ -37,9 +37,11 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import scala.collection.immutable.Map$;
 
-/** The cluster as this node sees it: members, leader, and where the shards are. */
+/**
+ * Reports the cluster as this node sees it (members, leader and shard locations) and drains nodes.
+ */
 final class ClusterRoutes {
-  /** A node that is being lost answers nothing; nobody waits for its numbers for long. */
+  /** The timeout is short because a failing node never responds. */
   private static final Duration COUNT = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -58,7 +60,7 @@ final class ClusterRoutes {
 
   private CompletionStage<Answer> cluster(Call call) {
     if (!call.by().operator()) {
-      // how much there is of everybody's is for those who run the gateway
+      // Shard statistics cover all tenants, so only operators see them.
       return completedStage(Answer.ok(body(Map.of())));
     }
     return stats(RunCommand.KEY)
@@ -67,7 +69,7 @@ final class ClusterRoutes {
             (runs, sessions) -> Answer.ok(body(Map.of("run", runs, "session", sessions))));
   }
 
-  /** Named as {@code HOST:PORT} or in full, as members are listed. */
+  /** Drains a member, given as {@code HOST:PORT} or by the full address from the member list. */
   private CompletionStage<Answer> drain(Call call) {
     if (!call.by().operator()) {
       throw Problem.notOperator();
@@ -77,9 +79,9 @@ final class ClusterRoutes {
         members()
             .filter(it -> it.toString().equals(name) || it.hostPort().endsWith("@" + name))
             .findFirst()
-            .orElseThrow(() -> Problem.notFound("there is no member " + name));
+            .orElseThrow(() -> Problem.notFound("There is no member " + name + "."));
     if (members().count() == 1) {
-      throw Problem.conflict("this is the only node; nobody could go on");
+      throw Problem.conflict("This is the only node, so no other node could take over its work.");
     }
     return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
             system.receptionist(),
@@ -104,7 +106,7 @@ final class ClusterRoutes {
         return AskPattern.ask(node, to -> new Drain(by, to), patience, system.scheduler());
       }
     }
-    throw Problem.conflict(address + " is not ready to leave yet");
+    throw Problem.conflict("Node " + address + " is not ready to leave yet.");
   }
 
   private ObjectNode body(Map<String, ClusterShardingStats> types) {
@@ -149,7 +151,8 @@ final class ClusterRoutes {
             to -> new GetClusterShardingStats(key, COUNT, to),
             COUNT.multipliedBy(2),
             system.scheduler())
-        // while who keeps count moves to another node, nobody does; the members are known even then
+        // Statistics are unavailable while the shard coordinator moves to another node, but the
+        // members are still known.
         .exceptionally(_ -> new ClusterShardingStats(Map$.MODULE$.empty()));
   }
 }

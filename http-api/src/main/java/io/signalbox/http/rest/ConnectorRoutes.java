@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
-/** The connections of the tenant's connectors, at whichever node they are. */
+/** Lists the connections of the tenant's connectors on all nodes. */
 final class ConnectorRoutes {
   private static final Comparator<ConnectorView> ORDER =
       Comparator.comparing((ConnectorView it) -> it.id().name())
@@ -46,7 +46,7 @@ final class ConnectorRoutes {
         .thenApply(ConnectorRoutes::answer);
   }
 
-  /** A connection that ends while it is asked is not there. */
+  /** A connection that ends during the query is omitted. */
   private CompletableFuture<Optional<ConnectorView>> describe(ActorRef<ConnectorCommand> link) {
     CompletionStage<ConnectorView> view =
         AskPattern.ask(link, ConnectorCommand.Describe::new, patience, system.scheduler());

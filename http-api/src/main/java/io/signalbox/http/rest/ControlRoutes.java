@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Steering a run from outside: suspend, resume, cancel, retry, resolve. */
+/**
+ * The routes that suspend, resume, cancel, retry and delete a run, and resolve its unknown
+ * outcomes.
+ */
 final class ControlRoutes {
   private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
 
@@ -62,7 +65,7 @@ final class ControlRoutes {
         .thenApply(Answer::accepted);
   }
 
-  /** An ended run is deleted; a tombstone says who did it, and its id stays used. */
+  /** Deletes an ended run. A tombstone records who deleted it, and its ID cannot be reused. */
   private CompletionStage<Answer> delete(Call call) {
     RunId run = RunIds.take(call);
     Optional<String> reason = call.query("reason");
@@ -72,7 +75,10 @@ final class ControlRoutes {
             hold -> {
               hold.ifPresent(
                   name -> {
-                    throw Problem.conflict("the legal hold " + name + " keeps this run")
+                    throw Problem.conflict(
+                            "This run cannot be deleted because it is under the legal hold "
+                                + name
+                                + ".")
                         .withCode(ErrorCode.LEGAL_HOLD);
                   });
               return rooms

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The conversations of a run: read, followed, and written to by people. */
+/** The routes through which people read, follow and write to the conversations of a run. */
 record ConversationRoutes(Rooms rooms, Conversations conversations, Following following) {
   private static final String AT = "/v1/runs/{id}/conversations/{conversation}";
 
@@ -42,10 +42,13 @@ record ConversationRoutes(Rooms rooms, Conversations conversations, Following fo
 
   private Following.Look look(ConversationId id, String place, int limit) {
     if (!place.matches("\\d{1,15}")) {
-      throw Problem.invalid("the place must be a position in the conversation")
+      throw Problem.invalid("The cursor must be a position in the conversation.")
           .withCode(ErrorCode.INVALID_CURSOR);
     }
-    boolean ended = ended(id); // first: all that was said before the end is then found
+    boolean ended =
+        ended(
+            id); // This is checked first, so that every entry written before the end is found
+                 // below.
     List<Following.Event> events =
         conversations.after(id, Long.parseLong(place), limit).stream()
             .map(ConversationRoutes::event)
@@ -73,11 +76,11 @@ record ConversationRoutes(Rooms rooms, Conversations conversations, Following fo
     Optional<String> to = fields.matching("to", Names.FORM, Names.RULE);
     fields.check();
     if (ended(id)) {
-      throw Problem.conflict("the run has ended, and nobody would hear it")
+      throw Problem.conflict("The run has ended and accepts no more messages.")
           .withCode(ErrorCode.RUN_STATE_CONFLICT);
     }
     if (conversations.end(id) == 0) {
-      throw Problem.notFound("the run has no conversation of that name");
+      throw Problem.notFound("The run has no conversation with this name.");
     }
     Remark remark =
         Remark.say(

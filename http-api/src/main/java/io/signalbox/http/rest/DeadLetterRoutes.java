@@ -12,7 +12,7 @@ import io.signalbox.protocol.event.EventCommand;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What could not be delivered: listed, and tried again when somebody says so. */
+/** The routes that list undeliverable events and resend them on request. */
 final class DeadLetterRoutes {
   private final Rooms rooms;
 

@@ -12,9 +12,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Why a run is as it is. */
+/** The route that explains why a run is in its current state. */
 final class DiagnosisRoutes {
-  /** Two whole histories are read for it. */
+  /** A diagnosis reads two complete histories. */
   private static final Duration READING = Duration.ofSeconds(20);
 
   private final Rooms rooms;

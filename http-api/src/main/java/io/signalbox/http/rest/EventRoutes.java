@@ -11,7 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** CloudEvents in, on their way to whoever listens. */
+/** The route that publishes CloudEvents to their subscribers. */
 final class EventRoutes {
   private final Rooms rooms;
   private final InstantSource clock;

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Expressions, tried by those who write them. */
+/** The route that lets workflow authors try out an expression. */
 final class ExpressionRoutes {
-  /** The longest that one may take within its bounds, and those in line before it. */
+  /** Covers the longest allowed evaluation and the evaluations queued before it. */
   private static final Duration TRYING = Duration.ofSeconds(30);
 
   private final Rooms rooms;

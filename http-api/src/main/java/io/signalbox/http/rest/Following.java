@@ -24,16 +24,19 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Something that grows, as a page or as Server-Sent Events. Each event's id says where to go on, at
- * any node.
+ * Serves a growing feed as a page or as Server-Sent Events. Each event's ID is a cursor from which
+ * any node can resume.
  */
 record Following(ActorSystem<?> system, Lasting lasting, RequestTimeouts waits) {
   record Event(String id, String type, ObjectNode data) {}
 
-  /** {@code place} is where the next look begins. */
+  /** The result of one poll. {@code place} is the cursor at which the next poll starts. */
   record Look(List<Event> events, String place, boolean ended) {}
 
-  /** {@code look} may wait. A stream whose look fails is cut, and its reader comes again. */
+  /**
+   * Responds with a page or a stream. {@code look} may block. If it fails, the stream is closed and
+   * the client reconnects.
+   */
   CompletionStage<Answer> answer(Call call, Function<String, Look> look) {
     String from = call.header("Last-Event-ID").or(() -> Pages.cursor(call)).orElse("0");
     if (!call.header("Accept").orElse("").contains("text/event-stream")) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The kill switch: freeze, look, thaw. */
+/** The routes of the kill switch, which create, list and lift freezes. */
 final class FreezeRoutes {
   private static final String KIND = "freeze";
   private static final List<String> NAMED = List.of(Freeze.AGENT, Freeze.TOOL, Freeze.NAMESPACE);
@@ -51,7 +51,7 @@ final class FreezeRoutes {
       fields.fault("reason", "must have at most 1000 characters");
     }
     fields.check();
-    // the same request again names the same freeze
+    // A repeated request gets the same freeze ID.
     String id = call.seed().map(RunIds::derived).orElseGet(() -> RunIds.fresh(clock.millis()));
     Freeze freeze = new Freeze(id, scope[0], scope[1], reason, call.by().id(), clock.instant());
     return rooms
@@ -62,7 +62,9 @@ final class FreezeRoutes {
         .thenApply(kept -> Answer.created("/v1/freezes/" + id, shown(kept.resource())));
   }
 
-  /** {@code agent:NAME} or {@code {"agent": "NAME"}}; {@code everything}. */
+  /**
+   * Parses a scope of the form {@code agent:NAME}, {@code {"agent": "NAME"}} or {@code everything}.
+   */
   private static String[] scope(Fields fields) {
     Optional<JsonNode> given = fields.any("scope");
     if (given.filter(JsonNode::isTextual).isPresent()) {

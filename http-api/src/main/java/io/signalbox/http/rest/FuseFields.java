@@ -5,7 +5,7 @@ import io.signalbox.protocol.tool.ToolFuse;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The part of a tool that says when it is left alone, and how often it is called at once. */
+/** Parses a tool's circuit breaker and concurrency limit, which are in its {@code fuse} field. */
 final class FuseFields {
   private static final Duration MOST = Duration.ofHours(1);
 
@@ -18,7 +18,7 @@ final class FuseFields {
     Fields fuse = tool.inside("fuse");
     Optional<Duration> reset = bounded(fuse, "resetAfter");
     if (reset.filter(it -> !it.isPositive()).isPresent()) {
-      fuse.fault("resetAfter", "must be longer than nothing");
+      fuse.fault("resetAfter", "must be a positive duration");
     }
     return Optional.of(
         new ToolFuse(

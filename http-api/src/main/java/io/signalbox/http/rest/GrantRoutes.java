@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Standing grants: approvals given in advance, by administrators. */
+/** The routes for standing grants, which are approvals that administrators give in advance. */
 final class GrantRoutes {
   private static final String KIND = "grant";
 
@@ -57,7 +57,8 @@ final class GrantRoutes {
     }
     if (fields.object("arguments").isEmpty()) {
       fields.fault(
-          "arguments", "needs a JSON Schema for each argument; {} where the tool takes none");
+          "arguments",
+          "must have a JSON Schema for each argument, or be {} if the tool takes none");
     }
     Map<String, JsonNode> arguments = new LinkedHashMap<>();
     fields

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads permissions: text that holds in every namespace, or an object that names one. */
+/** Parses permissions. A string applies to every namespace, and an object names one namespace. */
 final class Grants {
   private static final Pattern PERMISSION = Pattern.compile("[A-Za-z0-9._:*@-]{1,200}");
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9.*-]{0,127}");

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the checks of a guardrail; what else a check holds are its detector's options. */
+/**
+ * Parses the checks of a guardrail. The remaining fields of a check are the options of its
+ * detector.
+ */
 final class GuardrailChecks {
   private static final List<String> STAGES = List.of("input", "arguments", "result", "output");
   private static final List<String> ACTIONS = List.of("allow", "flag", "redact", "ask", "block");
@@ -25,7 +28,7 @@ final class GuardrailChecks {
   static List<Check> read(JsonNode checks, Map<String, DetectorSpec> specs, Fields fields) {
     List<Check> read = new ArrayList<>();
     if (!checks.isArray() || checks.isEmpty()) {
-      fields.fault("checks", "must be an array with a check in it");
+      fields.fault("checks", "must be an array with at least one check");
       return read;
     }
     for (int i = 0; i < checks.size(); i++) {
@@ -48,7 +51,7 @@ final class GuardrailChecks {
       if (STAGES.contains(stage.asText())) {
         on.add(Stage.valueOf(stage.asText().toUpperCase(Locale.ROOT)));
       } else {
-        fault(fields, at + "/on", "must hold words of " + STAGES);
+        fault(fields, at + "/on", "must contain only " + STAGES);
       }
     }
     if (on.isEmpty()) {

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Guardrails: what is looked for in content on its way, and what is done about it. */
+/** The routes for guardrails, which define what to detect in content and which action to take. */
 final class GuardrailRoutes {
   private static final List<String> ON_ERROR = List.of("block", "ask", "flag", "allow");
 
@@ -65,7 +65,7 @@ final class GuardrailRoutes {
     var read = GuardrailChecks.read(checks, detectors.specs(), fields);
     if (approvers.isEmpty()
         && (onError.equals("ask") || read.stream().anyMatch(it -> it.action() == Action.ASK))) {
-      fields.fault("approvers", "must name who is asked, such as role:reviewer");
+      fields.fault("approvers", "must name at least one approver, such as role:reviewer");
     }
     fields.check();
     return new Guardrail(

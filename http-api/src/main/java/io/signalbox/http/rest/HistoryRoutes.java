@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 
-/** A run's history: page by page, or as a stream that goes on live until the run ends. */
+/** Serves a run's history in pages, or as a live stream that ends with the run. */
 final class HistoryRoutes {
   private final Rooms rooms;
   private final HistoryStream stream;
@@ -41,7 +41,7 @@ final class HistoryRoutes {
     long after =
         streamed ? resumed(call) : Pages.number(call, "after", cursor(call), 0, Long.MAX_VALUE);
     int limit = Pages.limit(call);
-    // the run's own entity says whether the run is there
+    // The run's entity is the authority on whether the run exists.
     return streamed
         ? lasting.streaming(
             call.tenant(), () -> rooms.runs().get(run).thenApply(_ -> stream(run, after)))
@@ -59,7 +59,7 @@ final class HistoryRoutes {
               try {
                 return Math.max(0, Long.parseLong(id.strip()));
               } catch (NumberFormatException _) {
-                throw Problem.invalid("Last-Event-ID must be the id of an event of this stream")
+                throw Problem.invalid("Last-Event-ID must be the ID of an event in this stream.")
                     .withCode(ErrorCode.INVALID_CURSOR);
               }
             })

@@ -20,14 +20,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A run's history as Server-Sent Events: from a number on, then live, done when the run has ended.
- * Looks at the journal again and again, more slowly while the run is quiet; a slow reader slows the
- * looking.
+ * Streams a run's history as Server-Sent Events, from a sequence number until the run ends. It
+ * polls the journal, less often while the run is quiet, and a slow reader slows the polling.
  */
 final class HistoryStream {
   private static final int BATCH = 2_000;
 
-  /** Events that are sent as one piece. */
+  /** The number of events that are sent in one chunk. */
   private static final int PIECE = 200;
 
   private static final int MOST_FAILURES = 12;
@@ -38,7 +37,7 @@ final class HistoryStream {
   private final Rooms rooms;
   private final RequestTimeouts waits;
 
-  /** How far the stream has come. */
+  /** The progress of the stream. */
   private record Place(long after, Duration pause, boolean ended, int failures) {}
 
   HistoryStream(ActorSystem<?> system, Rooms rooms, RequestTimeouts waits) {
@@ -91,7 +90,7 @@ final class HistoryStream {
     return CompletableFuture.completedStage(Optional.of(Pair.create(next, items)));
   }
 
-  /** The journal is away for a moment: the reader is kept, up to a point. */
+  /** Keeps the stream open through a limited number of consecutive journal failures. */
   private CompletionStage<Optional<Pair<Place, List<HistoryEvent>>>> again(
       Place place, Throwable failure) {
     if (place.failures() >= MOST_FAILURES) {

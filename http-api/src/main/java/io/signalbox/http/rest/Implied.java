@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows of a role also what its holders may do besides, and what there is to know about that. */
+/**
+ * Converts a role to JSON, adding the permissions that its holders have implicitly and a notice
+ * that explains them.
+ */
 final class Implied {
   private Implied() {}
 
@@ -29,9 +32,11 @@ final class Implied {
       shown.put(
           "notice",
           member.isPresent()
-              ? "Who has it may also do what the role member says, as everybody may."
-              : "Who has it may do nothing else. Who needs to needs the role member besides, or a"
-                  + " role member that says what everybody may do.");
+              ? "Holders of this role also have the permissions of the role member, as all callers"
+                    + " do."
+              : "Holders of this role may do nothing else. To allow more, also give them the role"
+                    + " member, or define a role named member with the permissions that all callers"
+                    + " have.");
     }
     return shown;
   }
@@ -40,7 +45,7 @@ final class Implied {
     try {
       return Json.MAPPER.treeToValue(resource.body(), Role.class);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("the role " + resource.name() + " cannot be read", e);
+      throw new IllegalStateException("The role " + resource.name() + " cannot be read.", e);
     }
   }
 }

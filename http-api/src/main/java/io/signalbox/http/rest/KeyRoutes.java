@@ -24,11 +24,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** API keys, for administrators; a secret is shown once and never kept here. */
+/**
+ * The administrator routes for API keys. A key's secret is returned once and is never stored here.
+ */
 final class KeyRoutes {
   static final String PRINCIPAL_RULE = "must be of the form user:ID, service:ID or agent:ID";
 
-  /** As ids are in the tokens of issuers, so that whoever comes with one can be named. */
+  /**
+   * How long the old key remains valid after a rotation, unless the request specifies an overlap.
+   */
   private static final Duration OVERLAP = Duration.ofHours(1);
 
   private static final Duration LONGEST = Duration.ofDays(30);

@@ -12,7 +12,10 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 
-/** Collections of documents; they are searched as memory. */
+/**
+ * The routes for knowledge bases, which are collections of documents. They are searched through the
+ * memory routes.
+ */
 record KnowledgeRoutes(Knowledge knowledge) {
   private static final String AT = "/v1/knowledge/{name}";
   private static final String WRITE = "memory:knowledge:{name}:write";
@@ -60,7 +63,7 @@ record KnowledgeRoutes(Knowledge knowledge) {
   private static String document(Call call) {
     String name = call.path("document");
     if (!name.matches("[^/\\p{Cntrl}]{1,255}")) {
-      throw Problem.invalid("a document has the name of a file, such as handbook.pdf");
+      throw Problem.invalid("A document name must be a file name, such as handbook.pdf.");
     }
     return name;
   }
@@ -75,12 +78,14 @@ record KnowledgeRoutes(Knowledge knowledge) {
             fields.duration("every").orElse(Duration.ofMinutes(10)));
     if (sources.folders().size() > MOST_SOURCES
         || sources.folders().stream().anyMatch(it -> it.length() > 500)) {
-      fields.fault("folders", "must be at most " + MOST_SOURCES + " folders");
+      fields.fault(
+          "folders",
+          "must have at most " + MOST_SOURCES + " folders of at most 500 characters each");
     }
     if (sources.urls().size() > MOST_SOURCES
         || !sources.urls().stream().allMatch(KnowledgeRoutes::isAddress)) {
       fields.fault(
-          "urls", "must be at most " + MOST_SOURCES + " http(s) addresses without passwords");
+          "urls", "must have at most " + MOST_SOURCES + " http or https URLs without credentials");
     }
     if (sources.every().toSeconds() < 1 || sources.every().toDays() > 366) {
       fields.fault("every", "must be from a second to a year");

@@ -14,7 +14,10 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Pages for people who came by a link: no script, nothing from elsewhere, all text escaped. */
+/**
+ * Renders the HTML pages behind approval links. The pages have no scripts and no external
+ * resources, and all text is escaped.
+ */
 final class LinkPage {
   private static final List<HttpHeader> STRICT =
       List.of(
@@ -34,7 +37,7 @@ final class LinkPage {
 
   private LinkPage() {}
 
-  /** The question, and the form that answers it. */
+  /** Renders the approval request and the form for deciding it. */
   static Answer question(ApprovalView view, Reply.Good good, Optional<String> complaint) {
     StringBuilder body = new StringBuilder();
     body.append("<h1>").append(escaped(view.title())).append("</h1>");
@@ -73,7 +76,7 @@ final class LinkPage {
     return page(complaint.isPresent() ? 422 : 200, view.title(), body.toString());
   }
 
-  /** Decided. */
+  /** Renders the confirmation of a decision. */
   static Answer done(String word, String more) {
     String title = word.equals("approve") ? "Approved" : "Rejected";
     return page(
@@ -82,7 +85,7 @@ final class LinkPage {
         "<h1>" + title + "</h1><p>Thank you. " + escaped(more) + " You can close this page.</p>");
   }
 
-  /** Why there is nothing to decide. */
+  /** Renders the reason why no decision can be made. */
   static Answer sorry(int status, String title, String text) {
     return page(status, title, "<h1>" + escaped(title) + "</h1><p>" + escaped(text) + "</p>");
   }

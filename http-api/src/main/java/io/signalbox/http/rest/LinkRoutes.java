@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The page behind a link in a message. Opening it decides nothing, however often a mail scanner
- * does so: only the form's POST does, once, as the person that the link was made for.
+ * Serves the page behind an approval link. Opening the link has no effect, so a mail scanner cannot
+ * decide. Only the form's POST decides, once, as the person for whom the link was created.
  */
 final class LinkRoutes {
   private static final int LONGEST = 2000;
@@ -52,13 +52,14 @@ final class LinkRoutes {
 
   private Answer page(ApprovalView view, Reply.Good good) {
     if (!view.status().equals("open")) {
-      return LinkPage.sorry(410, "This has been settled", "It is " + view.status() + " already.");
+      return LinkPage.sorry(
+          410, "This request has been settled", "It is already " + view.status() + ".");
     }
     if (good.argumentsHash().isPresent() && !good.argumentsHash().equals(view.argumentsHash())) {
       return LinkPage.sorry(
           410,
-          "This has changed",
-          "The arguments were changed after this link was sent, so it decides nothing any more.");
+          "This request has changed",
+          "The arguments were changed after this link was sent, so the link is no longer valid.");
     }
     return LinkPage.question(view, good, Optional.empty());
   }
@@ -70,7 +71,7 @@ final class LinkRoutes {
 
   private CompletionStage<Answer> decide(Call call) {
     if (!call.mediaType().equals("application/x-www-form-urlencoded")) {
-      throw Problem.unsupported("send the form of the page");
+      throw Problem.unsupported("Submit the page's form as application/x-www-form-urlencoded.");
     }
     Map<String, String> form = Forms.read(Bodies.text(call.body().toArrayUnsafe()));
     String word = form.getOrDefault("decision", "");
@@ -100,7 +101,7 @@ final class LinkRoutes {
         .thenCompose(Function.identity());
   }
 
-  /** The run has the decision, and would not take it twice: now the link is done as well. */
+  /** Marks the link as used after the run has the decision. The run would not accept it twice. */
   private CompletionStage<Answer> used(Call call, String word, ApprovalView view) {
     String token = call.path("token");
     return rooms
@@ -109,7 +110,7 @@ final class LinkRoutes {
         .thenApply(
             _ ->
                 LinkPage.done(
-                    word, view.status().equals("open") ? "Others have to agree as well." : ""));
+                    word, view.status().equals("open") ? "Further approvals are required." : ""));
   }
 
   private CompletionStage<Answer> refused(Reply.Good good, Throwable why) {
@@ -119,7 +120,8 @@ final class LinkRoutes {
     if (no.status() == 422) {
       return ask(good).thenApply(view -> LinkPage.question(view, good, Optional.of(no.detail())));
     }
-    return completedStage(LinkPage.sorry(no.status(), "This was not accepted", no.detail()));
+    return completedStage(
+        LinkPage.sorry(no.status(), "The decision was not accepted", no.detail()));
   }
 
   private CompletionStage<Answer> opened(
@@ -139,34 +141,37 @@ final class LinkRoutes {
                           "approval-link-used",
                           410,
                           "This link has been used",
-                          "It was used to " + used.decision() + ". A link is good once.");
+                          "It was used to " + used.decision() + ". A link can be used only once.");
                   case Reply.Expired _ ->
                       tried(
                           call,
                           "approval-link-expired",
                           410,
                           "This link has expired",
-                          "Ask for a new message, or decide in the console.");
+                          "Request a new notification, or decide in the console.");
                   case Reply.Unknown _ ->
                       tried(
                           call,
                           "approval-link-invalid",
                           404,
                           "This link is not valid",
-                          "Perhaps it was cut off: copy the whole address from the message.");
+                          "The link may be truncated. Copy the complete URL from the message.");
                   case Reply.Away _ ->
-                      sorry(503, "One moment, please", "Try again in a few seconds.");
+                      sorry(503, "Temporarily unavailable", "Try again in a few seconds.");
                 });
   }
 
   private static CompletionStage<Answer> gone(Throwable why) {
     if (why instanceof Problem no && no.status() == 404) {
-      return sorry(410, "This has been settled", "Nobody is asked any more.");
+      return sorry(410, "This request has been settled", "It no longer needs a decision.");
     }
     throw new CompletionException(why);
   }
 
-  /** Looking is harmless; whoever sends the form wanted to decide. */
+  /**
+   * Records only a POST in the audit trail, because it is an attempt to decide and viewing is
+   * harmless.
+   */
   private CompletionStage<Answer> tried(
       Call call, String rule, int status, String title, String text) {
     if (call.endpoint().method().equals("POST")) {

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Credentials of a federated server are named, never written down: a definition is kept, listed and
- * journalled with each call.
+ * Requires a federated server's credentials to be references to secrets, because its definition is
+ * stored, listed and journaled with each call.
  */
 final class McpCredentials {
   private static final Set<String> HEADERS =
@@ -18,7 +18,7 @@ final class McpCredentials {
 
   private McpCredentials() {}
 
-  /** Reports what would be a credential in plain words. */
+  /** Reports any credential that is given in plain text. */
   static void check(McpReach reach, Fields fields) {
     if (!(reach instanceof McpReach.Http http)) {
       return;
@@ -33,13 +33,14 @@ final class McpCredentials {
     JsonNode policy = http.authentication().orElseGet(Json::object);
     for (var scheme : policy.properties()) {
       if (!SCHEMES.contains(scheme.getKey())) {
-        fields.fault("authentication", "there is no scheme '" + scheme.getKey() + "'");
+        fields.fault("authentication", "has the unknown scheme '" + scheme.getKey() + "'");
       } else if (!scheme.getValue().path("use").isTextual() || scheme.getValue().size() != 1) {
         fields
             .inside("authentication")
             .fault(
                 scheme.getKey(),
-                "must be {use: SECRET}; the secret is a JSON object with what the scheme needs");
+                "must be {use: SECRET}, where the secret is a JSON object with the fields that the"
+                    + " scheme requires");
       }
     }
     if (policy.size() > 1) {

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Servers of the Model Context Protocol: declare, look at, accept what they have changed. */
+/**
+ * The routes for declaring and inspecting federated MCP servers, and for accepting changes to what
+ * they offer.
+ */
 final class McpServerRoutes {
   private static final List<String> TRANSPORTS = List.of("http", "stdio");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
@@ -42,7 +45,7 @@ final class McpServerRoutes {
     return List.of(
         Endpoint.get("/v1/mcp-servers", this::list),
         Endpoint.get("/v1/mcp-servers/{name}", this::get),
-        // whoever may put a server may have a program started
+        // Declaring a server can start a program, so it requires an administrator.
         Endpoint.put("/v1/mcp-servers/{name}", this::put).admin(),
         Endpoint.delete("/v1/mcp-servers/{name}", this::delete).admin(),
         Endpoint.post("/v1/mcp-servers/{name}/accept", this::accept).admin());
@@ -183,7 +186,10 @@ final class McpServerRoutes {
     return RISKS.contains(text) ? Risk.parse(text) : Risk.WRITE;
   }
 
-  /** The definition, how things stand, and what is held back; names of secrets, never values. */
+  /**
+   * Returns the definition, the current status and the changes that await acceptance. It includes
+   * the names of secrets but never their values.
+   */
   private static ObjectNode shown(McpStanding it) {
     ObjectNode shown = Json.object();
     if (Json.tree(it.server()) instanceof ObjectNode definition) {

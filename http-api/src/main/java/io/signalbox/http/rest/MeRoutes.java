@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Who the caller is, and what they may do. */
+/** The route that returns the caller's identity and permissions. */
 final class MeRoutes {
   List<Endpoint> endpoints() {
     return List.of(Endpoint.get("/v1/me", this::me).forEverybody());

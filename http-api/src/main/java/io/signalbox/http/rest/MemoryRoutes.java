@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Memory: search, add, correct, forget. */
+/** The routes for searching, adding, correcting and deleting memories. */
 record MemoryRoutes(Memories memories, InstantSource clock) {
   private static final String AT = "/v1/memory/{scope}";
   private static final String WRITE = "memory:{scope}:write";
@@ -64,7 +64,8 @@ record MemoryRoutes(Memories memories, InstantSource clock) {
   }
 
   /**
-   * Reads on until the page is full: a cursor is a name, and must be one that the caller may see.
+   * Reads until the page is full, because the cursor is a scope name and must be one that the
+   * caller may see.
    */
   private Answer scopes(Call call) {
     int limit = Pages.limit(call);
@@ -87,7 +88,7 @@ record MemoryRoutes(Memories memories, InstantSource clock) {
     int limit = Pages.limit(call);
     String recency = call.query("recency").orElse("0");
     if (!recency.matches("0(\\.\\d{1,9})?|1(\\.0)?")) {
-      throw Problem.invalid("query parameter recency must be a number from 0 to 1");
+      throw Problem.invalid("The query parameter recency must be a number from 0 to 1.");
     }
     Optional<String> query = call.query("query");
     List<Memories.Memory> found =
@@ -109,14 +110,14 @@ record MemoryRoutes(Memories memories, InstantSource clock) {
             : Optional.empty());
   }
 
-  /** The answer has no text in it, since answers to repeated requests are kept. */
+  /** The response omits the memory's text, because responses are stored for idempotent replay. */
   private Answer add(Call call) {
     MemoryScope scope = scope(call, "write");
     Fields fields = Fields.of(call.json());
     boolean many = fields.any("items").isPresent();
     List<Fields> items = many ? fields.each("items") : List.of(fields);
     if (items.isEmpty() || items.size() > AT_ONCE) {
-      throw Problem.invalid("items must have 1 to " + AT_ONCE + " memories");
+      throw Problem.invalid("The field items must have 1 to " + AT_ONCE + " memories.");
     }
     String key = call.seed().orElseGet(() -> UUID.randomUUID().toString());
     List<Memories.Adding> notes =
@@ -132,7 +133,11 @@ record MemoryRoutes(Memories memories, InstantSource clock) {
   private Memories.Adding adding(Call call, String key, Fields it) {
     String text = it.need("text");
     if (text.length() > Note.LONGEST) {
-      it.fault("text", "may have " + Note.LONGEST + " characters; longer texts are knowledge");
+      it.fault(
+          "text",
+          "must have at most "
+              + Note.LONGEST
+              + " characters; store longer texts in a knowledge base");
     }
     Instant at = it.time("at").orElseGet(clock::instant);
     if (at.toString().matches("[+-].*")) {
@@ -165,7 +170,7 @@ record MemoryRoutes(Memories memories, InstantSource clock) {
   private Answer forget(Call call, Optional<Long> id) {
     int count = memories.forget(scope(call, "write"), id);
     if (count == 0 && id.isPresent()) {
-      throw Problem.notFound("there is no such memory");
+      throw Problem.notFound("The memory does not exist.");
     }
     return Answer.ok(Map.of("forgotten", count));
   }

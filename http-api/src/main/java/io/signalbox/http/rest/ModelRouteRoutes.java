@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
- * Named chains of models. They say which models a key for them may spend money on, so
- * administrators write them.
+ * The routes for model routes, which are named fallback chains of models. Only administrators may
+ * write them, because they determine the models on which a key can spend money.
  */
 record ModelRouteRoutes(Rooms rooms) {
   private static final Pattern MODEL = Pattern.compile("(?!route/|a2a/)[a-z0-9-]+/\\S{1,200}");
@@ -72,7 +72,7 @@ record ModelRouteRoutes(Rooms rooms) {
                 new CatalogCommand.Put(call.tenant(), ModelRoute.KIND, name, Json.tree(route), to));
   }
 
-  /** Models with a weight and no order share the first place. */
+  /** Models that have a weight but no order share the first position. */
   private static ModelRoute.Leg leg(Fields fields, int place) {
     fields.matching("model", MODEL, "must be of the form provider/model");
     return new ModelRoute.Leg(
@@ -101,7 +101,7 @@ record ModelRouteRoutes(Rooms rooms) {
   private static Optional<Duration> time(Fields fields, String name, Duration most) {
     Optional<Duration> time = fields.duration(name);
     time.filter(it -> !it.isPositive() || it.compareTo(most) > 0)
-        .ifPresent(_ -> fields.fault(name, "must be longer than nothing and at most " + most));
+        .ifPresent(_ -> fields.fault(name, "must be a positive duration of at most " + most));
     return time;
   }
 }

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Moving a run to another version of its workflow, and forking it from any of its turns. */
+/**
+ * The routes that migrate a run to another version of its workflow, and fork a run from any point
+ * in its history.
+ */
 final class MoveRoutes {
   private final Rooms rooms;
   private final InstantSource clock;
@@ -102,7 +105,8 @@ final class MoveRoutes {
       fields.fault("atSeq", "is required");
     }
     fields.check();
-    // with an Idempotency-Key the id follows from it, so a crash in the middle cannot act twice
+    // With an Idempotency-Key the ID is derived from the key, so a retry after a crash cannot
+    // create a second fork.
     Optional<String> derived = call.seed().map(RunIds::derived);
     RunId fork = new RunId(call.tenant(), derived.orElseGet(() -> RunIds.fresh(clock.millis())));
     return rooms
@@ -134,7 +138,7 @@ final class MoveRoutes {
         .thenApply(run -> Answer.created("/v1/runs/" + run.id(), run));
   }
 
-  /** The same request was here before the answer to it was kept. */
+  /** Returns the existing fork if the same request created it but its response was not stored. */
   private CompletionStage<RunView> again(Throwable failure, boolean derived, RunId fork) {
     Problem problem = Problems.of(failure);
     return derived && problem.status() == 409

@@ -14,7 +14,10 @@ import io.signalbox.protocol.catalog.Resource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What agents and tools have in common: they are kept by name, and found, listed and deleted. */
+/**
+ * Finds, lists and deletes catalog resources of one kind that are stored by name, such as agents
+ * and tools.
+ */
 final class Named {
   private final Rooms rooms;
   private final String kind;
@@ -24,7 +27,10 @@ final class Named {
     this.kind = kind;
   }
 
-  /** Fields that an answer has and a definition does not need: they may be sent back. */
+  /**
+   * Ignores the fields that only responses have, so that a response can be sent back as a
+   * definition, and checks the name against the path.
+   */
   static void header(Fields fields, String name) {
     fields.ignore("version", "digest", "createdAt");
     if (!fields.text("name").orElse(name).equals(name)) {
@@ -54,7 +60,7 @@ final class Named {
         .thenApply(Named::page);
   }
 
-  /** Every version of one of them. */
+  /** Lists all versions of one resource. */
   CompletionStage<Answer> versions(Call call) {
     String name = Names.seek(kind, call.path("name"));
     int limit = Pages.limit(call);
@@ -94,7 +100,7 @@ final class Named {
         : Answer.ok(body);
   }
 
-  /** The definition, and which version of it this is. */
+  /** Returns the definition together with its version, digest and creation time. */
   static ObjectNode whole(Resource it) {
     ObjectNode whole = Json.object().put("name", it.name());
     if (it.body() instanceof ObjectNode definition) {

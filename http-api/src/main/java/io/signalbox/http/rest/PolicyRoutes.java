@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Policies: rules over tool calls, and what they would decide. */
+/**
+ * The routes for policies, which are rules for tool calls, and for simulating and replaying their
+ * decisions.
+ */
 final class PolicyRoutes {
   private static final Duration WEEK = Duration.ofDays(7);
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads a policy as it is sent; whether its conditions can be compiled is found later. */
+/** Parses a policy from a request. Its conditions are compiled later. */
 final class PolicyText {
   private static final List<String> MODES = List.of("enforce", "shadow");
   private static final List<String> EFFECTS = List.of("deny", "allow", "ask");
@@ -29,7 +29,7 @@ final class PolicyText {
     for (Fields one : fields.each("rules")) {
       Rule rule = rule(one, rules.size());
       if (!ids.add(rule.id())) {
-        one.fault("id", "is the id of another rule");
+        one.fault("id", "is already the id of another rule");
       }
       rules.add(rule);
     }
@@ -50,10 +50,10 @@ final class PolicyText {
     Optional<String> when = fields.text("when");
     List<String> approvers = fields.texts("approvers");
     if (approvers.stream().anyMatch(it -> !APPROVER.matcher(it).matches())) {
-      fields.fault("approvers", "each must be role:NAME or user:ID");
+      fields.fault("approvers", "must contain only role:NAME or user:ID");
     }
     if (effect == Effect.ASK && approvers.isEmpty()) {
-      fields.fault("approvers", "must name who is asked");
+      fields.fault("approvers", "must name at least one approver");
     }
     return new Rule(id, effect, tools, when, approvers, fields.text("reason"));
   }

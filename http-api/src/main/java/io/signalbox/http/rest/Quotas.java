@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** Asks each tenant's keeper of quotas. */
+/** Sends requests to a tenant's quota entity. */
 record Quotas(ActorSystem<?> system, Duration patience) {
   <T extends QuotaReply> CompletionStage<T> ask(
       String tenant, Class<T> wanted, Function<ActorRef<QuotaReply>, QuotaCommand> question) {
@@ -24,7 +24,7 @@ record Quotas(ActorSystem<?> system, Duration patience) {
                 return wanted.cast(reply);
               }
               throw Problem.notReady(
-                      "the keeper of quotas has too much to do", Duration.ofSeconds(2))
+                      "The quota service is overloaded. Retry in a moment.", Duration.ofSeconds(2))
                   .withCode(ErrorCode.OVERLOADED);
             });
   }

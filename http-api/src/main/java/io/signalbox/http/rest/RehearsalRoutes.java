@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Workflows, tried by those who write them, with stand-ins for all that is outside. */
+/** The route for a dry run of a workflow, in which stubs replace all external calls. */
 final class RehearsalRoutes {
-  /** The longest that one may take, and some in line before it. */
+  /** Covers the longest allowed dry run and a few that are queued before it. */
   private static final Duration TRYING = Duration.ofSeconds(30);
 
   private static final Pattern DECISION = Pattern.compile("approve|reject|nobody");
@@ -51,7 +51,7 @@ final class RehearsalRoutes {
     Map<String, StandIn> standIns = new HashMap<>();
     for (Fields one : fields.each("standIns")) {
       if (standIns.put(one.need("task"), standIn(one)) != null) {
-        one.fault("task", "has a stand-in already");
+        one.fault("task", "already has an entry in standIns");
       }
     }
     fields.check();
@@ -76,7 +76,7 @@ final class RehearsalRoutes {
         events(one));
   }
 
-  /** CloudEvents of which only the type has to be said. */
+  /** Parses CloudEvents in which only the type is required. */
   private List<CloudEvent> events(Fields one) {
     JsonNode given = one.any("events").orElseGet(Json.MAPPER::createArrayNode);
     if (!given.isArray()

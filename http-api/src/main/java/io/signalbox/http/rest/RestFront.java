@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The front door of the REST API, which puts its routes together. */
+/** Assembles the routes of the REST API. */
 public record RestFront(
     ActorSystem<?> system,
     InstantSource clock,
@@ -37,7 +37,7 @@ public record RestFront(
     hooks = Map.copyOf(hooks);
   }
 
-  /** Everything below {@code /v1}. */
+  /** Returns all REST endpoints below {@code /v1}. */
   public List<Endpoint> endpoints(
       Rooms rooms, Starter starter, Decisions decisions, Lasting lasting) {
     OneTask oneTask = new OneTask(rooms, starter, waits.call());

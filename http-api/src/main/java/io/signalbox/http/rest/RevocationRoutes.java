@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Ends tokens of issuers before they expire: one, or all that somebody has. */
+/**
+ * The routes that revoke OIDC tokens before they expire, either one token or all tokens of a
+ * principal.
+ */
 final class RevocationRoutes {
   private final Rooms rooms;
 
@@ -34,7 +37,8 @@ final class RevocationRoutes {
         fields.matching("principal", KeyRoutes.PRINCIPAL, KeyRoutes.PRINCIPAL_RULE);
     String reason = fields.text("reason").orElse("");
     if (token.isPresent() == principal.isPresent()) {
-      fields.fault("principal", "give either a principal, for all its tokens, or one token");
+      fields.fault(
+          "principal", "exactly one of principal (to revoke all its tokens) and token is required");
     }
     fields.check();
     String by = call.by().id();

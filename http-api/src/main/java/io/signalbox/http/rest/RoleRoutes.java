@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Roles: which permissions they give, in which namespaces, and whom they name as members. */
+/** The routes for roles, which grant permissions in namespaces and list their members. */
 final class RoleRoutes {
   private final Rooms rooms;
   private final Named roles;
@@ -61,7 +61,7 @@ final class RoleRoutes {
         .thenCombine(member(call), (it, member) -> Answer.ok(Implied.shown(it, member)));
   }
 
-  /** What the tenant says that everybody may do. */
+  /** Finds the tenant's member role, which defines what every caller may do. */
   private CompletionStage<Optional<Resource>> member(Call call) {
     return roles
         .find(call, Role.MEMBER)
@@ -88,10 +88,14 @@ final class RoleRoutes {
     Named.header(fields, name);
     fields.ignore("implied", "notice");
     if (name.equals(Role.ADMIN)) {
-      fields.fault("name", "the role admin may do everything and cannot be changed");
+      fields.fault(
+          "name", "must not be admin, because that role has all permissions and cannot be changed");
     }
     if (name.equals(Role.OPERATOR)) {
-      fields.fault("name", "who runs the gateway is said by keys and by the configuration alone");
+      fields.fault(
+          "name",
+          "must not be operator, because only API keys and the configuration determine the"
+              + " gateway's operators");
     }
     String description = fields.text("description").orElse("");
     Set<Grant> grants = new HashSet<>();
@@ -111,7 +115,7 @@ final class RoleRoutes {
     return new Role(name, description, grants, members);
   }
 
-  /** The other way to write it: a namespace and the permissions within it. */
+  /** Parses the alternative syntax, in which each binding has a namespace and its permissions. */
   private static void bound(Fields fields, Set<Grant> grants) {
     for (JsonNode binding : fields.any("bindings").orElseGet(Json::object)) {
       String namespace = binding.path("namespace").asText("*");

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Runs: start, look at, find. */
+/** The routes for starting, reading and listing runs. */
 final class RunRoutes {
   private static final List<String> STATUSES =
       Arrays.stream(RunStatus.values()).map(RunStatus::text).toList();
@@ -75,7 +75,9 @@ final class RunRoutes {
     labels.forEach(
         (key, value) -> {
           if (key.isBlank() || key.length() > LONGEST_LABEL || value.length() > LONGEST_LABEL) {
-            fields.fault("labels", "keys and values have at most 256 characters, keys at least 1");
+            fields.fault(
+                "labels",
+                "must have keys of 1 to 256 characters and values of at most 256 characters");
           }
         });
     fields.check();
@@ -97,7 +99,7 @@ final class RunRoutes {
     Optional<String> label =
         call.query("label").map(it -> it.contains("=") ? it : it.replaceFirst(":", "="));
     if (label.isPresent() && label.get().indexOf('=') < 1) {
-      throw Problem.invalid("query parameter label must be of the form key=value");
+      throw Problem.invalid("The query parameter label must be of the form key=value.");
     }
     return rooms
         .views()
@@ -127,7 +129,7 @@ final class RunRoutes {
                     page.nextCursor()));
   }
 
-  /** A line of the list has the fields of a run, as far as the list knows them. */
+  /** A list item has those fields of a run that the list view stores. */
   private static JsonNode line(ViewQuery.RunRow row) {
     ObjectNode line = Json.object().put("id", row.id());
     line.putObject("workflow")

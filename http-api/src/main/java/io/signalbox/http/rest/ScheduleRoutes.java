@@ -11,7 +11,7 @@ import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Workflows that are started by time, and when they are due. */
+/** The route that lists scheduled workflows and when they are next due. */
 final class ScheduleRoutes {
   private final Rooms rooms;
 

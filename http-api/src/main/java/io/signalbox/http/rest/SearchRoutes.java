@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Searches for runs that each caller keeps for themselves. */
+/** The routes for each caller's private saved searches for runs. */
 final class SearchRoutes {
   private static final List<String> PARAMETERS =
       List.of(

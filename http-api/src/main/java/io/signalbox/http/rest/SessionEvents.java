@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What has happened in a session since a place. The place names the row and the fact of the
- * journal, and how much of the model's present answer was told: words are not journalled one by
- * one, and yet none is told twice.
+ * Produces the events of an agent session after a cursor. The cursor holds the journal row, the
+ * event within it, and how much of the model's current answer has been sent. Streamed text is not
+ * journaled piece by piece, but no text is sent twice.
  */
 final class SessionEvents {
   private static final Pattern PLACE = Pattern.compile("\\d{1,15}(-\\d{1,9}){4}");
@@ -30,7 +30,7 @@ final class SessionEvents {
       return;
     }
     if (!PLACE.matcher(place).matches()) {
-      throw Problem.invalid("the place must be the id of an event of this session")
+      throw Problem.invalid("The cursor must be the ID of an event of this session.")
           .withCode(ErrorCode.INVALID_CURSOR);
     }
     String[] parts = place.split("-", -1);
@@ -75,7 +75,8 @@ final class SessionEvents {
   }
 
   /**
-   * All of the present answer so far. Where that is not what was told, the model has begun anew.
+   * Applies the current answer so far. If it does not continue the text already sent, the model has
+   * started over.
    */
   void hear(String thought, String said) {
     if (thoughts > thought.length() || words > said.length() || print != print(thought, said)) {

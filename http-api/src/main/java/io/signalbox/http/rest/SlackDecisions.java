@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decisions made by a button in Slack. The delivery's signature has been checked; who pressed the
- * button counts only as the person that the channel maps them to.
+ * Handles approval decisions made with a Slack button, after the delivery's signature has been
+ * verified. The Slack user acts only as the principal to which the channel maps them.
  */
 final class SlackDecisions {
   private static final String PREFIX = "signalbox.";
@@ -31,7 +31,7 @@ final class SlackDecisions {
     this.decisions = decisions;
   }
 
-  /** The answer to a button of ours; empty for any other delivery. */
+  /** Handles a Signalbox button, and returns empty for any other delivery. */
   Optional<CompletionStage<Answer>> take(String tenant, JsonNode payload) {
     JsonNode action = payload.path("actions").path(0);
     String id = action.path("action_id").asText("");
@@ -77,20 +77,26 @@ final class SlackDecisions {
     String team = payload.path("team").path("id").asText("");
     String wanted = channel.config().path("team").asText("");
     if (channel.kind() != Kind.SLACK || (!wanted.isEmpty() && !wanted.equals(team))) {
-      throw refused("the button is of another workspace");
+      throw refused("The button belongs to another workspace.");
     }
     return channel
         .person(user)
         .map(it -> new Principal(tenant, it.principal(), Set.copyOf(it.roles()), false))
         .orElseThrow(
-            () -> refused("the Slack user " + user + " is mapped to nobody in " + channel.name()));
+            () ->
+                refused(
+                    "The Slack user "
+                        + user
+                        + " is not mapped to a principal in channel "
+                        + channel.name()
+                        + "."));
   }
 
   private static Problem refused(String why) {
     return Problem.of(403, "not-allowed", "Not permitted", why);
   }
 
-  /** What stands in the message's field for a reason. */
+  /** Returns the content of the message's reason field. */
   private static Optional<String> reason(JsonNode payload) {
     return Optional.of(payload.at("/state/values/signalbox.reason/reason/value").asText("").strip())
         .filter(it -> !it.isEmpty());
@@ -100,7 +106,7 @@ final class SlackDecisions {
     try {
       return Json.MAPPER.treeToValue(found.resource().body(), Channel.class);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a channel that was kept cannot be read", e);
+      throw new IllegalStateException("A stored channel cannot be read.", e);
     }
   }
 
@@ -108,7 +114,7 @@ final class SlackDecisions {
     try {
       return Json.MAPPER.readTree(value);
     } catch (JsonProcessingException _) {
-      throw Problem.malformed("the button's value is not of this gateway");
+      throw Problem.malformed("The button's value was not created by this gateway.");
     }
   }
 }

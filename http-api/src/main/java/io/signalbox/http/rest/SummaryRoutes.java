@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What somebody finds when they come in: of everything, what is theirs to see. */
+/** The route for the dashboard summary, limited to what the caller may see. */
 final class SummaryRoutes {
   private static final int MOST_BUDGETS = 500;
 
@@ -87,7 +87,7 @@ final class SummaryRoutes {
     return list;
   }
 
-  /** The closest budget over each agent, with what is drawn of it. */
+  /** Returns the most specific budget of each agent, with its usage. */
   private CompletionStage<Map<String, ObjectNode>> budgets(
       Call call, List<Spent> spent, Instant now) {
     if (spent.isEmpty() || !call.by().rights().everywhere("admin:budget:read")) {
@@ -154,7 +154,7 @@ final class SummaryRoutes {
         .orElse(true);
   }
 
-  /** The agent's own rather than that of each agent, and that rather than the tenant's. */
+  /** Prefers the agent's own budget, then a per-agent budget, then the tenant's. */
   private static Optional<Budget> over(String agent, List<Budget> budgets) {
     return budgets.stream()
         .filter(it -> it.covers(Map.of(Budget.AGENT, agent)) && !BudgetText.limits(it).isEmpty())

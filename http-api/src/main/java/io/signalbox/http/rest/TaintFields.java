@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The part of a tool that says whom its results and its arguments may be trusted with. */
+/**
+ * Parses a tool's taint settings, which state how far its results are trusted and how sensitive its
+ * arguments are.
+ */
 final class TaintFields {
   private static final List<String> RESULTS = List.of("untrusted", "trusted");
   private static final List<String> ACTIONS = List.of("ask", "block", "allow", "ignore");

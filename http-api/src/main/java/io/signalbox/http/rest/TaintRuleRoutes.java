@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** What a tenant does about calls that content steers. */
+/**
+ * The routes for taint rules, which define how a tenant handles calls that untrusted content has
+ * influenced.
+ */
 final class TaintRuleRoutes {
   private static final String KIND = "taint-rule";
   private static final Pattern STEERED = Pattern.compile("ask|block|allow|ignore");
@@ -56,7 +59,7 @@ final class TaintRuleRoutes {
         fields.matching("onSteered", STEERED, "must be ask, block, allow or ignore");
     Optional<String> two = fields.matching("ruleOfTwo", TWO, "must be ask, block or allow");
     if (fields.any("onSteered").isEmpty() && fields.any("ruleOfTwo").isEmpty()) {
-      fields.fault("onSteered", "say at least one of onSteered and ruleOfTwo");
+      fields.fault("onSteered", "at least one of onSteered and ruleOfTwo is required");
     }
     TaintRule rule =
         new TaintRule(
@@ -69,7 +72,7 @@ final class TaintRuleRoutes {
             two,
             fields.texts("approvers"));
     if (rule.approvers().stream().anyMatch(it -> !APPROVER.matcher(it).matches())) {
-      fields.fault("approvers", "each must be role:NAME or user:ID");
+      fields.fault("approvers", "must contain only role:NAME or user:ID");
     }
     fields.check();
     return rule;

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tools: declare, look at, call. */
+/** The routes for declaring, reading and calling tools. */
 final class ToolRoutes {
   private static final List<String> KINDS = List.of("http", "sql", "a2a");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
@@ -57,7 +57,7 @@ final class ToolRoutes {
         Endpoint.post("/v1/tools/{name}/call", this::call).needs("tool:{name}:call"));
   }
 
-  /** With how it fares on the node that answers. */
+  /** Returns the tool together with its health on the responding node. */
   private CompletionStage<Answer> get(Call call) {
     String name = Names.seek("tool", call.path("name"));
     return tools
@@ -94,7 +94,7 @@ final class ToolRoutes {
     OnUnknownOutcome unknown = onUnknownOutcome(fields, risk);
     Duration timeout = fields.duration("timeout").orElse(USUAL);
     if (!timeout.isPositive() || timeout.compareTo(MOST) > 0) {
-      fields.fault("timeout", "must be longer than nothing and at most " + MOST);
+      fields.fault("timeout", "must be a positive duration of at most " + MOST);
     }
     List<String> approvers = fields.texts("approvers");
     Optional<ApprovalPolicy> approval = ApprovalPolicies.read(fields, approvers);
@@ -149,7 +149,7 @@ final class ToolRoutes {
     return schema;
   }
 
-  /** A read may be sent again; of anything else a person says whether it happened. */
+  /** By default a read is sent again, and a person resolves the outcome of any other call. */
   private static OnUnknownOutcome onUnknownOutcome(Fields fields, Risk risk) {
     Optional<String> given = fields.text("onUnknownOutcome");
     fields.choice("onUnknownOutcome", POLICIES);
@@ -161,12 +161,16 @@ final class ToolRoutes {
 
   private static void canLook(Fields fields, Fields config, String kind) {
     if (!kind.equals("http")) {
-      fields.fault("onUnknownOutcome", "cannot be probe: tools of kind " + kind + " cannot look");
+      fields.fault(
+          "onUnknownOutcome",
+          "cannot be probe, because tools of kind " + kind + " do not support probing");
     } else if (config
         .object("probe")
         .filter(it -> it.path("url").asText().contains("{idempotencyKey}"))
         .isEmpty()) {
-      config.fault("probe", "needs a url with {idempotencyKey} in it, to look for the call with");
+      config.fault(
+          "probe",
+          "must have a url that contains {idempotencyKey}, so that the call can be looked up");
     }
   }
 
@@ -186,7 +190,10 @@ final class ToolRoutes {
         .thenCompose(acting -> oneTask.run(acting, "call-tool", input, ToolRoutes::result));
   }
 
-  /** The same call by somebody who may do no more than both may do. */
+  /**
+   * Returns the same request with only the permissions that both the caller and the represented
+   * principal have.
+   */
   private CompletionStage<Call> acting(Call call, String tool, Optional<String> behalf) {
     if (behalf.isEmpty()) {
       return CompletableFuture.completedStage(call);

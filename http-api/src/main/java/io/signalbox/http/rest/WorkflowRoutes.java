@@ -29,14 +29,14 @@ import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 
-/** Workflow definitions: deploy, look at, delete. */
+/** The routes for deploying, validating, reading and deleting workflow definitions. */
 final class WorkflowRoutes {
   private static final Set<String> YAML_TYPES =
       Set.of("application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml");
   private static final ContentType.WithFixedCharset YAML =
       ContentTypes.create(MediaTypes.applicationWithFixedCharset("yaml", HttpCharsets.UTF_8));
 
-  // the first definition of a node waits until all that checks it is loaded
+  // The first definition on a node waits for the validators to load.
   private static final Duration READING = Duration.ofSeconds(30);
 
   private final Rooms rooms;
@@ -77,21 +77,21 @@ final class WorkflowRoutes {
         .thenApply(Answer::ok);
   }
 
-  /** The definition as it was sent. */
+  /** Returns the definition exactly as it was sent. */
   private static String text(Call call) {
     String type = call.mediaType();
     boolean yaml = YAML_TYPES.contains(type) || type.endsWith("+yaml");
     if (!yaml && !type.isEmpty() && !Bodies.isJson(type)) {
       throw Problem.unsupported(
-          "send the definition as application/yaml or application/json, not " + type);
+          "Send the definition as application/yaml or application/json, not " + type + ".");
     }
     if (call.body().isEmpty()) {
-      throw Problem.malformed("a workflow definition is needed");
+      throw Problem.malformed("The body must contain a workflow definition.");
     }
     return yaml || type.isEmpty() ? Bodies.text(call.body().toArrayUnsafe()) : json(call);
   }
 
-  /** The text as sent, once it is known to be JSON. */
+  /** Returns the body as it was sent, after checking that it is JSON. */
   private static String json(Call call) {
     call.json();
     return Bodies.text(call.body().toArrayUnsafe());
@@ -118,7 +118,7 @@ final class WorkflowRoutes {
         .thenApply(
             page -> {
               if (page.items().isEmpty() && Pages.cursor(call).isEmpty()) {
-                throw Problem.notFound("there is no workflow of that name")
+                throw Problem.notFound("There is no workflow with this name.")
                     .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
               }
               return listed(call, page);

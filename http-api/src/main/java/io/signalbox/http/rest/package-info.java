@@ -1,4 +1,7 @@
-/** The routes of the REST API and the bodies that they read; {@link RestFront} is its door. */
+/**
+ * Assembles the REST API from the routes of its feature packages. The entry point is {@link
+ * RestFront}.
+ */
 @NullMarked
 package io.signalbox.http.rest;
 

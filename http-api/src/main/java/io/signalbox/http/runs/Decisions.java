@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Brings people's decisions to the run that asks, which judges them; by whatever way they came.
- * What is refused is told to the audit trail.
+ * Submits approval decisions from any channel to the requesting run, which validates them. Refused
+ * decisions are recorded in the audit trail.
  */
 public final class Decisions {
   private final Rooms rooms;
@@ -26,11 +26,11 @@ public final class Decisions {
   }
 
   /**
-   * What somebody decided.
+   * A person's decision.
    *
-   * @param arguments those that the call is to have instead
-   * @param argumentsHash of the arguments they have seen
-   * @param via the channel it came through, where it was not the API
+   * @param arguments replacement arguments for the call
+   * @param argumentsHash the hash of the arguments that the person saw
+   * @param via the channel through which the decision arrived, if it was not the API
    */
   public record Decision(
       String word,
@@ -64,13 +64,13 @@ public final class Decisions {
             });
   }
 
-  /** A link that opened nothing was tried; nobody knows by whom. */
+  /** Records an attempt by an unknown person to decide through an invalid link. */
   public void tried(String tenant, String rule, String what) {
     trail.tell(
         AuditNote.refused(tenant, "unknown", "approval.decide", "link", rule).with("why", what));
   }
 
-  /** A delivery from Slack was genuine, but who pressed the button is nobody here. */
+  /** Records a verified Slack delivery whose user is not mapped to a principal. */
   public void unmapped(String tenant, String who, String approval, String why) {
     trail.tell(
         AuditNote.refused(
@@ -81,7 +81,7 @@ public final class Decisions {
   private void refused(RunId run, String approval, Decision it, Throwable failure) {
     Problem problem = Problems.of(failure);
     if (problem.status() >= 500) {
-      return; // nothing was decided, and it may be tried again
+      return; // Nothing was decided, and the request can be retried.
     }
     JsonNode told = problem.answer("").body().orElseThrow();
     AuditNote note =

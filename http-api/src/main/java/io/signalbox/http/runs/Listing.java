@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** All of a kind that a tenant has deployed, up to 5 000. */
+/** Lists a tenant's deployed resources of one kind, up to 5,000. */
 public record Listing(Rooms rooms, String tenant) {
   private static final int PAGE = 500;
   private static final int PAGES = 10;
 
-  /** Of workflows the newest versions. */
+  /** Lists the resources of a kind. For workflows it returns the newest versions. */
   public CompletionStage<List<Resource>> all(String kind) {
     return more(kind, Optional.empty(), new ArrayList<>(), 1);
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Leaves out of a page what lies in namespaces where its reader may not look. A page may so have
- * fewer lines than were asked for, and still a next one.
+ * Removes from a page the items in namespaces that the caller may not read. A page can therefore
+ * have fewer items than requested and still have a next page.
  */
 public final class Narrowed {
   private Narrowed() {}
@@ -21,7 +21,7 @@ public final class Narrowed {
         : items.stream().filter(it -> Reach.sees(call, namespace.apply(it))).toList();
   }
 
-  /** By the namespace of the run that each belongs to; what belongs to none is left out too. */
+  /** Filters by the namespace of each item's run. Items without a known run are removed too. */
   public static <T> CompletionStage<List<T>> byRun(
       Rooms rooms, Call call, List<T> items, Function<T, String> run) {
     if (Reach.everywhere(call) || items.isEmpty()) {

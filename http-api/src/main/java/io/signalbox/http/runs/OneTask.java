@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Tool calls and messages to agents: hidden runs of a one-task workflow of the gateway's own,
- * waited for, and answered as if there were no run.
+ * Executes tool calls and agent messages as hidden runs of built-in single-task workflows. It waits
+ * for the run and returns its result as a direct response.
  */
 public final class OneTask {
   private static final Duration LIMITED = Duration.ofSeconds(10);
@@ -34,7 +34,7 @@ public final class OneTask {
     this.patience = patience;
   }
 
-  /** {@code done} makes the answer of a run that completed. */
+  /** Starts the run and waits for it. {@code done} builds the response for a completed run. */
   public CompletionStage<Answer> run(
       Call call, String workflow, JsonNode input, Function<RunView, Answer> done) {
     return starter
@@ -66,14 +66,15 @@ public final class OneTask {
             .map(error -> problem(error).withCode(error.errorCode()))
             .orElseGet(
                 () ->
-                    Problem.conflict("the call was cancelled before it was done")
+                    Problem.conflict("The call was cancelled before it completed.")
                         .withCode(ErrorCode.RUN_CANCELLED));
     return problem.with("run", TextNode.valueOf(run.id()));
   }
 
   /**
-   * What the gateway itself refused keeps its status and names the rule; what went wrong outside is
-   * a bad gateway. The judge titles its own refusals.
+   * Maps a workflow error to a problem. The gateway's own refusals keep their status and name the
+   * rule, and an external failure becomes a 502. The policy engine's refusals are recognized by
+   * their title.
    */
   private static Problem problem(WorkflowError error) {
     String kind = error.type().substring(error.type().lastIndexOf('/') + 1);

@@ -17,13 +17,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps those whose rights hold in some namespaces only within these: what lies elsewhere is not
- * there for them. Who may in every namespace is not held up.
+ * Confines callers with namespace-scoped rights to those namespaces. Resources in other namespaces
+ * are reported as not found. Callers with rights in every namespace pass without a lookup.
  */
 public final class Reach {
   private static final Pattern APPROVAL = Pattern.compile("(.{1,128})-\\d{1,18}");
 
-  /** Lists that leave out what is elsewhere, and requests whose handlers look at the namespace. */
+  /**
+   * The routes that filter their lists by namespace, or whose handlers check the namespace
+   * themselves.
+   */
   private static final Set<String> NARROWED =
       Set.of(
           "GET /v1/runs",
@@ -35,7 +38,10 @@ public final class Reach {
           "GET /v1/schedules",
           "GET /v1/dead-letters");
 
-  /** What all namespaces of a tenant use together; who may anywhere may here. */
+  /**
+   * The routes for resources that all namespaces of a tenant share. The permission in any namespace
+   * suffices.
+   */
   private static final Set<String> SHARED =
       Set.of(
           "POST /v1/workflows/check",
@@ -66,7 +72,10 @@ public final class Reach {
     this.runs = runs;
   }
 
-  /** Completes where what the path names is within the caller's reach, else fails with 404. */
+  /**
+   * Completes if the resource named in the path is in one of the caller's namespaces, and otherwise
+   * fails with 404.
+   */
   public CompletionStage<Void> within(Call call) {
     if (call.principal().isEmpty() || call.endpoint().access() == Access.EVERYBODY) {
       return completedStage(null);
@@ -86,20 +95,21 @@ public final class Reach {
     }
     if (pattern.startsWith("/v1/workflows/{namespace}")) {
       if (!rights.within(call.path("namespace"), permission)) {
-        throw Problem.notFound("there is no such workflow").withCode(ErrorCode.WORKFLOW_NOT_FOUND);
+        throw Problem.notFound("The workflow does not exist.")
+            .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
       }
       return completedStage(null);
     }
     if (pattern.startsWith("/v1/memory")
         || (pattern.startsWith("/v1/crews") && rights.within(OwnTools.CREWS, permission))) {
-      return completedStage(null); // a scope says by itself where it lies
+      return completedStage(null); // A memory scope determines its own namespace.
     }
     String route = call.endpoint().method() + " " + pattern;
-    // these doors show everybody just what they may use
+    // These endpoints show each caller only the resources that it may use.
     if (permission.startsWith("mcp:") || NARROWED.contains(route) || SHARED.contains(route)) {
       return completedStage(null);
     }
-    // what belongs to no namespace belongs to all of them
+    // A resource without a namespace requires the permission in every namespace.
     throw Problem.notPermitted(permission + " in every namespace");
   }
 
@@ -108,24 +118,26 @@ public final class Reach {
         .thenAccept(
             run -> {
               if (!rights.within(run.workflow().namespace(), permission)) {
-                throw Problem.notFound("there is no run " + id).withCode(ErrorCode.RUN_NOT_FOUND);
+                throw Problem.notFound("There is no run " + id + ".")
+                    .withCode(ErrorCode.RUN_NOT_FOUND);
               }
             });
   }
 
-  /** Whether the caller may do this in every namespace. */
+  /** Returns whether the caller has the endpoint's permission in every namespace. */
   static boolean everywhere(Call call) {
     return call.by().rights().everywhere(call.endpoint().permission(call.path()));
   }
 
-  /** Whether the caller sees what lies in this namespace. */
+  /** Returns whether the caller has the endpoint's permission in this namespace. */
   public static boolean sees(Call call, String namespace) {
     return call.by().rights().within(namespace, call.endpoint().permission(call.path()));
   }
 
   /**
-   * The conversation that a caller means. Whose rights over an agent hold in some namespaces only
-   * has conversations of its own: in those of others it would hear what lies elsewhere.
+   * Returns the name of the session that the caller addresses. A caller with namespace-scoped
+   * rights to an agent gets private sessions, because shared ones could reveal data from other
+   * namespaces.
    */
   public static String session(Call call, String agent, String name) {
     Rights rights = call.by().rights();
@@ -134,11 +146,11 @@ public final class Reach {
     return everybodys ? name : SessionId.privately(name, call.by().id());
   }
 
-  /** Fails with 404 where a workflow cannot be started by this caller. */
+  /** Fails with 404 if the caller may not start workflows in this namespace. */
   public static void starts(Call call, String namespace, Optional<String> what) {
     if (!call.by().rights().within(namespace, "run:start")) {
       throw Problem.notFound(
-              "there is no workflow " + namespace + what.map(it -> "/" + it).orElse(""))
+              "There is no workflow " + namespace + what.map(it -> "/" + it).orElse("") + ".")
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
   }

@@ -8,7 +8,7 @@ import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.notify.LinkCommand;
 import io.signalbox.protocol.view.ViewQuery;
 
-/** The doors of the other rooms, with this room's patience. */
+/** The clients for the other modules, configured with the HTTP module's request timeout. */
 public record Rooms(
     Door<CatalogCommand, CatalogReply> catalog,
     Door<EventCommand, EventCommand.Reply> events,

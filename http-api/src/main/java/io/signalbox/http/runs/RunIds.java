@@ -7,29 +7,29 @@ import io.signalbox.protocol.RunId;
 import java.security.SecureRandom;
 import java.util.UUID;
 
-/** Where the ids of runs come from. */
+/** Reads run IDs from requests and generates new ones. */
 public final class RunIds {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private RunIds() {}
 
-  /** The id in the path of a request that only reads. */
+  /** Returns the ID in the path of a read request. A malformed ID is reported as not found. */
   public static RunId seek(Call call) {
     return new RunId(call.tenant(), Names.seek("run", call.path("id")));
   }
 
-  /** The id in the path of a request that changes something. */
+  /** Returns the ID in the path of a write request. A malformed ID is reported as invalid. */
   public static RunId take(Call call) {
     return new RunId(call.tenant(), Names.take("run", call.path("id")));
   }
 
-  /** A new id: a version 7 UUID, which sorts by time. */
+  /** Generates a version 7 UUID, which sorts by time. */
   public static String fresh(long millis) {
     long high = (millis << 16) | 0x7000L | (RANDOM.nextLong() & 0xfffL);
     return uuid(high, RANDOM.nextLong());
   }
 
-  /** Always the same id for the same seed: a version 8 UUID made of the seed's hash. */
+  /** Derives a version 8 UUID from the seed's hash, so the same seed always gives the same ID. */
   public static String derived(String seed) {
     String hex = Hashes.sha256(seed);
     long high = Long.parseUnsignedLong(hex.substring(0, 16), 16);

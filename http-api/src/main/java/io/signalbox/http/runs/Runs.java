@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.pattern.Patterns;
 
-/** Asks the entities of runs, wherever in the cluster they live. */
+/** Sends commands to run entities anywhere in the cluster. */
 public final class Runs {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -44,9 +44,9 @@ public final class Runs {
   }
 
   /**
-   * A run with an id that is made up now, so that nothing is stored of it yet.
+   * Generates the ID of a new run and registers it as having no stored events yet.
    *
-   * @param near whether it should live on this node; all others are spread over the cluster
+   * @param near whether the run should live on this node; other runs are spread over the cluster
    */
   public RunId fresh(Supplier<RunId> draw, boolean near) {
     LocalShards shards = LocalShards.of(Adapter.toClassic(system));
@@ -56,18 +56,21 @@ public final class Runs {
     return run;
   }
 
-  /** A command that is answered with the run. */
+  /** Sends a command whose reply is the run. */
   public CompletionStage<RunView> ask(RunId run, Function<ActorRef<RunReply>, RunCommand> command) {
     return door(run).ask(RunReply.Is.class, command).thenApply(RunReply.Is::run);
   }
 
-  /** A command that is answered with nothing but that it is done. */
+  /** Sends a command whose reply is only an acknowledgement. */
   public CompletionStage<RunReply.Done> done(
       RunId run, Function<ActorRef<RunReply>, RunCommand> command) {
     return door(run).ask(RunReply.Done.class, command);
   }
 
-  /** The same with something that may be too large to travel: that is kept first. */
+  /**
+   * Sends a command whose reply is the run, after storing a payload that may be too large for a
+   * cluster message.
+   */
   public <T> CompletionStage<RunView> ask(
       RunId run, T large, BiFunction<T, ActorRef<RunReply>, RunCommand> command) {
     return blobs
@@ -76,8 +79,8 @@ public final class Runs {
   }
 
   /**
-   * A command that is answered with one call of the run, with all its values; empty where time was
-   * up first. Waits.
+   * Sends a command whose reply is one call of the run, and loads the call's large values. Returns
+   * empty on a timeout. This method blocks.
    */
   public Optional<RunReply.IsCall> call(
       RunId run, Duration limit, Function<ActorRef<RunReply>, RunCommand> command) {
@@ -94,7 +97,7 @@ public final class Runs {
                         : CompletableFuture.failedStage(failure)));
   }
 
-  /** Cancels the run in somebody's name. */
+  /** Cancels the run on behalf of the given principal. */
   public CompletionStage<RunView> cancel(RunId run, String by, String why) {
     return ask(
         run,
@@ -103,12 +106,12 @@ public final class Runs {
                 RunCommand.Verb.CANCEL, by, Optional.of(why), Optional.empty(), to));
   }
 
-  /** The run with all its values, however large. */
+  /** Returns the run with all its large values loaded. */
   public CompletionStage<RunView> whole(RunId run, RunView view) {
     return blobs.checkOut(run.tenant(), view);
   }
 
-  /** A command that is answered with one of the run's approvals. */
+  /** Sends a command whose reply is one of the run's approvals. */
   public CompletionStage<ApprovalView> approval(
       RunId run, Function<ActorRef<RunReply>, RunCommand> command) {
     return door(run)
@@ -116,7 +119,10 @@ public final class Runs {
         .thenApply(RunReply.IsApproval::approval);
   }
 
-  /** The same with something that may be too large to travel: that is kept first. */
+  /**
+   * Sends a command whose reply is an approval, after storing a payload that may be too large for a
+   * cluster message.
+   */
   public <T> CompletionStage<ApprovalView> approval(
       RunId run, T large, BiFunction<T, ActorRef<RunReply>, RunCommand> command) {
     return blobs
@@ -128,12 +134,15 @@ public final class Runs {
     return ask(run, RunCommand.Get::new);
   }
 
-  /** The run once it has ended or waits on something outside, or as it is when time is up. */
+  /**
+   * Returns the run once it has ended or is waiting for something external, or its current state
+   * when the time is up.
+   */
   public CompletionStage<RunView> settled(RunId run, Duration limit) {
     return settledBy(run, System.nanoTime() + limit.toNanos());
   }
 
-  /** Starts a run, and tells it once it has settled, or as it is when time is up. */
+  /** Starts a run and returns it once it has settled, or its current state when the time is up. */
   public CompletionStage<RunView> settled(RunId run, StartRun order, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     return blobs
@@ -155,7 +164,7 @@ public final class Runs {
             });
   }
 
-  /** A run that cannot be found may begin a moment later: nobody knows yet. */
+  /** Reports a run that is not found as a timeout, because it may still start a moment later. */
   private CompletionStage<RunView> begun(RunId run, long deadline, TimeoutException late) {
     return settledBy(run, deadline)
         .exceptionallyCompose(
@@ -170,7 +179,7 @@ public final class Runs {
     if (!left.isPositive()) {
       return get(run);
     }
-    // asked again and again: the question dies with the node that hosts the run
+    // The request is repeated because it is lost if the node that hosts the run fails.
     Duration once = left.compareTo(patience) < 0 ? left : patience;
     return door(run)
         .ask(RunReply.Is.class, once, RunCommand.Await::new)
@@ -178,7 +187,8 @@ public final class Runs {
         .exceptionallyCompose(
             failure -> {
               if (cause(failure) instanceof TimeoutException) {
-                // a region that is closing answers at once that nobody will
+                // A shard region that is shutting down fails requests immediately, so pause before
+                // retrying.
                 return Patterns.after(PAUSE, system, () -> settledBy(run, deadline));
               }
               throw new CompletionException(cause(failure));

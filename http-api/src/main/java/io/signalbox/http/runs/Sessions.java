@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** Asks the entities of agents' sessions. */
+/** Sends commands to the entities of agent sessions. */
 public record Sessions(ActorSystem<?> system, Duration patience) {
 
   public CompletionStage<SessionView> get(SessionId session) {

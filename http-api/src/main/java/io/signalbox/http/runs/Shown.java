@@ -19,19 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows large values in answers: in full, up to so many bytes in one answer, each time that one is
- * written out; beyond that, and where a value cannot be had, as a link to it. Answers that become
- * large by it are written one by one, and the tenants take turns.
+ * Replaces blob references in responses with their values, up to a byte limit per response in which
+ * every occurrence counts. Values beyond the limit, and values that cannot be loaded, become links.
+ * Large responses are built one at a time, with tenants taking turns.
  */
 public record Shown(Blobs blobs, long most, Aside aside) {
   private static final Logger LOG = LoggerFactory.getLogger(Shown.class);
 
-  /** Bytes of values that are written out at once. */
+  /** Responses with up to this many bytes of values are built immediately. */
   private static final long SMALL = 1 << 20;
 
   private static final Duration LONGEST = Duration.ofSeconds(20);
 
-  /** The handler, its answers with values in place of claims. */
+  /** Wraps a handler so that its responses contain values instead of blob references. */
   public Handler around(Handler handler) {
     return call ->
         handler
@@ -43,7 +43,7 @@ public record Shown(Blobs blobs, long most, Aside aside) {
                         : CompletableFuture.completedStage((Answer) answer));
   }
 
-  /** The same with values, or links, in place of claims. */
+  /** Returns a copy in which blob references are replaced with values or links. */
   public <T> CompletionStage<T> of(String tenant, T value) {
     Set<Claim> wanted = new HashSet<>();
     long[] bytes = {0};
@@ -61,7 +61,7 @@ public record Shown(Blobs blobs, long most, Aside aside) {
           ? CompletableFuture.completedStage(value)
           : fetch(tenant, wanted).thenApply(values -> filled(value, values));
     }
-    // whoever waits writes the answer out there, before the next one is begun
+    // Dependent stages write the response on that executor before it starts the next one.
     return CompletableFuture.supplyAsync(
         () -> filled(value, fetch(tenant, wanted).join()), work -> aside.execute(tenant, work));
   }
@@ -73,7 +73,9 @@ public record Shown(Blobs blobs, long most, Aside aside) {
         .orTimeout(LONGEST.toSeconds(), TimeUnit.SECONDS)
         .exceptionally(
             failure -> {
-              LOG.warn("large values are shown as links: {}", failure.toString());
+              LOG.warn(
+                  "Large values could not be loaded and are returned as links: {}",
+                  failure.toString());
               return Map.of();
             });
   }

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Starts runs: finds the workflow, pins its digest, orders the run's entity to begin. */
+/**
+ * Starts runs. It finds the workflow, pins its digest and sends the start command to the run's
+ * entity.
+ */
 public final class Starter {
   private final Rooms rooms;
   private final InstantSource clock;
@@ -34,7 +37,7 @@ public final class Starter {
     this.lasting = lasting;
   }
 
-  /** What is to be started; without a version the newest. */
+  /** The run to start. Without a version, the newest version is used. */
   public record Wanted(
       String namespace,
       String name,
@@ -47,7 +50,7 @@ public final class Starter {
       labels = Map.copyOf(labels);
     }
 
-    /** As {@code run: workflow} has it. */
+    /** Returns the request in the form that {@code run: workflow} uses. */
     public JsonNode asChild() {
       return Json.object()
           .put("namespace", namespace)
@@ -56,7 +59,7 @@ public final class Starter {
           .set("input", input);
     }
 
-    /** A run of one of the gateway's own one-task workflows. */
+    /** Creates a request for one of the built-in single-task workflows. */
     public static Wanted builtin(String name, JsonNode input) {
       return new Wanted(
           Origin.DIRECT, name, Optional.empty(), input, Map.of(), Optional.empty(), true);
@@ -67,14 +70,17 @@ public final class Starter {
     return start(call, wanted, Optional.empty());
   }
 
-  /** With a limit: the run once it has settled, or as it is when time is up. */
+  /**
+   * Starts a run. With a limit, it returns the run once it has settled, or its current state when
+   * the time is up.
+   */
   public CompletionStage<RunView> start(Call call, Wanted wanted, Optional<Duration> limit) {
     return limit.isPresent()
         ? lasting.during(call.tenant(), () -> found(call, wanted, limit))
         : found(call, wanted, limit);
   }
 
-  /** The same for a caller that counts its connection as lasting by itself. */
+  /** Starts a run for a caller that already counts its connection as long-lived. */
   public CompletionStage<RunView> found(Call call, Wanted wanted, Optional<Duration> limit) {
     return rooms
         .catalog()
@@ -101,7 +107,8 @@ public final class Starter {
             Optional.of(call.by().caller()),
             found.catalog(),
             call.request().getAttribute(Call.SPAN));
-    // with an Idempotency-Key the id follows from it, so a crash in the middle cannot act twice
+    // With an Idempotency-Key the ID is derived from the key, so a retry after a crash cannot start
+    // a second run.
     Optional<String> derived = wanted.id().isPresent() ? Optional.empty() : call.seed();
     RunId run =
         wanted
@@ -123,7 +130,10 @@ public final class Starter {
             });
   }
 
-  /** One that is waited for is short as a rule, and the way to another node is half its cost. */
+  /**
+   * Places an awaited run on this node. Such runs are usually short, and the hop to another node
+   * would be half of their cost.
+   */
   private RunId fresh(String tenant, boolean awaited) {
     return rooms.runs().fresh(() -> new RunId(tenant, RunIds.fresh(clock.millis())), awaited);
   }

@@ -1,4 +1,7 @@
-/** What routes and the MCP server do alike: find, start, wait for and decide runs. */
+/**
+ * The operations that REST routes and the MCP server share: finding, starting and awaiting runs,
+ * and submitting decisions.
+ */
 @NullMarked
 package io.signalbox.http.runs;
 

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One side's part in mutually authenticated connections. Files that were exchanged count from the
- * next connection on; while they cannot be read, what was there before does.
+ * The TLS context of one side of a mutually authenticated connection. Replaced files take effect
+ * from the next connection. While they cannot be read, the previous content remains in use.
  */
 public final class LiveTls {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTls.class);
@@ -37,35 +37,35 @@ public final class LiveTls {
   }
 
   /**
-   * Reads the files.
+   * Loads the files.
    *
-   * @param refused hears of every certificate that was not accepted, and why
+   * @param refused is notified of every rejected certificate and the reason
    */
   public static LiveTls of(TlsFiles files, Refusals refused) throws IOException {
     return of(files, refused, LOOK);
   }
 
-  /** Looks for changes no more often than this. */
+  /** Loads the files and checks them for changes at most once per the given interval. */
   public static LiveTls of(TlsFiles files, Refusals refused, Duration look) throws IOException {
     return new LiveTls(files, refused, look);
   }
 
-  /** For the next connection. */
+  /** Returns the context for the next connection. */
   public SSLContext context() {
     return current().context();
   }
 
-  /** What this side shows. */
+  /** Returns the certificate that this side presents. */
   public X509Certificate own() {
     return current().material().own().getFirst();
   }
 
-  /** Whether the files are others than those this was read from. */
+  /** Returns a value that changes whenever the files are reloaded. */
   public String state() {
     return current().state();
   }
 
-  /** Why a client that was accepted before would not be any more; empty if it still would. */
+  /** Returns why a previously accepted client is no longer trusted, or empty if it still is. */
   public Optional<String> objection(X509Certificate[] client) {
     try {
       current()
@@ -84,10 +84,12 @@ public final class LiveTls {
       try {
         if (!files.state().equals(loaded.state())) {
           loaded = load();
-          LOG.info("read new certificates, {} among them", files.certificate());
+          LOG.info("Reloaded the TLS files, including {}.", files.certificate());
         }
       } catch (IOException e) {
-        LOG.warn("goes on with the certificates read before: {}", e.getMessage());
+        LOG.warn(
+            "The TLS files could not be reloaded, so the previous certificates remain in use: {}",
+            e.getMessage());
       }
     }
     return loaded;
@@ -102,7 +104,7 @@ public final class LiveTls {
       context.init(material.keys().toArray(KeyManager[]::new), trust, null);
       return new Loaded(state, material, context);
     } catch (GeneralSecurityException e) {
-      throw new IOException("cannot use " + files.certificate() + ": " + e.getMessage(), e);
+      throw new IOException("Cannot use " + files.certificate() + ": " + e.getMessage(), e);
     }
   }
 }

@@ -34,7 +34,7 @@ import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
 import org.apache.pekko.pki.pem.PEMDecoder;
 import org.apache.pekko.pki.pem.PEMLoadingException;
 
-/** What the files hold, read once. */
+/** The certificates, keys and trust manager loaded from a set of TLS files. */
 record Material(
     List<X509Certificate> own,
     List<KeyManager> keys,
@@ -42,7 +42,7 @@ record Material(
     X509ExtendedTrustManager trust) {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-  // PKCS #1, as cert-manager writes it unless told otherwise
+  // PKCS #1, which cert-manager writes by default.
   private static final String RSA = "-----BEGIN RSA PRIVATE KEY-----";
   private static final char[] UNUSED = "in memory only".toCharArray();
 
@@ -59,14 +59,13 @@ record Material(
           own, List.of(keys.getKeyManagers()), authorities, trust(authorities, files));
     } catch (GeneralSecurityException e) {
       throw new IOException(
-          files.certificate() + " and " + files.key() + " do not go together: " + e.getMessage(),
-          e);
+          files.certificate() + " and " + files.key() + " do not match: " + e.getMessage(), e);
     }
   }
 
   /**
-   * Whether an authority issued the first of these, even if it has ended or was revoked since: then
-   * the names in it are no mere claim.
+   * Returns whether a trusted authority issued the first certificate, even if it has since expired
+   * or been revoked. If so, the names in it can be believed.
    */
   boolean issued(X509Certificate[] chain) {
     try {
@@ -92,8 +91,8 @@ record Material(
   }
 
   /**
-   * No revocation checker is named on purpose: the one that comes by itself asks the lists at hand
-   * and nobody else, while a named one fetches lists from wherever a certificate says.
+   * No revocation checker is set, on purpose. The default one uses only the supplied lists, whereas
+   * an explicit one fetches lists from any URL that a certificate names.
    */
   private static X509ExtendedTrustManager trust(KeyStore authorities, TlsFiles files)
       throws IOException, GeneralSecurityException {
@@ -139,7 +138,7 @@ record Material(
     }
   }
 
-  /** Of the kind that the certificate is for. */
+  /** Reads a private key of the certificate's algorithm. */
   private static PrivateKey key(Path file, String algorithm) throws IOException {
     String text = Files.readString(file);
     Matcher pem = KEY.matcher(text);
@@ -150,14 +149,19 @@ record Material(
       if (!pem.find()) {
         throw new IOException(
             file
-                + " holds no private key in plain PKCS #8 (BEGIN PRIVATE KEY); `openssl pkcs8"
-                + " -topk8 -nocrypt` makes one of any other");
+                + " holds no private key in unencrypted PKCS #8 (BEGIN PRIVATE KEY). Convert it"
+                + " with `openssl pkcs8 -topk8 -nocrypt`.");
       }
       byte[] bytes = Base64.getMimeDecoder().decode(pem.group(1));
       return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));
     } catch (GeneralSecurityException | PEMLoadingException | IllegalArgumentException e) {
       throw new IOException(
-          file + " holds no key for a certificate of " + algorithm + ": " + e.getMessage(), e);
+          file
+              + " holds no key that matches the certificate's algorithm "
+              + algorithm
+              + ": "
+              + e.getMessage(),
+          e);
     }
   }
 }

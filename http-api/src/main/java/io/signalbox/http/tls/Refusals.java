@@ -2,13 +2,14 @@ package io.signalbox.http.tls;
 
 import java.security.cert.X509Certificate;
 
-/** Hears of every certificate that was not accepted. */
+/** Receives every rejected certificate. */
 @FunctionalInterface
 public interface Refusals {
   /**
-   * Told during the handshake, so it must not wait for anything.
+   * Called during the handshake, so it must not block.
    *
-   * @param issued whether an authority that counts issued it, and what it says is more than a claim
+   * @param issued whether a trusted authority issued the certificate, so that its names can be
+   *     believed
    */
   void told(X509Certificate shown, boolean issued, String why);
 }

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts whom the other trusts, and tells of everybody it does not. */
+/** A trust manager that delegates its checks and reports every rejected certificate. */
 final class RefusalsTold extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager trust;
   private final Material material;
@@ -31,7 +31,7 @@ final class RefusalsTold extends X509ExtendedTrustManager {
     }
   }
 
-  /** The innermost reason, which says more than what is wrapped around it. */
+  /** Returns the message of the innermost cause, which is the most specific. */
   static String why(CertificateException e) {
     Throwable cause = e;
     while (cause.getCause() != null) {

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a side of a mutually authenticated connection finds what it shows and whom it trusts, all
- * in PEM.
+ * The PEM files with the identity and the trusted authorities of one side of a mutually
+ * authenticated connection.
  *
- * @param certificate its own, with those between it and the authority, if any
- * @param key its private key, in plain PKCS #8
- * @param authorities whose certificates the other side may show
- * @param revoked lists of the authorities (CRL); with them a certificate counts only if its
- *     authority's list is there, in date, and without it
+ * @param certificate this side's certificate, followed by any intermediate certificates
+ * @param key its private key, in unencrypted PKCS #8
+ * @param authorities the authorities whose certificates the other side may present
+ * @param revoked the authorities' revocation lists (CRLs); if they are set, a certificate is
+ *     accepted only if its authority's list is present and current and does not contain it
  */
 public record TlsFiles(Path certificate, Path key, Path authorities, Optional<Path> revoked) {
   /** Reads {@code certificate}, {@code key}, {@code authorities} and {@code revoked}. */
@@ -40,7 +40,7 @@ public record TlsFiles(Path certificate, Path key, Path authorities, Optional<Pa
     return Stream.concat(Stream.of(certificate, key, authorities), revoked.stream()).toList();
   }
 
-  /** Changes when one of the files does. */
+  /** Returns a value that changes when any of the files changes. */
   String state() throws IOException {
     StringBuilder state = new StringBuilder();
     for (Path file : all()) {

@@ -1,4 +1,4 @@
-/** Keys and certificates from files that may change while the program runs. */
+/** Loads TLS keys and certificates from files that may change while the server is running. */
 @NullMarked
 package io.signalbox.http.tls;
 

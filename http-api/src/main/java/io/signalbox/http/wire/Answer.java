@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** What a route answers: a JSON document that can be kept and told again, or anything else. */
+/**
+ * The response of a route: either a JSON document that can be stored and replayed, or a raw HTTP
+ * response.
+ */
 public sealed interface Answer {
 
   /**
-   * A JSON answer.
+   * A JSON response.
    *
-   * @param body absent for answers without content
-   * @param kept what is kept for a repeated request in place of the body, where the body holds a
-   *     secret that is shown once
+   * @param body the body, which is absent for a response without content
+   * @param kept the body stored for idempotent replay instead, if the real one holds a secret that
+   *     is returned only once
    */
   record Document(
       int status, Optional<JsonNode> body, Map<String, String> headers, Optional<JsonNode> kept)
@@ -43,7 +46,7 @@ public sealed interface Answer {
     }
   }
 
-  /** A stream, a page or a text. */
+  /** Any other response, such as a stream, a page or plain text. */
   record Other(HttpResponse response) implements Answer {}
 
   static Document ok(Object value) {

@@ -26,7 +26,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Reads request bodies, within a size and a time, and says where they are malformed. */
+/** Reads request bodies within size and time limits, and reports where they are malformed. */
 public final class Bodies {
   private static final ObjectReader STRICT =
       Json.MAPPER
@@ -35,7 +35,10 @@ public final class Bodies {
           .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
-  /** JSON has no infinity: a number that would become one is refused, and never stored as text. */
+  /**
+   * Rejects numbers that would overflow to infinity. JSON has no infinity, and they would otherwise
+   * be stored as text.
+   */
   private static final class Finite extends JsonNodeFactory {
     private static final long serialVersionUID = 1L;
 
@@ -56,23 +59,26 @@ public final class Bodies {
     private static void require(boolean holds) {
       if (!holds) {
         throw Problem.invalid(
-            "a number in the body is too large or too small: its size is at most 1.8e308, and it has"
-                + " at most "
+            "A number in the body is too large or too small. Its magnitude may be at most 1.8e308,"
+                + " with at most "
                 + SCALE
-                + " digits after the point");
+                + " digits after the decimal point.");
       }
     }
   }
 
-  /** Of a number: with more, a mere sum would take a node's memory. */
+  /**
+   * The maximum scale of a number. With a larger scale, a single addition could exhaust a node's
+   * memory.
+   */
   private static final int SCALE = 1000;
 
-  /** So many times its limit is read of a body, but not kept. */
+  /** An oversized body is read and discarded up to this multiple of the limit. */
   public static final int READ_ON = 4;
 
   private Bodies() {}
 
-  /** The whole body; fails when it is longer than {@code limit} or takes too long. */
+  /** Reads the whole body. Fails if it is longer than {@code limit} or takes too long. */
   public static CompletionStage<ByteString> read(
       HttpRequest request, long limit, Duration patience, ActorSystem<?> system) {
     if (request.entity().getContentLengthOption().orElse(0) > limit) {
@@ -81,7 +87,8 @@ public final class Bodies {
     if (request.entity() instanceof HttpEntity.Strict whole) {
       return CompletableFuture.completedStage(whole.getData());
     }
-    // what is too long is read on for a while: cut off, its sender would not see the answer
+    // An oversized body is drained for a while, because a client that is cut off would not see the
+    // response.
     return request
         .entity()
         .withSizeLimit(READ_ON * limit)
@@ -99,9 +106,9 @@ public final class Bodies {
   }
 
   /**
-   * What has been read so far.
+   * The part of the body read so far.
    *
-   * @param bytes none once it is too long
+   * @param bytes the content, which is dropped once the body exceeds the limit
    */
   private record Part(ByteString bytes, long size) {
     static final Part NONE = new Part(ByteString.emptyByteString(), 0);
@@ -120,16 +127,16 @@ public final class Bodies {
       JsonLocation at = e.getLocation();
       String where =
           at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-      throw Problem.malformed("malformed JSON" + where + ": " + e.getOriginalMessage());
+      throw Problem.malformed("The body is malformed JSON" + where + ": " + e.getOriginalMessage());
     }
   }
 
-  /** The bytes as text; anything but UTF-8 is malformed. */
+  /** Decodes the bytes as UTF-8, and rejects any other encoding as malformed. */
   public static String text(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw Problem.malformed("the body is not UTF-8");
+      throw Problem.malformed("The body is not UTF-8.");
     }
   }
 
@@ -141,11 +148,11 @@ public final class Bodies {
   static void requireJson(String mediaType) {
     if (!mediaType.isEmpty() && !isJson(mediaType)) {
       throw Problem.unsupported(
-          "send the body with Content-Type: application/json, not " + mediaType);
+          "Send the body with Content-Type: application/json, not " + mediaType + ".");
     }
   }
 
-  /** Whether the media type is JSON or based on it. */
+  /** Returns whether the media type is JSON or is based on JSON. */
   public static boolean isJson(String mediaType) {
     return mediaType.equals("application/json") || mediaType.endsWith("+json");
   }

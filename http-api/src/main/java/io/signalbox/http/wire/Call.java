@@ -12,12 +12,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A request in hand: routed, its caller known, its body read.
+ * A request that has been routed and authenticated, and whose body has been read.
  *
- * @param path values of the pattern's parameters, decoded
- * @param principal absent only on open endpoints
- * @param seed what a repeated request has in common with its first try, if it carries an
- *     Idempotency-Key
+ * @param path the decoded values of the pattern's parameters
+ * @param principal the caller, which is absent only on public endpoints
+ * @param seed a value that is the same for every retry of a request with an Idempotency-Key
  */
 public record Call(
     HttpRequest request,
@@ -26,7 +25,7 @@ public record Call(
     Optional<Principal> principal,
     ByteString body,
     Optional<String> seed) {
-  /** Of a request whose span is sent to a collector. */
+  /** The request attribute that holds the span ID, if the span is exported to a collector. */
   public static final AttributeKey<SpanId> SPAN = AttributeKey.create("span", SpanId.class);
 
   public Call {
@@ -41,11 +40,12 @@ public record Call(
     return value;
   }
 
-  /** The query parameter, if it is there and not empty. */
+  /** Returns the query parameter if it is present and not empty. */
   public Optional<String> query(String name) {
     Optional<String> value = request.getUri().query().get(name).filter(text -> !text.isEmpty());
     if (value.isPresent() && !Texts.sound(value.get())) {
-      throw Problem.malformed("query parameter " + name + " holds a NUL");
+      throw Problem.malformed(
+          "The query parameter " + name + " contains a NUL or half of a surrogate pair.");
     }
     return value;
   }
@@ -56,39 +56,44 @@ public record Call(
 
   public Principal by() {
     return principal.orElseThrow(
-        () -> new IllegalStateException(endpoint.pattern() + " is open and knows no caller"));
+        () ->
+            new IllegalStateException(
+                endpoint.pattern() + " is a public endpoint and has no caller."));
   }
 
   public String tenant() {
     return by().tenant();
   }
 
-  /** {@code type/subtype} of the body in lower case; empty when the request does not say. */
+  /**
+   * Returns the body's {@code type/subtype} in lower case, or an empty string if the request has
+   * none.
+   */
   public String mediaType() {
     String type = Bodies.mediaType(request.entity());
     return type.equals("none/none") ? "" : type;
   }
 
-  /** The JSON body. */
+  /** Parses the JSON body. */
   public JsonNode json() {
     if (body.isEmpty()) {
-      throw Problem.malformed("a JSON body is needed");
+      throw Problem.malformed("A JSON body is required.");
     }
     Bodies.requireJson(mediaType());
     return Bodies.parse(body.toArrayUnsafe());
   }
 
-  /** The JSON body, or an empty object where the request has none. */
+  /** Parses the JSON body, or returns an empty object if the request has no body. */
   public JsonNode jsonOrEmpty() {
     return body.isEmpty() ? Json.object() : json();
   }
 
-  /** Method and target, for problem documents. */
+  /** Returns the request path, for the {@code instance} field of problem documents. */
   public static String instance(HttpRequest request) {
     return request.getUri().path();
   }
 
-  /** The same request by somebody else. */
+  /** Returns the same request with another principal. */
   public Call as(Principal other) {
     return new Call(request, endpoint, path, Optional.of(other), body, seed);
   }

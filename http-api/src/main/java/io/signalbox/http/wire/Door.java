@@ -15,10 +15,11 @@ import scala.concurrent.ExecutionContext;
 import scala.util.Try;
 
 /**
- * A way to ask another room: its refusals become problems, and no answer in time becomes a 503.
+ * Sends requests to another module's actor. A refusal becomes a problem, and a timeout becomes a
+ * 503.
  *
- * @param <Q> what it can be asked
- * @param <A> what it answers
+ * @param <Q> the command type
+ * @param <A> the reply type
  */
 public final class Door<Q, A> {
   private final RecipientRef<Q> behind;
@@ -37,7 +38,7 @@ public final class Door<Q, A> {
     this.scheduler = scheduler;
   }
 
-  /** The answer, which has to be of the wanted kind. */
+  /** Sends a command and returns the reply, which must have the given type. */
   public <T extends A> CompletionStage<T> ask(Class<T> wanted, Function<ActorRef<A>, Q> question) {
     return ask(wanted, patience, question);
   }
@@ -45,7 +46,8 @@ public final class Door<Q, A> {
   public <T extends A> CompletionStage<T> ask(
       Class<T> wanted, Duration limit, Function<ActorRef<A>, Q> question) {
     CompletableFuture<T> told = new CompletableFuture<>();
-    // the Java form of this hands every answer to a pool of its own before anybody sees it
+    // This uses the Scala API, because the Java API passes every reply through an additional thread
+    // pool.
     new AskPattern.Askable<>(behind)
         .<A>ask(question::apply, Timeout.create(limit), scheduler)
         .onComplete(answer -> tell(wanted, answer, told), ExecutionContext.parasitic$.MODULE$);

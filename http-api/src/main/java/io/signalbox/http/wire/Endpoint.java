@@ -9,10 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One line of the API: a method and a path pattern such as {@code /v1/runs/{id}}, who may call it
- * and what answers it. The same lines build the router and are held against the OpenAPI document.
+ * One API endpoint: a method, a path pattern such as {@code /v1/runs/{id}}, its access rule and its
+ * handler. The router is built from these endpoints, and a test compares them with the OpenAPI
+ * document.
  *
- * @param isUrgent whether it must not wait when there is more to do than can be done
+ * @param isUrgent whether requests bypass admission control under overload
  */
 public record Endpoint(
     String method,
@@ -23,25 +24,25 @@ public record Endpoint(
     boolean isUrgent) {
   private static final String ROOT = "/v1/";
 
-  /** Who may call. */
+  /** The callers that may use an endpoint. */
   public enum Access {
-    /** Anybody; webhooks check their own signature. */
+    /** Any caller, without authentication. Webhooks verify their own signatures. */
     OPEN,
-    /** Whoever has a valid credential; the answer holds just what is theirs to see. */
+    /** Any authenticated caller. The response contains only the data that the caller may see. */
     EVERYBODY,
-    /** Whoever has a valid credential and the permission. */
+    /** An authenticated caller with the endpoint's permission. */
     KEY,
-    /** Whoever has the role {@code admin}. */
+    /** A caller with the role {@code admin}. */
     ADMIN
   }
 
-  /** Answers one call; fails with a {@link Problem} where it cannot. */
+  /** Handles one request, or fails with a {@link Problem}. */
   @FunctionalInterface
   public interface Handler {
     CompletionStage<? extends Answer> handle(Call call);
   }
 
-  /** A handler that may wait, and so gets a virtual thread. */
+  /** Creates a handler that may block and therefore runs on a virtual thread. */
   public static Handler waiting(Function<Call, Answer> answer) {
     return call -> Patiently.run(() -> answer.apply(call));
   }
@@ -66,7 +67,10 @@ public record Endpoint(
     return new Endpoint(method, pattern, Access.OPEN, handler, named, isUrgent);
   }
 
-  /** It needs no permission: it tells everybody what the permissions they have let them see. */
+  /**
+   * Requires no permission. The handler must return only the data that the caller's permissions
+   * allow.
+   */
   public Endpoint forEverybody() {
     return new Endpoint(method, pattern, Access.EVERYBODY, handler, named, isUrgent);
   }
@@ -75,24 +79,28 @@ public record Endpoint(
     return new Endpoint(method, pattern, Access.ADMIN, handler, named, isUrgent);
   }
 
-  /** An act of somebody who steers or stops: it does not wait behind what is to be stopped. */
+  /**
+   * Marks a control action, such as a cancellation, that must not queue behind the work it is meant
+   * to stop.
+   */
   public Endpoint urgent() {
     return new Endpoint(method, pattern, access, handler, named, true);
   }
 
   /**
-   * The permission that it needs, where its name does not follow from the path.
+   * Sets the required permission where it cannot be derived from the path.
    *
-   * @param permission {@code {name}} in it stands for the parameter of that name
+   * @param permission the permission, in which {@code {name}} stands for the path parameter of that
+   *     name
    */
   public Endpoint needs(String permission) {
     return new Endpoint(method, pattern, access, handler, Optional.of(permission), isUrgent);
   }
 
   /**
-   * The permission a caller needs: the thing and what is done to it, such as {@code run:read},
-   * {@code tool:write}, {@code run:cancel}; so a new route has one without anybody naming it.
-   * Administration begins with {@code admin:}.
+   * Returns the permission that a caller needs. It consists of a resource and an action, such as
+   * {@code run:read}, {@code tool:write} or {@code run:cancel}, and is derived from the route by
+   * default, so every new route has one. Administrative permissions start with {@code admin:}.
    */
   public String permission(Map<String, String> path) {
     String text = named.orElseGet(this::derived);
@@ -119,12 +127,15 @@ public record Endpoint(
     return thing + ":" + act;
   }
 
-  /** Whether it is one of the API's own, and not of those that tell about the gateway. */
+  /**
+   * Returns whether this endpoint is below {@code /v1/}, as opposed to those that describe the
+   * gateway.
+   */
   public boolean isOfTheApi() {
     return pattern.startsWith(ROOT);
   }
 
-  /** The pattern's segments. */
+  /** Returns the segments of the path pattern. */
   public List<String> segments() {
     return List.of(pattern.substring(1).split("/", -1));
   }

@@ -10,26 +10,26 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Answers that come piece by piece. */
+/** Builds responses that are sent in chunks. */
 public final class Events {
   private Events() {}
 
-  /** A Server-Sent Event without a name. */
+  /** Formats an unnamed Server-Sent Event. */
   public static String data(Object data) {
     return "data: " + data + "\n\n";
   }
 
   /**
-   * Server-Sent Events.
+   * Streams Server-Sent Events.
    *
-   * @param next gives the next piece of text, or none at the end; it may wait, on a virtual thread,
-   *     and is not asked once the reader has gone
+   * @param next returns the next chunk of text, or empty at the end; it runs on a virtual thread,
+   *     may block, and is not called after the client disconnects
    */
   public static Answer.Other stream(Supplier<Optional<String>> next) {
     return of(MediaTypes.TEXT_EVENT_STREAM.toContentType(), next);
   }
 
-  /** The same of any type. */
+  /** Streams chunks of any content type in the same way. */
   public static Answer.Other of(ContentType type, Supplier<Optional<String>> next) {
     return new Answer.Other(
         HttpResponse.create()

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Reads a JSON object field by field, and in the end tells every fault at once: what is missing,
- * what has the wrong type and what nobody asked for.
+ * Reads a JSON object field by field and then reports all validation errors at once: missing
+ * fields, wrong types and unknown fields.
  */
 public final class Fields {
   private final JsonNode node;
@@ -36,12 +36,12 @@ public final class Fields {
 
   public static Fields of(JsonNode body) {
     if (!body.isObject()) {
-      throw Problem.invalid("the body must be a JSON object");
+      throw Problem.invalid("The body must be a JSON object.");
     }
     return new Fields(body, "", new ArrayList<>());
   }
 
-  /** Fails with every fault found so far, unknown fields included. */
+  /** Fails with all errors found so far, including unknown fields. */
   public void check() {
     findUnknown();
     if (!faults.isEmpty()) {
@@ -64,7 +64,7 @@ public final class Fields {
     faults.add(new Fault(pointer(name), message));
   }
 
-  /** A fault at a pointer below this object. */
+  /** Adds an error at a JSON pointer relative to this object. */
   public void faultAt(String pointer, String message) {
     faults.add(new Fault(at + pointer, message));
   }
@@ -73,12 +73,12 @@ public final class Fields {
     return at + "/" + name.replace("~", "~0").replace("/", "~1");
   }
 
-  /** Fields that may be there and mean nothing when sent. */
+  /** Accepts these fields and ignores their values. */
   public void ignore(String... names) {
     known.addAll(List.of(names));
   }
 
-  /** Any value; an explicit null counts as a value. */
+  /** Returns a value of any type. An explicit null counts as a value. */
   public Optional<JsonNode> any(String name) {
     known.add(name);
     return Optional.ofNullable(node.get(name));
@@ -92,14 +92,17 @@ public final class Fields {
     return given(name).filter(value -> is(value.isObject(), name, "must be an object"));
   }
 
-  /** The object's own fields; an empty object with a fault where it is missing. */
+  /**
+   * Returns a reader for a required nested object. If the object is missing, an error is recorded
+   * and the reader is empty.
+   */
   public Fields inside(String name) {
     Fields fields = open(name);
     nested.add(fields);
     return fields;
   }
 
-  /** The same for an object that may have fields nobody here knows. */
+  /** Like {@link #inside}, but allows unknown fields in the nested object. */
   public Fields open(String name) {
     Optional<JsonNode> found = object(name);
     if (found.isEmpty() && given(name).isEmpty()) {
@@ -108,7 +111,7 @@ public final class Fields {
     return new Fields(found.orElseGet(Json::object), pointer(name), faults);
   }
 
-  /** The objects of an array, each with its own fields; none where it is missing. */
+  /** Returns a reader for each object in an array, or none if the array is missing. */
   public List<Fields> each(String name) {
     Optional<JsonNode> list =
         given(name).filter(value -> is(value.isArray(), name, "must be an array of objects"));
@@ -131,7 +134,7 @@ public final class Fields {
         .map(JsonNode::textValue);
   }
 
-  /** A string that must be there and say something. */
+  /** Returns a string that is required and must not be blank. */
   public String need(String name) {
     boolean missing = given(name).isEmpty();
     Optional<String> found = text(name).filter(value -> is(!value.isBlank(), name, "is empty"));
@@ -141,12 +144,12 @@ public final class Fields {
     return found.orElse("");
   }
 
-  /** A string that must have the given form, if it is there. */
+  /** Returns an optional string that must match the pattern. */
   public Optional<String> matching(String name, Pattern form, String what) {
     return text(name).filter(value -> is(form.matcher(value).matches(), name, what));
   }
 
-  /** One of the given words; the first is what is meant when nothing is said. */
+  /** Returns one of the given options. The first one is the default. */
   public String choice(String name, List<String> words) {
     return text(name)
         .filter(value -> is(words.contains(value), name, "must be one of " + words))
@@ -168,7 +171,7 @@ public final class Fields {
     return texts;
   }
 
-  /** An object whose values are strings. */
+  /** Returns an object whose values are strings. */
   public Map<String, String> textMap(String name) {
     Map<String, String> map = new LinkedHashMap<>();
     object(name)
@@ -185,7 +188,7 @@ public final class Fields {
     return map;
   }
 
-  /** Objects in a list, each with its own fields. */
+  /** Returns a reader for each object in an array. Other elements are reported and skipped. */
   public List<Fields> list(String name) {
     List<Fields> list = new ArrayList<>();
     given(name)

@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Reads {@code application/x-www-form-urlencoded}. */
+/** Parses {@code application/x-www-form-urlencoded} bodies. */
 public final class Forms {
   private static final int MOST = 100;
 
   private Forms() {}
 
-  /** The fields by name; of several of one name the last. */
+  /** Returns the fields by name. If a name is repeated, the last value wins. */
   public static Map<String, String> read(String body) {
     Map<String, String> form = new LinkedHashMap<>();
     for (String pair : body.split("&", MOST)) {
@@ -27,7 +27,7 @@ public final class Forms {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw Problem.malformed("the form is not percent-encoded: " + e.getMessage());
+      throw Problem.malformed("The form is not correctly percent-encoded: " + e.getMessage());
     }
   }
 }

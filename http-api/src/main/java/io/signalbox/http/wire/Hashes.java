@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 in hex. */
+/** Computes SHA-256 digests in hexadecimal. */
 public final class Hashes {
   private Hashes() {}
 
@@ -13,11 +13,11 @@ public final class Hashes {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM.", e);
     }
   }
 
-  /** Of several texts, none of which may hold a line end. */
+  /** Hashes several strings, none of which may contain a line break. */
   public static String sha256(String... texts) {
     return sha256(String.join("\n", texts).getBytes(StandardCharsets.UTF_8));
   }

@@ -5,7 +5,7 @@ import io.signalbox.protocol.Fault;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What may be the name of something: it goes into entity ids, so its characters are few. */
+/** Validates resource names. They become part of entity IDs, so few characters are allowed. */
 public final class Names {
   public static final Pattern FORM = Pattern.compile("[A-Za-z0-9._-]{1,128}");
   public static final String RULE =
@@ -13,19 +13,24 @@ public final class Names {
 
   private Names() {}
 
-  /** The name in a path that is only read: what cannot exist is not found. */
+  /**
+   * Validates a name in the path of a read request. A name that cannot exist is reported as not
+   * found.
+   */
   public static String seek(String what, String name) {
     if (!FORM.matcher(name).matches()) {
-      throw Problem.notFound("there is no " + what + " of that name")
+      throw Problem.notFound("There is no " + what + " with this name.")
           .withCode(ErrorCode.forMissing(what));
     }
     return name;
   }
 
-  /** The name in a path that changes something: a bad one is the caller's fault. */
+  /**
+   * Validates a name in the path of a write request. A malformed name is reported as invalid input.
+   */
   public static String take(String what, String name) {
     if (!FORM.matcher(name).matches()) {
-      String message = "the name of a " + what + " " + RULE;
+      String message = "The " + what + " name " + RULE + ".";
       throw Problem.invalid(message, List.of(new Fault("", message)));
     }
     return name;

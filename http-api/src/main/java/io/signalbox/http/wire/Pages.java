@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Query parameters with a form, and the shape of lists. */
+/** Parses typed query parameters and builds paginated list responses. */
 public final class Pages {
   private static final int USUAL = 50;
   private static final int MOST = 500;
@@ -36,10 +36,16 @@ public final class Pages {
         return value;
       }
     } catch (NumberFormatException _) {
-      // answered below together with numbers out of range
+      // This is reported below, like a number that is out of range.
     }
     throw Problem.invalid(
-        "query parameter " + name + " must be a whole number from " + least + " to " + most);
+        "The query parameter "
+            + name
+            + " must be a whole number from "
+            + least
+            + " to "
+            + most
+            + ".");
   }
 
   public static Optional<Instant> time(Call call, String name) {
@@ -50,14 +56,14 @@ public final class Pages {
                 return Instant.parse(text);
               } catch (DateTimeException _) {
                 throw Problem.invalid(
-                    "query parameter "
+                    "The query parameter "
                         + name
-                        + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z");
+                        + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.");
               }
             });
   }
 
-  /** A duration that is cut to {@code most}. */
+  /** Parses a duration and caps it at {@code most}. */
   public static Optional<Duration> duration(Call call, String name, Duration most) {
     return call.query(name)
         .map(
@@ -68,18 +74,18 @@ public final class Pages {
                   return asked.compareTo(most) > 0 ? most : asked;
                 }
               } catch (DateTimeException _) {
-                // answered below together with negative durations
+                // This is reported below, like a negative duration.
               }
               throw Problem.invalid(
-                  "query parameter " + name + " must be an ISO 8601 duration such as PT30S");
+                  "The query parameter " + name + " must be an ISO 8601 duration such as PT30S.");
             });
   }
 
-  /** One of the given words, or a fault that lists them. */
+  /** Returns one of the given options, or fails with an error that lists them. */
   public static Optional<String> choice(Call call, String name, List<String> words) {
     Optional<String> given = call.query(name);
     if (given.isPresent() && !words.contains(given.get())) {
-      throw Problem.invalid("query parameter " + name + " must be one of " + words);
+      throw Problem.invalid("The query parameter " + name + " must be one of " + words + ".");
     }
     return given;
   }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 
 /**
- * A request that is answered with an RFC 9457 problem document instead of what it asked for. Thrown
- * by whoever finds it, turned into an answer in one place, carries no stack trace.
+ * A request failure that is returned as an RFC 9457 problem document. It is thrown where it is
+ * detected and converted to a response in one place. It has no stack trace.
  */
 public final class Problem extends RuntimeException {
   private static final String TYPE = "urn:signalbox:problem:";
@@ -49,7 +49,7 @@ public final class Problem extends RuntimeException {
     return new Problem(status, code, title, detail, List.of(), Map.of(), Map.of());
   }
 
-  /** Whether an asynchronous failure is a problem of this status. */
+  /** Returns whether an asynchronous failure is a problem with this status. */
   public static boolean is(int status, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof Problem problem && problem.status == status;
@@ -67,20 +67,26 @@ public final class Problem extends RuntimeException {
     return of(409, "conflict", "At odds with the current state", detail);
   }
 
-  /** Names what is missing, and nothing of what is there. */
+  /** Names the missing permission and reveals nothing about existing resources. */
   public static Problem notPermitted(String permission) {
-    return of(403, "not-allowed", "Not permitted", "this needs the permission " + permission)
+    return of(
+            403,
+            "not-allowed",
+            "Not permitted",
+            "This request needs the permission " + permission + ".")
         .with("rule", TextNode.valueOf("permission:" + permission))
         .withCode(ErrorCode.PERMISSION_DENIED);
   }
 
-  /** What concerns all tenants together. */
+  /** Rejects a request that affects all tenants and therefore requires an operator. */
   public static Problem notOperator() {
     return of(
             403,
             "not-allowed",
             "Not permitted",
-            "this is for those who run the gateway: it needs the role " + Role.OPERATOR)
+            "This request is only for the gateway's operators. It needs the role "
+                + Role.OPERATOR
+                + ".")
         .with("rule", TextNode.valueOf("role:" + Role.OPERATOR))
         .withCode(ErrorCode.PERMISSION_DENIED);
   }
@@ -90,7 +96,7 @@ public final class Problem extends RuntimeException {
         413,
         "too-large",
         "The request is too large",
-        "the body may have at most " + limit + " bytes");
+        "The body may have at most " + limit + " bytes.");
   }
 
   public static Problem unsupported(String detail) {
@@ -102,7 +108,7 @@ public final class Problem extends RuntimeException {
         422, "invalid", "The input is not valid", detail, faults, Map.of(), Map.of());
   }
 
-  /** One wrong query parameter or header, which no JSON pointer can name. */
+  /** Reports one invalid query parameter or header, which has no JSON pointer. */
   public static Problem invalid(String detail) {
     return invalid(detail, List.of(new Fault("", detail)));
   }
@@ -111,7 +117,7 @@ public final class Problem extends RuntimeException {
     return of(503, "not-ready", "Not ready", detail).retryAfter(retryAfter);
   }
 
-  /** Tells the caller when to come back, in whole seconds, at least one. */
+  /** Adds a Retry-After header in whole seconds, at least one. */
   public Problem retryAfter(Duration delay) {
     long seconds = Math.max(1, (delay.toMillis() + 999) / 1000);
     return header("Retry-After", Long.toString(seconds));
@@ -149,7 +155,7 @@ public final class Problem extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** The answer, with {@code instance} naming the request it is about. */
+  /** Builds the response. {@code instance} identifies the failed request. */
   public Answer.Document answer(String instance) {
     ObjectNode body = Json.object();
     body.put("type", TYPE + code).put("title", title).put("status", status);

@@ -13,7 +13,7 @@ import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns every refusal and every failure into one problem; nothing inside leaks out. */
+/** Converts any refusal or failure to a problem, without exposing internal details. */
 public final class Problems {
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
   private static final Duration SOON = Duration.ofSeconds(2);
@@ -44,15 +44,19 @@ public final class Problems {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
       case Problem problem -> problem;
       case Refusing no -> of(no.refusal());
-      case EntityStreamException _ -> Problem.malformed("the body ended before it was complete");
-      case IllegalUriException uri -> Problem.malformed("illegal request target: " + uri.info());
+      case EntityStreamException _ -> Problem.malformed("The body ended before it was complete.");
+      case IllegalUriException uri ->
+          Problem.malformed("The request target is invalid: " + uri.info());
       case TimeoutException _ ->
-          Problem.notReady("no answer in time; the request may or may not have acted", SOON)
+          Problem.notReady("The request timed out and may or may not have taken effect.", SOON)
               .withCode(ErrorCode.REQUEST_TIMEOUT);
       default -> {
-        LOG.error("a request failed", failure);
+        LOG.error("A request failed unexpectedly.", failure);
         yield Problem.of(
-            500, "internal", "Internal error", "the gateway failed; its log has the cause");
+            500,
+            "internal",
+            "Internal error",
+            "The gateway failed unexpectedly. Its log has the cause.");
       }
     };
   }

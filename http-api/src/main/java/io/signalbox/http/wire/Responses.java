@@ -16,7 +16,10 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
-/** Renders answers; every one of them forbids sniffing, and caching unless it says otherwise. */
+/**
+ * Renders HTTP responses. Every response forbids content sniffing, and forbids caching unless it
+ * sets its own Cache-Control.
+ */
 public final class Responses {
   private static final ContentType.WithFixedCharset PROBLEM =
       ContentTypes.create(
@@ -54,7 +57,7 @@ public final class Responses {
     return status >= 400 ? PROBLEM : ContentTypes.APPLICATION_JSON;
   }
 
-  /** UTF-8 JSON in parts, so that a large page is in memory once. */
+  /** Serializes to UTF-8 JSON in chunks, so that a large page is held in memory only once. */
   private static ByteString text(Object body) {
     Parts parts = new Parts();
     try {
@@ -79,7 +82,7 @@ public final class Responses {
     }
   }
 
-  /** UTF-8 JSON. */
+  /** Serializes the value to UTF-8 JSON. */
   public static byte[] bytes(Object body) {
     try {
       return Json.MAPPER.writeValueAsBytes(body);

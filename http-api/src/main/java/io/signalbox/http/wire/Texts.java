@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * JSON can spell characters that are no text: NUL, which the database cannot keep, and halves of
- * surrogate pairs, which UTF-8 cannot write. They are refused at the door, before they are stored.
+ * Rejects JSON strings with characters that cannot be stored: NUL, which the database does not
+ * accept, and unpaired surrogates, which UTF-8 cannot encode. They are rejected on arrival, before
+ * anything is stored.
  */
 final class Texts {
   private static final Pattern SUSPECT = Pattern.compile("\\\\u(0000|[dD][89a-fA-F])");
@@ -29,7 +30,7 @@ final class Texts {
 
   private static void walk(JsonNode node, String at, List<Fault> faults) {
     if (node.isTextual() && !sound(node.textValue())) {
-      faults.add(new Fault(at, "holds a NUL or half of a surrogate pair"));
+      faults.add(new Fault(at, "contains a NUL or half of a surrogate pair"));
     }
     for (int i = 0; node.isArray() && i < node.size(); i++) {
       walk(node.get(i), at + "/" + i, faults);
@@ -48,7 +49,7 @@ final class Texts {
             });
   }
 
-  /** Whether the text can be stored and written. */
+  /** Returns whether the text can be stored and encoded. */
   static boolean sound(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

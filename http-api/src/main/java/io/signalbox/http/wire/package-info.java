@@ -1,4 +1,4 @@
-/** Requests, answers and problems: what every route is made of. */
+/** The requests, responses and problems from which every route is built. */
 @NullMarked
 package io.signalbox.http.wire;
 

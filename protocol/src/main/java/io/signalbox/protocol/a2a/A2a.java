@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Agent2Agent 1.0 over JSON-RPC (its specification, sections 4 and 9), which is the form that the
- * gateway works in.
+ * Constants and functions for Agent2Agent 1.0 over JSON-RPC (sections 4 and 9 of the
+ * specification). The gateway uses this version internally.
  */
 public final class A2a {
   public static final String HEADER = "A2A-Version";
@@ -21,7 +21,7 @@ public final class A2a {
 
   private A2a() {}
 
-  /** Of the task that a run is. */
+  /** Returns the A2A task state that corresponds to a run's status. */
   public static String state(RunStatus status, boolean asks) {
     return STATE
         + switch (status) {
@@ -32,19 +32,21 @@ public final class A2a {
         };
   }
 
-  /** Whether a task, or news of one, says that it goes on by itself. */
+  /**
+   * Returns whether a task or status update shows that the task continues without further input.
+   */
   public static boolean works(JsonNode task) {
     return Set.of(WORKING, STATE + "SUBMITTED").contains(task.at("/status/state").asText());
   }
 
-  /** A message of one text; {@code role} is {@code USER} or {@code AGENT}. */
+  /** Creates a message with one text part. The {@code role} is {@code USER} or {@code AGENT}. */
   public static ObjectNode message(String role, String id, String text) {
     ObjectNode message = Json.object().put("messageId", id).put("role", "ROLE_" + role);
     message.putArray("parts").addObject().put("text", text);
     return message;
   }
 
-  /** The texts among parts, a line apart. */
+  /** Joins the text parts with line breaks. */
   public static String text(JsonNode parts) {
     return parts
         .valueStream()
@@ -53,7 +55,7 @@ public final class A2a {
         .collect(Collectors.joining("\n"));
   }
 
-  /** The members of all objects among parts. */
+  /** Merges the members of all data parts into one object. */
   public static ObjectNode data(JsonNode parts) {
     ObjectNode all = Json.object();
     parts
@@ -69,7 +71,7 @@ public final class A2a {
     return all;
   }
 
-  /** Whether a method, by either of its names, changes something. */
+  /** Returns whether a method, given by its 1.0 or 0.3 name, changes state. */
   public static boolean acts(String method) {
     return Stream.of("Get", "List", "Subscribe")
         .noneMatch(Older.METHODS.getOrDefault(method, method)::startsWith);

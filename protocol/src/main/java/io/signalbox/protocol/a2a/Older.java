@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Translates between Agent2Agent 0.3 and 1.0 (appendix A of 1.0). What users put into {@code data}
- * and {@code metadata} stays as it is. Pure.
+ * Translates between Agent2Agent 0.3 and 1.0 (appendix A of 1.0). User content in {@code data} and
+ * {@code metadata} is left unchanged. All methods are pure.
  */
 public final class Older {
   public static final String VERSION = "0.3";
   private static final String PUSH = "tasks/pushNotificationConfig/";
 
-  /** The methods of 1.0 by their older names. */
+  /** Maps 0.3 method names to 1.0 method names. */
   public static final Map<String, String> METHODS =
       Map.ofEntries(
           Map.entry("message/send", "SendMessage"),
@@ -52,7 +52,7 @@ public final class Older {
 
   private Older() {}
 
-  /** The older name of a method. */
+  /** Returns the 0.3 name of a 1.0 method. */
   public static String method(String method) {
     return METHODS.entrySet().stream()
         .filter(it -> it.getValue().equals(method))
@@ -61,12 +61,12 @@ public final class Older {
         .getKey();
   }
 
-  /** Whether the results of a method of 1.0 say by a member's name what they are. */
+  /** Returns whether a 1.0 method wraps its result in a member that names the result's type. */
   private static boolean wraps(String method) {
     return method.startsWith("Send") || method.equals("SubscribeToTask");
   }
 
-  /** Parameters of 0.3 as those of this method of 1.0. */
+  /** Converts 0.3 parameters to those of the given 1.0 method. */
   public static JsonNode readParams(String method, JsonNode params) {
     JsonNode read = walk(params.deepCopy(), Older::read);
     if (read instanceof ObjectNode it && method.contains("Push") && !method.startsWith("Create")) {
@@ -76,7 +76,7 @@ public final class Older {
     return read;
   }
 
-  /** The other way. */
+  /** Converts parameters of the given 1.0 method to 0.3. */
   public static JsonNode writeParams(String method, JsonNode params) {
     JsonNode written = walk(params.deepCopy(), Older::write);
     if (written instanceof ObjectNode it
@@ -88,7 +88,7 @@ public final class Older {
     return written;
   }
 
-  /** A result or event of 0.3 as one of this method of 1.0. */
+  /** Converts a 0.3 result or event to that of the given 1.0 method. */
   public static JsonNode readResult(String method, JsonNode result) {
     JsonNode read = walk(result.deepCopy(), Older::read);
     return wraps(method)
@@ -96,7 +96,7 @@ public final class Older {
         : read.isArray() ? Json.object().set("configs", read) : read;
   }
 
-  /** The other way. */
+  /** Converts a result or event of the given 1.0 method to 0.3. */
   public static JsonNode writeResult(String method, JsonNode result) {
     JsonNode written = walk(result.deepCopy(), Older::write);
     return method.startsWith("Delete")
@@ -168,7 +168,7 @@ public final class Older {
     move(it, NEW_CONFIG, it, CONFIG);
   }
 
-  /** A role or a state in plain letters, such as {@code input-required}. */
+  /** Returns the 0.3 spelling of a role or state, such as {@code input-required}. */
   public static String plain(String word) {
     return word.replaceFirst("^(ROLE_|" + A2a.STATE + ")", "")
         .toLowerCase(Locale.ROOT)

@@ -5,24 +5,24 @@ import io.signalbox.protocol.RunId;
 import java.util.List;
 
 /**
- * Where the states of tasks are to be sent (Agent2Agent, section 4.3). Every method waits, and
- * throws {@code Refusing}.
+ * Stores the receivers of task status notifications (Agent2Agent, section 4.3). All methods block
+ * and may throw {@link io.signalbox.protocol.Refusing}.
  */
 public interface Pushes {
   /**
    * One receiver.
    *
-   * @param config as {@code TaskPushNotificationConfig}, with its id and its task's
-   * @param older whether it speaks 0.3
+   * @param config a {@code TaskPushNotificationConfig}, including its id and the task's id
+   * @param older whether the receiver uses version 0.3
    */
   record Push(JsonNode config, String context, boolean older) {}
 
-  /** In the place of the one with its id. */
+  /** Stores a receiver, replacing the one with the same id. */
   void put(RunId task, Push push);
 
-  /** By id. */
+  /** Returns the task's receivers, ordered by id. */
   List<Push> of(RunId task);
 
-  /** Harmless where there is none. */
+  /** Deletes a receiver. Does nothing if it does not exist. */
   void delete(RunId task, String id);
 }

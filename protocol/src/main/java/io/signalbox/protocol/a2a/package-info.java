@@ -1,4 +1,4 @@
-/** Words of the Agent2Agent protocol, which the gateway speaks on both sides. */
+/** Types of the Agent2Agent protocol, which the gateway implements as both client and server. */
 @NullMarked
 package io.signalbox.protocol.a2a;
 

@@ -12,9 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the node's keeper of keys and idempotent answers can be asked. */
+/**
+ * The commands of the node-local access service, which manages API keys, sign-in sessions and
+ * idempotent responses.
+ */
 public sealed interface AccessCommand {
-  /** Who holds this bearer key; answered {@code Known}, {@code Elsewhere} or {@code Unknown}. */
+  /**
+   * Authenticates a bearer credential. The reply is {@link Reply.Known}, {@link Reply.Elsewhere} or
+   * {@link Reply.Unknown}.
+   */
   record Authenticate(String bearer, ActorRef<Reply> replyTo) implements AccessCommand {}
 
   record CreateKey(
@@ -30,7 +36,7 @@ public sealed interface AccessCommand {
       scopes = scopes.map(Set::copyOf);
     }
 
-    /** One that may do all that its holder may. */
+    /** Creates a key with all permissions of its holder. */
     public CreateKey(
         String tenant,
         String principal,
@@ -42,23 +48,27 @@ public sealed interface AccessCommand {
   }
 
   /**
-   * Another secret for the same holder; the old one ends after the overlap.
+   * Issues a new secret for the same holder. The old secret expires after the overlap.
    *
-   * @param operator whether who asks runs the gateway
+   * @param operator whether the caller is a gateway operator
    */
   record RotateKey(
       String tenant, String id, Duration overlap, boolean operator, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Lets somebody act for another principal of the tenant; answered {@code Known}. */
+  /**
+   * Lets a principal act on behalf of another principal of the tenant. The reply is {@link
+   * Reply.Known}.
+   */
   record ActFor(Principal by, String behalf, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** What would be decided about a call, without any effect; answered {@code Told}. */
+  /** Evaluates the policies for a call without any effect. The reply is {@link Reply.Told}. */
   record Simulate(String tenant, Simulation call, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   /**
-   * Which of these tools policies refuse to the caller whatever it asks; answered {@code Barred}.
+   * Finds the tools that policies deny to the caller regardless of arguments. The reply is {@link
+   * Reply.Barred}.
    */
   record AskBarred(String tenant, Caller by, List<String> tools, ActorRef<Reply> replyTo)
       implements AccessCommand {
@@ -67,7 +77,7 @@ public sealed interface AccessCommand {
     }
   }
 
-  /** Which past calls would be decided otherwise; answered {@code Told}. */
+  /** Finds past calls that would be decided differently. The reply is {@link Reply.Told}. */
   record ReplayPolicies(String tenant, PolicyReplay wanted, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
@@ -75,84 +85,93 @@ public sealed interface AccessCommand {
 
   record RevokeKey(String tenant, String id, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** Ends one token of an issuer; answered {@code Ended}. */
+  /** Revokes one token of an issuer. The reply is {@link Reply.Ended}. */
   record RevokeToken(String tenant, String token, String by, String reason, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Ends all tokens that a principal has got until now; answered {@code Ended}. */
+  /** Revokes all tokens issued to a principal so far. The reply is {@link Reply.Ended}. */
   record RevokeTokensOf(
       String tenant, String principal, String by, String reason, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   record ListRevocations(String tenant, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** What people who sign in at the console ask for. */
+  /** The commands for signing in to the console. */
   sealed interface OfSessions extends AccessCommand {
     ActorRef<Reply> replyTo();
   }
 
-  /** Begins a session for who holds this key; answered {@code Begun}, or as who has no key. */
+  /**
+   * Starts a session for the holder of a key. The reply is {@link Reply.Begun}, or the reply that a
+   * failed authentication gets.
+   */
   record SignIn(String key, ActorRef<Reply> replyTo) implements OfSessions {}
 
-  /** The issuers at which people sign in; answered {@code Ways}. */
+  /** Lists the issuers that offer sign-in. The reply is {@link Reply.Ways}. */
   record ListWays(ActorRef<Reply> replyTo) implements OfSessions {}
 
   /**
-   * Sends a browser to an issuer; answered {@code Led}.
+   * Redirects a browser to an issuer. The reply is {@link Reply.Led}.
    *
-   * @param back where the issuer sends it afterwards
+   * @param back the URL to which the issuer redirects afterwards
    */
   record Lead(String issuer, String back, ActorRef<Reply> replyTo) implements OfSessions {}
 
   /**
-   * Begins a session for who comes back from an issuer; answered {@code Begun}, or {@code
-   * Rejected}.
+   * Starts a session for a user who returns from an issuer. The reply is {@link Reply.Begun} or
+   * {@link Reply.Rejected}.
    *
-   * @param kept what the browser was given to keep when it was sent there
+   * @param kept the value that the browser stored before the redirect
    */
   record ComeBack(String back, String state, String code, String kept, ActorRef<Reply> replyTo)
       implements OfSessions {}
 
-  /** Ends a session on every node; answered {@code Done}, also where there is none. */
+  /**
+   * Ends a session on every node. The reply is {@link Reply.Done}, even if the session does not
+   * exist.
+   */
   record SignOut(String session, ActorRef<Reply> replyTo) implements OfSessions {}
 
   /**
-   * What was ended before its time.
+   * A revocation of tokens before their expiry.
    *
-   * @param id a principal, or {@code token:} and a token's digest
+   * @param id a principal, or {@code token:} followed by a token's digest
    */
   record Revocation(String id, Instant revokedAt, String by, String reason) {}
 
   /**
-   * Claims an Idempotency-Key for a request; answered {@code Fresh} once, then {@code Replay} with
-   * the kept answer, or {@code Refused} (Conflict while the first is under way, Invalid for another
-   * body).
+   * Claims an Idempotency-Key for a request. The first reply is {@link Reply.Fresh}, and later ones
+   * are {@link Reply.Replay} with the stored response. The reply is {@link Reply.Refused} while the
+   * first request is in progress (Conflict) or if the body differs (Invalid).
    *
-   * @param within the longest that the request can take; the claim lapses then
+   * @param within the maximum duration of the request, after which the claim expires
    */
   record Claim(
       String tenant, String key, String requestHash, Duration within, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Keeps the answer to a claimed request for 24 hours. */
+  /** Stores the response to a claimed request for 24 hours. */
   record Keep(String tenant, String key, int status, JsonNode body, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Gives up a claim, so that the request may be made again. */
+  /** Releases a claim so that the request can be repeated. */
   record Release(String tenant, String key, ActorRef<Reply> replyTo) implements AccessCommand {}
 
   /**
-   * Remembers that the caller of a call was told to come back; answered {@code Owed}.
+   * Records that a caller was asked to come back for a result. The reply is {@link Reply.Owed}.
    *
-   * @param call who called what with which arguments, as a digest
+   * @param call a digest of the caller, the tool and the arguments
    */
   record Owe(String tenant, String call, String run, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** The run whose answer is owed to who makes this call; answered {@code Owed}. */
+  /** Finds the run whose result is pending for this call. The reply is {@link Reply.Owed}. */
   record FindOwed(String tenant, String call, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** The run's answer is given now; answered {@code Owed}, empty where it was given before. */
+  /**
+   * Marks the run's result as delivered. The reply is {@link Reply.Owed}, which is empty if it was
+   * delivered before.
+   */
   record PayOwed(String tenant, String run, ActorRef<Reply> replyTo) implements AccessCommand {}
 
   /** A key without its secret. */
@@ -169,19 +188,22 @@ public sealed interface AccessCommand {
     }
   }
 
-  /** The answers. */
+  /** The replies to access commands. */
   sealed interface Reply {
     record Known(Principal principal) implements Reply {}
 
-    /** Of a tenant that is at home in another cluster, which alone may judge the credential. */
+    /**
+     * The credential belongs to a tenant of another home cluster, and only that cluster may verify
+     * it.
+     */
     record Elsewhere(String tenant) implements Reply {}
 
     record Unknown() implements Reply {}
 
-    /** A token that is not accepted, by which rule, and why. */
+    /** A token was rejected by the named rule for the given reason. */
     record Rejected(String rule, String why) implements Reply {}
 
-    /** The only time the secret is shown. */
+    /** A new key. This is the only time that its secret is returned. */
     record Created(Key key, String secret) implements Reply {}
 
     record Keys(List<Key> items) implements Reply {
@@ -196,7 +218,7 @@ public sealed interface AccessCommand {
       }
     }
 
-    /** Issuers by name, with what is on the button. */
+    /** Maps issuer names to button labels. */
     record Ways(Map<String, String> issuers) implements Reply {
       public Ways {
         issuers = Map.copyOf(issuers);
@@ -204,9 +226,9 @@ public sealed interface AccessCommand {
     }
 
     /**
-     * Where to go.
+     * The location to which the browser is redirected.
      *
-     * @param kept for the browser, and for nobody else
+     * @param kept a secret that only the browser may see
      */
     record Led(String there, String kept) implements Reply {
       @Override
@@ -215,7 +237,7 @@ public sealed interface AccessCommand {
       }
     }
 
-    /** The only time that a session's secret is told; it is a bearer credential. */
+    /** A new session. This is the only time that its secret, a bearer credential, is returned. */
     record Begun(String session) implements Reply {
       @Override
       public String toString() {

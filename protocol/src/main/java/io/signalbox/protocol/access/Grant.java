@@ -4,32 +4,35 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A permission within namespaces. Both are patterns in which {@code *} stands for any text; a
- * permission that begins with {@code admin:} is only covered by a pattern that says so.
+ * A permission within namespaces. Both are patterns in which {@code *} matches any text. A
+ * permission that begins with {@code admin:} is covered only by a pattern with the same prefix.
  *
- * @param permission such as {@code run:start} or {@code tool:jira.*:call}
+ * @param permission for example {@code run:start} or {@code tool:jira.*:call}
  */
 public record Grant(String namespace, String permission) {
   private static final String ADMIN = "admin:";
 
-  /** What is said of all tools or agents; anything else behind the first colon names some. */
+  /**
+   * Actions that apply to all tools or agents. Any other text after the first colon names specific
+   * ones.
+   */
   private static final Set<String> OF_ALL = Set.of("*", "read", "write", "call", "message");
 
-  /** All that is no administration, everywhere. */
+  /** All non-administrative permissions in all namespaces. */
   public static final Grant ORDINARY = new Grant("*", "*");
 
   /**
-   * To come to {@code /mcp}, and to the doors for jobs, models and A2A, where everybody sees just
-   * what they may use.
+   * Access to {@code /mcp} and to the endpoints for jobs, models and A2A, where callers see only
+   * the resources that they may use.
    */
   public static final Grant DOOR = new Grant("*", "mcp:*");
 
-  /** All administration, everywhere. */
+  /** All administrative permissions in all namespaces. */
   public static final Grant ADMINISTRATION = new Grant("*", ADMIN + "*");
 
   /**
-   * Whether it names a namespace, or some tools, agents, models or memories, and so is meant to be
-   * all there is.
+   * Returns whether the grant names a namespace or specific tools, agents, models or memories. Such
+   * a grant is meant to be exhaustive.
    */
   public boolean isParticular() {
     String[] words = permission.split(":", 3);
@@ -39,23 +42,23 @@ public record Grant(String namespace, String permission) {
             && !OF_ALL.contains(words[1]));
   }
 
-  /** Whether it covers the permission in some namespace. */
+  /** Returns whether the grant covers the permission in at least one namespace. */
   public boolean covers(String wanted) {
     return (!wanted.startsWith(ADMIN) || isOfAdministration())
         && Pattern.matches(permission, wanted);
   }
 
-  /** Whether it covers the permission in this namespace. */
+  /** Returns whether the grant covers the permission in the given namespace. */
   public boolean covers(String wanted, String within) {
     return covers(wanted) && Pattern.matches(namespace, within);
   }
 
-  /** Whether it covers the permission in every namespace there may be. */
+  /** Returns whether the grant covers the permission in every possible namespace. */
   public boolean everywhere(String wanted) {
     return namespace.equals("*") && covers(wanted);
   }
 
-  /** What both cover. */
+  /** Returns the intersection of two grants. */
   Set<Grant> and(Grant other, Overlap overlap) {
     if (isOfAdministration() != other.isOfAdministration()) {
       return Set.of();

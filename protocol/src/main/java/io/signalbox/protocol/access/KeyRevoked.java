@@ -2,5 +2,5 @@ package io.signalbox.protocol.access;
 
 import io.signalbox.protocol.Sent;
 
-/** Told to every node: forget what you remember of this tenant's keys. */
+/** Tells every node to discard its cached keys of a tenant. */
 public record KeyRevoked(String tenant) implements Sent {}

@@ -4,8 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Finds what two patterns have in common, as patterns. Where they overlap in more ways than anybody
- * means, only some of these are found: too little is told then, never too much.
+ * Computes the intersection of two wildcard patterns as a set of patterns. The search is bounded.
+ * If the patterns overlap in too many ways, the result is incomplete, but it never matches too
+ * much.
  */
 final class Overlap {
   private int left = 200_000;

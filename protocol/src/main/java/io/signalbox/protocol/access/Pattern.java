@@ -1,10 +1,13 @@
 package io.signalbox.protocol.access;
 
-/** Text in which {@code *} stands for any text, also none. Matched without backtracking far. */
+/**
+ * Matches patterns in which {@code *} stands for any text, including the empty text. Backtracking
+ * is limited to the last wildcard.
+ */
 public final class Pattern {
   private Pattern() {}
 
-  /** Whether the whole text has the form of the pattern. */
+  /** Returns whether the pattern matches the whole text. */
   public static boolean matches(String pattern, String text) {
     int p = 0;
     int t = 0;

@@ -4,12 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who is asking, within which tenant.
+ * An authenticated caller within a tenant.
  *
- * @param id such as {@code user:carol}, {@code service:ci} or {@code hook:github}
- * @param localAdmin the key that local mode made for the one person at this machine
- * @param granted what it may do; absent where only the built-in roles are known
- * @param onBehalfOf for whom it acts; what it may do is then what both may do
+ * @param id for example {@code user:carol}, {@code service:ci} or {@code hook:github}
+ * @param localAdmin whether this is the key that local mode created for its single user
+ * @param granted its permissions; absent if only the built-in roles are known
+ * @param onBehalfOf the principal for which it acts; it then has only the permissions that both
+ *     have
  */
 public record Principal(
     String tenant,
@@ -22,12 +23,12 @@ public record Principal(
     roles = Set.copyOf(roles);
   }
 
-  /** With the meaning that roles have until a tenant gives them another one. */
+  /** Creates a principal whose roles have their built-in permissions. */
   public Principal(String tenant, String id, Set<String> roles, boolean localAdmin) {
     this(tenant, id, roles, localAdmin, Optional.empty(), Optional.empty());
   }
 
-  /** What it may do. */
+  /** Returns the principal's permissions. */
   public Rights rights() {
     if (localAdmin && onBehalfOf.isEmpty()) {
       return Rights.ALL;
@@ -35,14 +36,14 @@ public record Principal(
     return granted.orElseGet(() -> RoleBook.BUILT_IN.rights(roles));
   }
 
-  /** Whether it runs the gateway, and may see what is of all tenants together. */
+  /** Returns whether the principal operates the gateway and may see data that spans all tenants. */
   public boolean operator() {
     return tenant.equals("default")
         && onBehalfOf.isEmpty()
         && (localAdmin || roles.contains(Role.OPERATOR));
   }
 
-  /** What a run that it begins remembers of it. */
+  /** Returns the identity that is recorded in runs that the principal starts. */
   public Caller caller() {
     return new Caller(id, Optional.of(roles), onBehalfOf);
   }

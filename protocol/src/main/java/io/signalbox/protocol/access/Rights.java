@@ -7,11 +7,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What somebody may do: what every one of the sets allows. There is more than one where a key is
- * narrower than its holder, or where somebody acts on behalf of somebody else.
+ * The permissions of a principal, which are those that every one of the grant sets allows. There
+ * are several sets if a key is narrower than its holder, or if a principal acts on behalf of
+ * another.
  */
 public record Rights(List<Set<Grant>> sets) {
-  /** An administrator's. */
+  /** The permissions of an administrator. */
   public static final Rights ALL =
       new Rights(List.of(Set.of(Grant.ORDINARY, Grant.ADMINISTRATION)));
 
@@ -19,12 +20,12 @@ public record Rights(List<Set<Grant>> sets) {
     sets = sets.stream().map(Set::copyOf).toList();
   }
 
-  /** What both allow. */
+  /** Returns the permissions that both allow. */
   public Rights and(Rights other) {
     return new Rights(Stream.concat(sets.stream(), other.sets.stream()).distinct().toList());
   }
 
-  /** Allowed in at least one namespace, as far as each set is concerned. */
+  /** Returns whether each set allows the permission in at least one namespace. */
   public boolean anywhere(String permission) {
     return all(grant -> grant.covers(permission));
   }
@@ -33,12 +34,12 @@ public record Rights(List<Set<Grant>> sets) {
     return all(grant -> grant.covers(permission, namespace));
   }
 
-  /** Allowed whatever the namespace. */
+  /** Returns whether the permission is allowed in every namespace. */
   public boolean everywhere(String permission) {
     return all(grant -> grant.everywhere(permission));
   }
 
-  /** The same as grants of which any one is enough. */
+  /** Returns the same permissions as a single set in which any one grant suffices. */
   public Set<Grant> simplified() {
     if (sets.isEmpty()) {
       return Set.of();

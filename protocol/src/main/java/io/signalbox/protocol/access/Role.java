@@ -4,27 +4,30 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Permissions under a name.
+ * A named set of permissions.
  *
- * @param members principals that have the role whatever their credential says, such as {@code
+ * @param members principals that have the role regardless of their credential, such as {@code
  *     user:carol}
  */
 public record Role(String name, String description, Set<Grant> grants, List<String> members) {
-  /** The role that may do everything; it cannot be changed. */
+  /** The role that has all permissions. It cannot be changed. */
   public static final String ADMIN = "admin";
 
-  /** The role that everybody within the tenant has, unless others name what they are for. */
+  /**
+   * The role that every principal of the tenant has, unless its other roles name specific
+   * resources.
+   */
   public static final String MEMBER = "member";
 
   /**
-   * The role that everybody has who comes with an issuer's token, in the place of {@code member}:
-   * unless the tenant says what it may do, nothing.
+   * The role that holders of an issuer's token have instead of {@code member}. It has no
+   * permissions unless the tenant grants some.
    */
   public static final String EXTERNAL = "external";
 
   /**
-   * The role of those who run the gateway itself, for all tenants: known in the tenant {@code
-   * default} alone, and given by nobody but them.
+   * The role of those who operate the gateway for all tenants. It exists only in the tenant {@code
+   * default}, and only operators can assign it.
    */
   public static final String OPERATOR = "gateway-operator";
 

@@ -6,16 +6,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A tenant's roles and what follows from them. Pure. */
+/** The roles of a tenant and the permissions that follow from them. All methods are pure. */
 public record RoleBook(Map<String, Role> roles) {
-  /** With the built-in roles alone. */
+  /** Contains only the built-in roles. */
   public static final RoleBook BUILT_IN = new RoleBook(Map.of());
 
   public RoleBook {
     roles = Map.copyOf(roles);
   }
 
-  /** The roles of a principal: those of its credential, and those that name it as a member. */
+  /**
+   * Returns the roles of a principal's credential together with the roles that list it as a member.
+   */
   public Set<String> rolesOf(String principal, Set<String> given) {
     Set<String> all = new HashSet<>(given);
     roles.values().stream()
@@ -24,7 +26,7 @@ public record RoleBook(Map<String, Role> roles) {
     return all;
   }
 
-  /** What somebody with these roles may do: what the roles say, and what is implied. */
+  /** Returns the explicit and implied permissions of the given roles. */
   public Rights rights(Set<String> names) {
     if (names.contains(Role.ADMIN)) {
       return Rights.ALL;
@@ -40,10 +42,11 @@ public record RoleBook(Map<String, Role> roles) {
   }
 
   /**
-   * What somebody with these roles may do besides what they say. Everybody is a {@code member}, as
-   * far as the tenant says what that may do. Until it does, a member may do all but administration,
-   * and whose roles name a namespace, tools or agents is one only where that is given: these roles
-   * would say nothing otherwise. So it is with who has the role {@code external}.
+   * Returns the grants that these roles imply. If the tenant defines {@code member}, every
+   * principal gets that role's grants. Otherwise a member has all non-administrative permissions,
+   * and a principal whose roles name a namespace, tools or agents is a member only by explicit
+   * assignment, because those roles would have no effect otherwise. A principal with the role
+   * {@code external} is also a member only by explicit assignment.
    */
   public Set<Grant> implied(Set<String> names) {
     boolean given = names.contains(Role.MEMBER);

@@ -1,4 +1,4 @@
-/** Principals, keys and idempotent requests. */
+/** Principals, roles, API keys and idempotent requests. */
 @NullMarked
 package io.signalbox.protocol.access;
 

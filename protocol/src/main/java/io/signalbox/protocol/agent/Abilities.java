@@ -7,21 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an agent does besides answering with its tools; in JSON fields of its definition, all
- * optional.
+ * The optional features of an agent. In JSON these are top-level fields of its definition.
  *
- * @param fallbacks models that are asked in this order where the one before fails
- * @param handoffs agents that it may leave a message to
- * @param messages agents that it may ask and tell, as patterns
- * @param topics what it is told of when another publishes, as patterns
- * @param memory scopes that it may search and add to
- * @param record the scope in which its messages and replies are kept
- * @param knowledge collections of documents that it may search
- * @param guardrails that hold for it whomever they name
+ * @param fallbacks models to try, in order, when the previous one fails
+ * @param handoffs agents to which it may hand a message off
+ * @param messages patterns of the agents that it may ask or tell
+ * @param topics patterns of the topics that it subscribes to
+ * @param memory memory scopes that it may search and add to
+ * @param record the memory scope that stores its messages and replies
+ * @param knowledge document collections that it may search
+ * @param guardrails guardrails that apply to it regardless of their own targets
  * @param whenBusy {@code queue}, {@code interrupt} or {@code reject}
- * @param planning whether it writes a plan before it works
- * @param stream whether its model is asked for words as they come
- * @param stopLoops whether calls that teach it nothing new are refused outside of crews as well
+ * @param planning whether it writes a plan before it starts work
+ * @param stream whether its model streams responses
+ * @param stopLoops whether repeated calls that yield nothing new are also refused outside crews
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Abilities(
@@ -66,11 +65,11 @@ public record Abilities(
   }
 
   /**
-   * What the model is shown of a session.
+   * The part of a session that the model sees.
    *
-   * @param exchanges how many in full
-   * @param summarise whether the model sums older ones up; else their beginnings are kept
-   * @param pin whether it may pin facts, which always stay
+   * @param exchanges the number of exchanges shown in full
+   * @param summarise whether the model summarises older exchanges; otherwise they are truncated
+   * @param pin whether the agent may pin facts, which always stay in the window
    */
   public record Window(int exchanges, boolean summarise, boolean pin) {
     public static final Window USUAL = new Window(20, false, false);

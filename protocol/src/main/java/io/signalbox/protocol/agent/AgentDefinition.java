@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An agent: who it is, which model thinks for it and which tools it may ask for.
+ * Defines an agent: its identity, its model and the tools that it may call.
  *
  * @param model {@code provider/model}, such as {@code openai/gpt-5-mini}, {@code
  *     anthropic/claude-sonnet-4-5}, {@code ollama/llama3.2} or {@code scripted/NAME}
- * @param tools names or patterns of the tools it may ask its run for; everything else is refused
- * @param script for the scripted provider: the replies in order
- * @param outputSchema JSON Schema the final reply must satisfy, if set
- * @param limits bounds of one message
- * @param owner who answers for it, such as {@code user:ada}; a tool may keep them from approving
+ * @param tools names or patterns of the tools that it may request; all others are refused
+ * @param script the replies of the scripted provider, in order
+ * @param outputSchema the JSON Schema that the final reply must satisfy, if any
+ * @param limits the limits for handling one message
+ * @param owner the responsible principal, such as {@code user:ada}; a tool may exclude the owner
+ *     from approving
  */
 public record AgentDefinition(
     String name,
@@ -36,7 +37,7 @@ public record AgentDefinition(
     tools = List.copyOf(tools);
   }
 
-  /** An agent that belongs to nobody. */
+  /** Creates an agent without an owner. */
   public AgentDefinition(
       String name,
       String role,
@@ -61,12 +62,12 @@ public record AgentDefinition(
         Abilities.NONE);
   }
 
-  /** Whether one of its names or patterns fits the tool. */
+  /** Returns whether one of the agent's tool names or patterns matches the tool. */
   public boolean has(String tool) {
     return tools.stream().anyMatch(it -> Pattern.matches(it, tool));
   }
 
-  /** The same with another model, or held to another schema. */
+  /** Returns a copy with another model and output schema. */
   public AgentDefinition with(String otherModel, Optional<JsonNode> schema) {
     return new AgentDefinition(
         name,
@@ -83,12 +84,12 @@ public record AgentDefinition(
   }
 
   /**
-   * Bounds of one message; {@code maxOutputTokens} is of one model reply.
+   * The limits for handling one message. {@code maxOutputTokens} applies to each model response.
    *
-   * @param hops how many messages may have led to one that it sends, that one included
-   * @param tokens after which the model is not asked again
-   * @param money dollars, the same
-   * @param repairs how often a reply that does not fit the schema is sent back
+   * @param hops the maximum length of a chain of messages that ends in one sent by this agent
+   * @param tokens the token count after which the model is not called again
+   * @param money the cost in dollars after which the model is not called again
+   * @param repairs how often a reply that violates the schema is sent back to the model
    */
   public record Limits(
       int modelCalls,

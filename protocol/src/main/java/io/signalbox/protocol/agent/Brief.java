@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run tells a session about a message besides its words.
+ * The context that a run sends to a session along with the text of a message.
  *
- * @param keepIn the scope of memory in which message and reply are kept
- * @param seed what a session in a fork begins with
- * @param whenBusy in place of the agent's own
+ * @param keepIn the memory scope that stores the message and its reply
+ * @param seed the message from which a session in a forked run continues
+ * @param whenBusy overrides the agent's own setting
  */
 public record Brief(
     Optional<Floor> floor,
@@ -22,10 +22,10 @@ public record Brief(
           Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
-   * The conversation that the agent hears and answers in.
+   * The conversation that the agent reads and replies to.
    *
-   * @param hears the positions of the members' remarks that it is shown; all if absent
-   * @param mentions words that the run wants to know of if they stand in the reply
+   * @param hears the positions of the members' remarks that it sees; all if absent
+   * @param mentions words whose presence in the reply is reported to the run
    */
   public record Floor(String conversation, Optional<List<Long>> hears, List<String> mentions) {
     public Floor {
@@ -35,14 +35,14 @@ public record Brief(
   }
 
   /**
-   * The message comes from another agent.
+   * Marks a message that comes from another agent.
    *
    * @param kind {@code ask}, {@code tell} or {@code handoff}
-   * @param from the message that the sender was working on
-   * @param after the key of the sender's message before, which has to be there first
+   * @param from the message that the sender was handling
+   * @param after the key of the sender's previous message, which must arrive first
    */
   public record Hop(String kind, Point from, Optional<String> after) {}
 
-  /** A message in the journal of a session. */
+  /** Identifies a message in a session's journal. */
   public record Point(SessionId session, String key) {}
 }

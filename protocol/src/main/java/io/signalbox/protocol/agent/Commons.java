@@ -5,7 +5,7 @@ import io.signalbox.protocol.conversation.Conversations;
 import io.signalbox.protocol.memory.Knowledge;
 import io.signalbox.protocol.memory.Memories;
 
-/** What agents and people share beyond a single message. */
+/** The services that hold the data which agents and people share across messages. */
 public record Commons(
     Conversations conversations,
     SessionJournals journals,

@@ -4,18 +4,18 @@ import io.signalbox.protocol.Sent;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of a session that are not answered yet, the oldest first. */
+/** The unanswered messages of a session, oldest first. */
 public record Mailbox(boolean paused, List<Letter> messages) implements Sent {
   public Mailbox {
     messages = List.copyOf(messages);
   }
 
   /**
-   * One of them.
+   * One unanswered message.
    *
    * @param state {@code waiting}, {@code working} or {@code undelivered}
-   * @param cut whether the message is longer than is shown
-   * @param why it could not be handled
+   * @param cut whether the message text was truncated
+   * @param why the reason that the message could not be handled
    */
   public record Letter(
       String key,
@@ -27,7 +27,9 @@ public record Mailbox(boolean paused, List<Letter> messages) implements Sent {
       boolean cut,
       Optional<String> why) {}
 
-  /** What an operator can do. {@code STEP} lets one message go on, also one that is undelivered. */
+  /**
+   * An operator's action on a mailbox. {@code STEP} releases one message, even an undelivered one.
+   */
   public enum Act {
     PAUSE,
     RESUME,

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What came back from a model. */
+/** The response of a model. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "answer")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "text", value = ModelAnswer.Text.class),
@@ -22,18 +22,18 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "failed", value = ModelAnswer.Failed.class),
 })
 public sealed interface ModelAnswer extends Sent {
-  /** What the provider says that it drew. */
+  /** Returns the usage that the provider reported. */
   Usage usage();
 
-  /** The same at this price. */
+  /** Returns a copy with the given usage. */
   ModelAnswer costing(Usage usage);
 
   /**
-   * The final words.
+   * A final text response.
    *
-   * @param metadata at least {@code provider} and {@code model}; {@code scripted: true} when no
-   *     model was asked, {@code declined: true} when these are its reasons not to answer
-   * @param attached what the provider wants back with these words, in its own form
+   * @param metadata contains at least {@code provider} and {@code model}; {@code scripted: true} if
+   *     no model was called, and {@code declined: true} if the text explains why the model declined
+   * @param attached provider-specific data that must be sent back with this text
    */
   record Text(@Content String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached)
       implements ModelAnswer {
@@ -55,10 +55,10 @@ public sealed interface ModelAnswer extends Sent {
   }
 
   /**
-   * The model wants tools called first.
+   * A response that requests tool calls.
    *
-   * @param attached what the provider wants back with these calls, in its own form: reasoning,
-   *     signatures
+   * @param attached provider-specific data, such as reasoning and signatures, that must be sent
+   *     back with these calls
    */
   record ToolCalls(
       @Content String content,
@@ -87,11 +87,11 @@ public sealed interface ModelAnswer extends Sent {
   }
 
   /**
-   * No answer to be had; {@code status} as in HTTP, 503 when asking again may help.
+   * A failed model call. {@code status} is an HTTP status; 503 means that a retry may succeed.
    *
-   * @param retryAfter what the provider asked for, if it did
-   * @param limited the limit or the freeze that kept the model from being asked, if that is why
-   * @param drew what an answer that is of no use has drawn; absent where there was none
+   * @param retryAfter the delay that the provider requested, if any
+   * @param limited the limit or freeze that prevented the call, if any
+   * @param drew the usage of an unusable response; absent if there was no response
    */
   record Failed(
       int status,
@@ -119,12 +119,12 @@ public sealed interface ModelAnswer extends Sent {
       this(status, detail, retryAfter, limited, Optional.empty());
     }
 
-    /** An answer that came, and has to be paid, but is of no use. */
+    /** Creates the failure for a response that is billed but unusable. */
     public Failed(int status, String detail, Usage drew) {
       this(status, detail, Optional.empty(), Optional.empty(), Optional.of(drew));
     }
 
-    /** A failure of the model itself. */
+    /** Creates a failure of the model itself. */
     public Failed(int status, String detail, Optional<Duration> retryAfter) {
       this(status, detail, retryAfter, Optional.empty());
     }
@@ -133,7 +133,7 @@ public sealed interface ModelAnswer extends Sent {
       this(status, detail, Optional.empty());
     }
 
-    /** Whether the same question may be answered later. What was paid is not paid again. */
+    /** Returns whether a retry may succeed. A call that was already billed is never retried. */
     public boolean passing() {
       return drew.isEmpty() && (status == 408 || status == 429 || status >= 500);
     }
@@ -176,6 +176,6 @@ public sealed interface ModelAnswer extends Sent {
     }
   }
 
-  /** One tool call as the model asked for it. */
+  /** One tool call as the model requested it. */
   record Call(String id, String tool, JsonNode arguments) {}
 }

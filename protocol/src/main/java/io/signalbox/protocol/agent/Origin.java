@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * On whose behalf a message is sent: what budgets and freezes of model calls go by.
+ * Identifies on whose behalf a message is sent. Budgets and freezes of model calls match on it.
  *
- * @param namespaces of the run, and of those above it
+ * @param namespaces the namespaces of the run and its ancestors
  * @param startedBy the principal that started the run
- * @param root the topmost run above it, if there is one
- * @param trace the span of the message, below which calls of models are told; absent in old
+ * @param root the topmost ancestor run, if any
+ * @param trace the span of the message, which is the parent of its model calls; absent in old
  *     journals
  */
 public record Origin(
     List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
-  /** The namespace of what is asked for over HTTP and not by a workflow. */
+  /** The namespace of requests that arrive over HTTP and not from a workflow. */
   public static final String DIRECT = "signalbox";
 
   public Origin {

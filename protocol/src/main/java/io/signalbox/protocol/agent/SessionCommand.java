@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** What an agent's session can be told. Its entity id is {@code tenant|agent|session}. */
+/** The commands of an agent session. The entity id is {@code tenant|agent|session}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "converse", value = SessionCommand.Converse.class),
@@ -33,15 +33,16 @@ public interface SessionCommand extends Sent {
   EntityTypeKey<SessionCommand> KEY = EntityTypeKey.create(SessionCommand.class, "session");
 
   /**
-   * A message for the agent, sent by a run. The reply goes to the run as {@code
-   * RunCommand.Performed(key, attempt, outcome)}; the same key again acts once and answers again.
+   * A message from a run to the agent. The run receives the reply as {@code
+   * RunCommand.Performed(key, attempt, outcome)}. A repeated key is processed once and answered
+   * again.
    *
-   * @param tools what the agent may ask for, as it stands now; the model is told of these alone
-   * @param claimed the message where it is too large to travel: a claim, and {@code message} is
+   * @param tools the current definitions of the allowed tools; the model sees only these
+   * @param claimed a blob reference if the message is too large to send; {@code message} is then
    *     empty
-   * @param vouched the part of the message that somebody trusted wrote; absent where that is all
-   * @param guards what looks at the message and at the reply, if anything
-   * @param origin on whose behalf
+   * @param vouched the part of the message that has a trusted author; absent if all of it does
+   * @param guards the guardrails that check the message and the reply, if any
+   * @param origin on whose behalf the message is sent
    */
   record Converse(
       RunId run,
@@ -61,7 +62,7 @@ public interface SessionCommand extends Sent {
       tools = List.copyOf(tools);
     }
 
-    /** A message that travels as it is. */
+    /** Creates a command that carries its message inline. */
     public Converse(
         RunId run,
         String key,
@@ -85,7 +86,7 @@ public interface SessionCommand extends Sent {
           Optional.empty());
     }
 
-    /** The same with other words, which have been looked at. */
+    /** Returns a copy with the text and data that passed the guardrails. */
     public Converse looked(String words, JsonNode other) {
       return new Converse(
           run,
@@ -103,47 +104,50 @@ public interface SessionCommand extends Sent {
     }
   }
 
-  /** What the model answered to model call number {@code call} of the message with this key. */
+  /** The response to model call number {@code call} of the message with this key. */
   record ModelReplied(String key, int call, ModelAnswer answer) implements SessionCommand {}
 
-  /** What became of a tool call the session asked its run for. */
+  /** The outcome of a tool call that the session requested from its run. */
   record ToolSettled(String key, String callId, Outcome outcome) implements SessionCommand {}
 
-  /** The run no longer wants the reply. */
+  /** Tells the session that the run no longer needs the reply. */
   record Abandon(String key) implements SessionCommand {}
 
   record Get(ActorRef<SessionView> replyTo) implements SessionCommand {}
 
   /**
-   * Erase all that was said, for good; the reply says why not where it cannot be done, such as
-   * while a message is being answered.
+   * Permanently erases the session's content. The reply gives a reason if that is impossible, for
+   * example while a message is being handled.
    */
   record Erase(String by, String reason, ActorRef<Erased> replyTo) implements SessionCommand {}
 
-  /** What came of it. */
+  /** The result of an erasure. */
   record Erased(Optional<String> refused) implements Sent {}
 
-  /** Have a look at yourself; nothing happens if the session has moved past {@code seenAt}. */
+  /**
+   * Makes the session check for pending work. It is ignored if the session has moved past {@code
+   * seenAt}.
+   */
   record Wake(long seenAt) implements SessionCommand {}
 
   record GetMailbox(ActorRef<Mailbox> replyTo) implements SessionCommand {}
 
-  /** An operator acts on the mailbox. */
+  /** An operator's action on the mailbox. */
   record Steer(SessionFact.Steered act, ActorRef<Heeded> replyTo) implements SessionCommand {}
 
   /**
-   * Go on from that message: a fork where the session is new, a rewind where it is its own. An
-   * empty key means the last.
+   * Continues from the given message. This forks if the session is new, and rewinds if the message
+   * is its own. An empty key means the last message.
    */
   record Continue(Brief.Point from, String by, ActorRef<Heeded> replyTo)
       implements SessionCommand {}
 
-  /** It is journalled, or why not. */
+  /** Confirms that the command was journalled, or holds the refusal. */
   record Heeded(Optional<Refusal> refused) implements Sent {}
 
-  /** Tells what the model has said so far of the answer that it is at. */
+  /** Requests the part of the current response that the model has streamed so far. */
   record Listen(ActorRef<Live> replyTo) implements SessionCommand {}
 
-  /** What is not in the journal yet, which has so many rows. */
+  /** The streamed output that is not yet in the journal, and the journal's current row count. */
   record Live(long rows, String words, String thoughts) implements Sent {}
 }

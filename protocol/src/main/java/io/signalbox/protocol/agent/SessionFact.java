@@ -15,7 +15,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
 
-/** Something that happened in an agent's session. Facts only gain optional fields. */
+/** An event in an agent session. Released events may only gain optional fields. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "messageReceived", value = SessionFact.MessageReceived.class),
@@ -31,10 +31,16 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "sessionErased", value = SessionFact.SessionErased.class),
 })
 public sealed interface SessionFact {
-  /** The key of the message this is about: the key of the run's agent call. */
+  /**
+   * Returns the key of the message that this event concerns, which is the key of the run's agent
+   * call.
+   */
   String key();
 
-  /** What a model drew. Of a call that was lost with its node only that it was made is known. */
+  /**
+   * Returns the model usage that this event records. A call that was lost with its node counts as
+   * one call without tokens.
+   */
   default Usage drawn() {
     if (this instanceof ModelReplied it) {
       return it.answer().usage();
@@ -43,12 +49,12 @@ public sealed interface SessionFact {
   }
 
   /**
-   * A message for the agent.
+   * The agent received a message.
    *
-   * @param claimed the message where it is kept apart; {@code message} is empty then
-   * @param vouched the part of it that somebody trusted wrote; absent where that is all
-   * @param guards what looks at the reply, if anything
-   * @param origin on whose behalf
+   * @param claimed the message if it is stored as a blob; {@code message} is then empty
+   * @param vouched the part of the message that has a trusted author; absent if all of it does
+   * @param guards the guardrails that check the reply, if any
+   * @param origin on whose behalf the message was sent
    */
   record MessageReceived(
       String key,
@@ -69,7 +75,7 @@ public sealed interface SessionFact {
       tools = List.copyOf(tools);
     }
 
-    /** A message that somebody trusted wrote. */
+    /** Creates the event for a fully trusted message. */
     public MessageReceived(
         String key,
         RunId run,
@@ -94,14 +100,14 @@ public sealed interface SessionFact {
           Optional.empty());
     }
 
-    /** The same with the message in its place, once its value is at hand. */
+    /** Returns a copy with the message inline. The blob must have been loaded. */
     public MessageReceived spelt() {
       return claimed
           .map(text -> saying(text.isTextual() ? text.textValue() : text.toString()))
           .orElse(this);
     }
 
-    /** The same with other words. */
+    /** Returns a copy with another message text. */
     public MessageReceived saying(String words) {
       return new MessageReceived(
           key,
@@ -120,10 +126,10 @@ public sealed interface SessionFact {
   }
 
   /**
-   * Model call number {@code call} (from 1) is about to be made.
+   * Model call number {@code call}, counted from 1, is about to be made.
    *
-   * @param purpose {@code plan} or {@code summary} where it is not for the reply
-   * @param again it was under way when its node ended, and may be paid twice
+   * @param purpose {@code plan} or {@code summary} if the call does not produce the reply
+   * @param again whether the call was in flight when its node stopped, and so may be billed twice
    */
   record ModelAsked(
       String key,
@@ -139,22 +145,26 @@ public sealed interface SessionFact {
     }
   }
 
-  /** The reply is found; it goes into a conversation or into memory before the run is told. */
+  /**
+   * The reply is ready. It is written to a conversation or to memory before the run receives it.
+   */
   record Concluded(String key, JsonNode result) implements SessionFact {}
 
   /**
-   * A told message could not be handled, and no sender waits to hear so: it stays in the mailbox.
+   * A one-way message could not be handled. It stays in the mailbox because no sender waits for the
+   * error.
    */
   record Undelivered(String key, @Content String why) implements SessionFact {}
 
   /**
-   * An operator has acted on the mailbox; {@code key} is empty where that is about no one message.
+   * An operator acted on the mailbox. {@code key} is empty if the action concerns no single
+   * message.
    */
   record Steered(String key, Mailbox.Act act, String by, @Content.Inside Optional<String> message)
       implements SessionFact {}
 
   /**
-   * From here on it remembers what a session, perhaps itself, did after the message {@code
+   * The session took over the state that a session, possibly itself, had after the message {@code
    * through}.
    */
   record Continued(SessionId from, String through, String by, JsonNode past)
@@ -169,12 +179,12 @@ public sealed interface SessionFact {
 
   record ToolSettled(String key, String callId, Outcome outcome) implements SessionFact {}
 
-  /** The run gets this outcome; kept so that it can be told again. */
+  /** The outcome for the run. It is stored so that it can be sent again. */
   record Replied(String key, Outcome outcome) implements SessionFact {}
 
   record Abandoned(String key) implements SessionFact {}
 
-  /** All that was said is gone for good, and nothing more will be. */
+  /** The session's content was permanently erased, and the session accepts no more messages. */
   record SessionErased(String by, String reason) implements SessionFact {
     @Override
     public String key() {

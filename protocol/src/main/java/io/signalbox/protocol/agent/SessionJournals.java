@@ -4,17 +4,20 @@ import io.signalbox.protocol.SessionId;
 import java.time.Instant;
 import java.util.List;
 
-/** Reads what sessions have journalled. Every method waits, and may throw {@link Refusing}. */
+/** Reads session journals. Every method blocks and may throw {@link Refusing}. */
 public interface SessionJournals {
-  /** The next turns after so many; none only where there are no more. */
+  /**
+   * Returns the next event batches after the given number of rows. The list is empty only at the
+   * end.
+   */
   List<SessionTurn> after(SessionId session, long rows);
 
-  /** The facts about one message. */
+  /** Returns the events of one message. */
   List<SessionFact> about(Brief.Point message);
 
-  /** Sessions that are paused or hold what they could not handle, the oldest 500. */
+  /** Returns the oldest 500 sessions that are paused or hold an undelivered message. */
   List<Halted> halted(String tenant);
 
-  /** {@code why} is {@code paused} or {@code undelivered}. */
+  /** A session that needs an operator. {@code why} is {@code paused} or {@code undelivered}. */
   record Halted(String agent, String session, String why, Instant since) {}
 }

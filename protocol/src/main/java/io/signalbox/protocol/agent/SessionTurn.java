@@ -8,11 +8,11 @@ import java.util.Optional;
 /**
  * One journal row of a session.
  *
- * @param previous hex SHA-256 of the stored bytes of the turn before; empty text for the first
- * @param busy whether the session wants to be looked at again though nothing arrives
- * @param claims digests of the large values that the facts refer to (decision 11); absent where
- *     they refer to none
- * @param halted why an operator has to look at the mailbox, if so
+ * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
+ * @param busy whether the session must be woken even if no message arrives
+ * @param claims digests of the blobs that the events refer to (decision 11); absent if there are
+ *     none
+ * @param halted the reason that the mailbox needs an operator, if it does
  */
 public record SessionTurn(
     Instant at,
@@ -27,7 +27,7 @@ public record SessionTurn(
     claims = claims.map(List::copyOf);
   }
 
-  /** A turn whose facts hold all their values themselves. */
+  /** Creates a batch whose events hold all their values inline. */
   public SessionTurn(Instant at, String previous, List<SessionFact> facts, boolean busy) {
     this(at, previous, facts, busy, Optional.empty(), Optional.empty());
   }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A conversation as its owner sees it.
+ * A session as its owner sees it.
  *
  * @param status {@code idle} or {@code busy}
- * @param heldBy the budget or the freeze that keeps the model from being asked now
+ * @param heldBy the budget or freeze that currently blocks model calls
  */
 public record SessionView(
     String agent,
@@ -27,7 +27,7 @@ public record SessionView(
     transcript = List.copyOf(transcript);
   }
 
-  /** One that nothing holds. */
+  /** Creates the view of a session that is not blocked. */
   public SessionView(
       String agent, String session, String status, List<Entry> transcript, Usage usage) {
     this(agent, session, status, transcript, usage, Optional.empty());

@@ -1,4 +1,4 @@
-/** Agents and their sessions: definitions, commands and journalled facts. */
+/** The definitions of agents, and the commands and events of their sessions. */
 @NullMarked
 package io.signalbox.protocol.agent;
 

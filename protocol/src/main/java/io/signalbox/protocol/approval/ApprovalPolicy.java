@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How people are asked before a tool is called; who is asked stands with the tool itself.
+ * Defines how approval is requested before a tool is called. The tool itself names the approvers.
  *
- * @param quorum how many different people must approve
+ * @param quorum the number of different people who must approve
  * @param reasonRequired whether a decision needs a reason
- * @param excludeOwner whether the owner of the calling agent may not decide
- * @param delegable whether an approver may hand the question to somebody else
- * @param expires after which time nobody may decide any more
- * @param escalate who may decide too after a while
- * @param channels that tell the approvers
+ * @param excludeOwner whether the owner of the calling agent is barred from deciding
+ * @param delegable whether an approver may delegate the request
+ * @param expires the time after which the request can no longer be decided
+ * @param escalate the steps that add approvers over time
+ * @param channels the channels that notify the approvers
  */
 public record ApprovalPolicy(
     int quorum,
@@ -25,7 +25,7 @@ public record ApprovalPolicy(
     Optional<Duration> expires,
     List<Step> escalate,
     @JsonProperty("notify") List<String> channels) {
-  /** One person of those named, at any time, without more ado. */
+  /** Requires one of the named approvers, with no expiry or further conditions. */
   public static final ApprovalPolicy PLAIN =
       new ApprovalPolicy(1, false, false, true, Optional.empty(), List.of(), List.of());
 
@@ -35,7 +35,10 @@ public record ApprovalPolicy(
     channels = List.copyOf(channels);
   }
 
-  /** After a while these may decide too, and are told through these channels. */
+  /**
+   * An escalation step that adds approvers after a delay and notifies them through the given
+   * channels.
+   */
   public record Step(
       Duration after, List<String> to, @JsonProperty("notify") List<String> channels) {
     public Step {

@@ -7,10 +7,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A way to tell people that they are asked. Secrets are named here, never given.
+ * A channel that notifies people of approval requests. It refers to secrets by name and never
+ * contains them.
  *
- * @param people who is reached, and as whom they decide
- * @param config what the kind needs
+ * @param people the recipients and the principals as which they decide
+ * @param config the settings of the channel's kind
  */
 public record Channel(String name, Kind kind, List<Person> people, JsonNode config) {
   public Channel {
@@ -18,12 +19,11 @@ public record Channel(String name, Kind kind, List<Person> people, JsonNode conf
   }
 
   /**
-   * Somebody who is reached through a channel.
+   * A recipient of a channel.
    *
-   * @param address the user id at Slack, or the address of a mailbox; empty where the channel
-   *     reaches one person alone
-   * @param principal as whom a decision counts, such as {@code user:olga}
-   * @param roles that this person decides with
+   * @param address the Slack user id or email address; empty if the channel has only one recipient
+   * @param principal the principal to which decisions are attributed, such as {@code user:olga}
+   * @param roles the roles with which this person decides
    */
   public record Person(String address, String principal, List<String> roles) {
     public Person {
@@ -31,12 +31,12 @@ public record Channel(String name, Kind kind, List<Person> people, JsonNode conf
     }
   }
 
-  /** The person with this address, if the channel knows one. */
+  /** Returns the recipient with this address, if there is one. */
   public Optional<Person> person(String address) {
     return people.stream().filter(it -> it.address().equals(address)).findFirst();
   }
 
-  /** Through what people are reached; stored and sent in lower case. */
+  /** The delivery medium. It is stored and sent in lower case. */
   public enum Kind {
     SLACK,
     TEAMS,
@@ -48,7 +48,10 @@ public record Channel(String name, Kind kind, List<Person> people, JsonNode conf
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether all who read there see the same link, so that it can stand for one person only. */
+    /**
+     * Returns whether all readers see the same link, in which case the channel can represent only
+     * one person.
+     */
     public boolean sharesItsLink() {
       return switch (this) {
         case TEAMS, WEBHOOK -> true;

@@ -6,13 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An approval given in advance: this tool, with arguments such as these, until then.
+ * An approval given in advance for calls of one tool with matching arguments, until a given time.
  *
- * @param agent only when this agent calls it; absent for every caller
- * @param arguments a JSON Schema for each argument: a call is covered only if it has exactly these
- *     arguments and each fits
- * @param grantedBy who answers for it; whose own requests it does not cover
- * @param ownToo whether it covers those as well: given by the one person of local mode
+ * @param agent the only agent that is covered; absent to cover every caller
+ * @param arguments a JSON Schema for each argument; a call is covered only if it has exactly these
+ *     arguments and all are valid
+ * @param grantedBy the responsible principal, whose own requests are not covered
+ * @param ownToo whether those requests are covered too, which applies to the single user of local
+ *     mode
  */
 public record StandingGrant(
     String id,

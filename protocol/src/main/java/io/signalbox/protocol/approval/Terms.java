@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a question to people is bound by beyond its approvers; kept with the question, so that a
- * policy that changes later does not change what was asked.
+ * The conditions of an approval request other than its approvers. They are stored with the request,
+ * so a later policy change does not affect it.
  *
- * @param rules what made the gateway ask: whose question this is
- * @param granted rules whose question about this call was answered before
+ * @param rules the rules that required the approval
+ * @param granted the rules whose approval for this call was given earlier
  * @param reasonRequired whether a decision needs a reason
- * @param neverBy who may not decide though an approver: {@code user:ID} or {@code role:NAME}
- * @param delegable whether an approver may hand the question on
- * @param why what the rules found, for the people who are asked
+ * @param neverBy approvers who are barred from deciding, as {@code user:ID} or {@code role:NAME}
+ * @param delegable whether an approver may delegate the request
+ * @param why the findings of the rules, which are shown to the approvers
  */
 public record Terms(
     List<String> rules,
@@ -22,7 +22,7 @@ public record Terms(
     List<String> neverBy,
     boolean delegable,
     Optional<JsonNode> why) {
-  /** Nothing but the approvers. */
+  /** No conditions beyond the approvers. */
   public static final Terms NONE =
       new Terms(List.of(), List.of(), false, List.of(), true, Optional.empty());
 
@@ -32,7 +32,7 @@ public record Terms(
     neverBy = List.copyOf(neverBy);
   }
 
-  /** The same with nothing answered before. */
+  /** Returns a copy without earlier approvals. */
   public Terms alone() {
     return new Terms(rules, List.of(), reasonRequired, neverBy, delegable, why);
   }

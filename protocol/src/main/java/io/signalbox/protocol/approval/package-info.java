@@ -1,4 +1,4 @@
-/** Approvals: how they are asked for, standing grants, and the channels that tell people. */
+/** Approval policies, standing grants and notification channels. */
 @NullMarked
 package io.signalbox.protocol.approval;
 

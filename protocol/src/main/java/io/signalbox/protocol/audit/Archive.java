@@ -8,15 +8,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is asked of the audit trail. Answers are JSON as it is shown; work is done off the actors.
+ * Queries and administers the audit trail. Results are JSON in the form that the API returns. The
+ * work runs outside actors.
  */
 public interface Archive {
   /**
-   * What is looked for; what is absent does not matter.
+   * A search filter. Absent criteria match everything.
    *
-   * @param unnamed also what no tenant can be named for, such as unknown credentials
-   * @param action the whole action, or its beginning up to a dot
-   * @param cursor where the page before ended
+   * @param unnamed whether to include entries that belong to no tenant, such as unknown credentials
+   * @param action a whole action, or its prefix up to a dot
+   * @param cursor the end of the previous page
    */
   record Search(
       String tenant,
@@ -31,41 +32,44 @@ public interface Archive {
       Optional<String> cursor,
       int limit) {}
 
-  /** One page, newest first: {@code items} and {@code nextCursor}. */
+  /** Returns one page, newest first, as {@code items} and {@code nextCursor}. */
   CompletionStage<JsonNode> search(Search search);
 
-  /** All found, oldest first, as JSON Lines or CEF; blocks. */
+  /** Writes all matches, oldest first, as JSON Lines or CEF. This method blocks. */
   void export(Search search, boolean cef, OutputStream out) throws IOException;
 
-  /** Checks the tenant's journal against its chains, the newest checkpoint and the search view. */
+  /**
+   * Verifies the tenant's journal against its hash chains, the latest checkpoint and the search
+   * view.
+   */
   CompletionStage<JsonNode> verify(String tenant);
 
-  /** What happened in a period, in numbers. */
+  /** Returns statistics for a period. */
   CompletionStage<JsonNode> report(String tenant, Instant from, Instant to);
 
-  /** The newest signed checkpoint. */
+  /** Returns the latest signed checkpoint. */
   CompletionStage<JsonNode> checkpoint();
 
   /**
-   * The newest checkpoint with the heads it stands for, and all rows where wanted, as JSON Lines;
-   * blocks.
+   * Writes the latest checkpoint, the chain heads that it covers and optionally all rows as JSON
+   * Lines. This method blocks.
    */
   void evidence(boolean rows, OutputStream out) throws IOException;
 
-  /** The public keys, newest first. */
+  /** Returns the public keys, newest first. */
   CompletionStage<JsonNode> keys();
 
-  /** A new key takes over; the one before it vouches for it. */
+  /** Creates a new signing key, which the previous key signs. */
   CompletionStage<JsonNode> rotate();
 
-  /** The tenant's legal holds. */
+  /** Returns the tenant's legal holds. */
   CompletionStage<JsonNode> holds(String tenant);
 
   /**
-   * Keeps runs from being deleted.
+   * Places a legal hold, which prevents runs from being deleted.
    *
-   * @param namespace only of this one
-   * @param run only this one
+   * @param namespace limits the hold to this namespace
+   * @param run limits the hold to this run
    */
   CompletionStage<JsonNode> hold(
       String tenant,
@@ -75,12 +79,15 @@ public interface Archive {
       String reason,
       String by);
 
-  /** Whether there was such a hold. */
+  /** Releases a legal hold and returns whether it existed. */
   CompletionStage<Boolean> release(String tenant, String name);
 
-  /** Erases content for good: {@code erased}, {@code refused} and whether there is {@code more}. */
+  /**
+   * Erases content permanently. The result has the fields {@code erased}, {@code refused} and
+   * {@code more}.
+   */
   CompletionStage<JsonNode> erase(Erasure order);
 
-  /** The name of a hold that keeps this run. */
+  /** Returns the name of a legal hold that covers the run. */
   CompletionStage<Optional<String>> heldBy(String tenant, String run);
 }

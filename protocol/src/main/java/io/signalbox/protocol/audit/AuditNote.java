@@ -7,17 +7,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Something that somebody did, or was refused, outside of any run: a login, an act of
- * administration, a refusal at the door. What runs do is in their own journals and needs no note.
+ * An audit entry for an action or refusal outside any run, such as a login, an administrative
+ * change or a rejected request. Runs record their actions in their own journals.
  *
- * @param tenant whose trail it belongs to; {@link #NOBODY} where no tenant is known yet
- * @param actor such as {@code user:carol}; {@code unknown} where the credential told nothing
- * @param action a verb and its thing, such as {@code key.create} or {@code login}
- * @param target what it was done to, such as {@code key:key_12} or {@code route:POST /v1/runs}
- * @param rule the rule that decided, where one did
- * @param run the run it is about, where it is about one
- * @param onBehalfOf for whom an agent or a service acted
- * @param detail a few further words, never secrets; cut where too long
+ * @param tenant the tenant whose trail contains it; {@link #NOBODY} if the tenant is not known
+ * @param actor for example {@code user:carol}; {@code unknown} if the credential identified no
+ *     principal
+ * @param action for example {@code key.create} or {@code login}
+ * @param target the object of the action, such as {@code key:key_12} or {@code route:POST /v1/runs}
+ * @param rule the deciding rule, if any
+ * @param run the run concerned, if any
+ * @param onBehalfOf the principal for which an agent or service acted
+ * @param detail further details, which never contain secrets and are truncated if too long
  */
 public record AuditNote(
     String tenant,
@@ -30,19 +31,19 @@ public record AuditNote(
     Optional<String> onBehalfOf,
     Map<String, String> detail)
     implements Sent {
-  /** The trail of what no tenant can be named for; no tenant has such a name. */
+  /** The trail for entries that belong to no tenant. No tenant can have this name. */
   public static final String NOBODY = "-";
 
   private static final int LONGEST = 500;
   private static final int MOST = 16;
 
-  /** How it ended. */
+  /** The outcome of the action. */
   public enum Result {
     DONE,
     REFUSED,
     FAILED;
 
-    /** As it is written. */
+    /** Returns the stored name. */
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -62,7 +63,7 @@ public record AuditNote(
     detail = Map.copyOf(kept);
   }
 
-  /** It was done. */
+  /** Creates an entry for a successful action. */
   public static AuditNote done(String tenant, String actor, String action, String target) {
     return new AuditNote(
         tenant,
@@ -76,7 +77,7 @@ public record AuditNote(
         Map.of());
   }
 
-  /** It was not permitted, by this rule. */
+  /** Creates an entry for an action that the given rule refused. */
   public static AuditNote refused(
       String tenant, String actor, String action, String target, String rule) {
     return new AuditNote(
@@ -91,26 +92,26 @@ public record AuditNote(
         Map.of());
   }
 
-  /** It was tried and did not succeed. */
+  /** Creates an entry for a failed action. */
   public static AuditNote failed(
       String tenant, String actor, String action, String target, String why) {
     return done(tenant, actor, action, target).ended(Result.FAILED).with("why", why);
   }
 
-  /** The same with one more detail. */
+  /** Returns a copy with one more detail. */
   public AuditNote with(String name, String value) {
     Map<String, String> more = new TreeMap<>(detail);
     more.put(name, value);
     return new AuditNote(tenant, actor, action, target, result, rule, run, onBehalfOf, more);
   }
 
-  /** The same, about this run. */
+  /** Returns a copy that refers to the given run. */
   public AuditNote about(String id) {
     return new AuditNote(
         tenant, actor, action, target, result, rule, Optional.of(id), onBehalfOf, detail);
   }
 
-  /** The same, done for somebody else. */
+  /** Returns a copy for an action taken on behalf of the given principal. */
   public AuditNote forWhom(String principal) {
     return new AuditNote(
         tenant, actor, action, target, result, rule, run, Optional.of(principal), detail);

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An order to erase content for good.
+ * A request to erase content permanently.
  *
- * @param runs these
- * @param labels all runs that bear every one of these; with none, no run
- * @param value all runs in which a guardrail found this value
- * @param session this one
- * @param by who answers for it
+ * @param runs the runs to erase
+ * @param labels selects the runs that have all of these labels; an empty map selects none
+ * @param value selects the runs in which a guardrail found this value
+ * @param session the session to erase
+ * @param by the responsible principal
  */
 public record Erasure(
     String tenant,

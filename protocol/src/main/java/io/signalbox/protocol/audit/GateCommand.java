@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** What a gate can be told. Its entity id is a {@link GateId}. */
+/** The commands of an audit log entity, whose entity id is a {@link GateId}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "enter", value = GateCommand.Enter.class),
@@ -16,10 +16,10 @@ public interface GateCommand extends Sent {
   EntityTypeKey<GateCommand> KEY = EntityTypeKey.create(GateCommand.class, "gate");
 
   /**
-   * Writes the note down.
+   * Appends an entry to the audit log.
    *
-   * @param id of the note, unique
-   * @param replyTo told once the note is in the journal, or counted with others like it
+   * @param id the unique id of the entry
+   * @param replyTo receives a reply once the entry is stored or counted as a repetition
    */
   record Enter(String id, AuditNote note, Optional<ActorRef<GateReply>> replyTo)
       implements GateCommand {}

@@ -6,18 +6,18 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a gate's journal holds. Facts only gain optional fields. */
+/** The events in the journal of an audit log entity. New fields must be optional. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "noted", value = GateFact.Noted.class),
 })
 public sealed interface GateFact {
   /**
-   * Somebody did something, or was refused; see {@link AuditNote}.
+   * An action or refusal was recorded. See {@link AuditNote}.
    *
    * @param result {@code done}, {@code refused} or {@code failed}
-   * @param count how many such notes this stands for
-   * @param since when the first of them came, where it stands for several
+   * @param count the number of identical entries that this event represents
+   * @param since the time of the first entry, if it represents several
    */
   record Noted(
       String id,
@@ -36,7 +36,7 @@ public sealed interface GateFact {
       detail = Map.copyOf(detail);
     }
 
-    /** A note as it came. */
+    /** Creates the event for an entry. */
     public static Noted of(String id, AuditNote note, long count, Optional<Instant> since) {
       return new Noted(
           id,

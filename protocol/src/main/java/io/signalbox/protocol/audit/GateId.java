@@ -4,23 +4,26 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * One of the few gates of a tenant; as text and as entity id {@code tenant|number}. The same note
- * always comes to the same gate, so that repetitions meet there.
+ * Identifies one of a tenant's audit log entities. The text form and entity id is {@code
+ * tenant|number}. Identical entries always go to the same entity, so that it can count repetitions.
  */
 public record GateId(String tenant, int number) {
-  /** Gates a tenant has; a write serves all notes that arrived at a gate meanwhile. */
+  /**
+   * The number of audit log entities per tenant. One write stores all entries that reached an
+   * entity since the last write.
+   */
   public static final int MANY = 4;
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static GateId parse(String text) {
     int bar = text.lastIndexOf('|');
     if (bar < 1) {
-      throw new IllegalArgumentException("not a gate id of the form tenant|number: " + text);
+      throw new IllegalArgumentException("not an audit log id of the form tenant|number: " + text);
     }
     return new GateId(text.substring(0, bar), Integer.parseInt(text.substring(bar + 1)));
   }
 
-  /** Where this note belongs. */
+  /** Returns the entity that stores the entry. */
   public static GateId of(AuditNote note) {
     int hash = (note.actor() + '|' + note.action() + '|' + note.target()).hashCode();
     return new GateId(note.tenant(), Math.floorMod(hash, MANY));

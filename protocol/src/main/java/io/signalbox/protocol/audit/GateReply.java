@@ -4,16 +4,16 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Sent;
 
-/** What a gate answers. */
+/** The replies of an audit log entity. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "reply")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "written", value = GateReply.Written.class),
   @JsonSubTypes.Type(name = "counted", value = GateReply.Counted.class),
 })
 public sealed interface GateReply extends Sent {
-  /** It is in the journal. */
+  /** The entry is stored in the journal. */
   record Written() implements GateReply {}
 
-  /** The same was noted a moment ago; how often it was repeated will be noted in a while. */
+  /** An identical entry was stored recently. The number of repetitions will be stored later. */
   record Counted() implements GateReply {}
 }

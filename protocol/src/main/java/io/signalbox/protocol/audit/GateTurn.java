@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One journal row of a gate: what had arrived while the row before was being written.
+ * One journal row of an audit log entity, with the entries that arrived while the previous row was
+ * being written.
  *
- * @param previous hex SHA-256 of the stored bytes of the row before; empty text for the first
+ * @param previous the hexadecimal SHA-256 of the previous row's stored bytes; empty for the first
+ *     row
  */
 public record GateTurn(Instant at, String previous, List<GateFact> facts) implements Stored {
   public GateTurn {

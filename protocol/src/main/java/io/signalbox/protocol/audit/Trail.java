@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
-/** The way to the audit trail from any room, on any thread. */
+/** Writes entries to the audit trail. Any module may call it from any thread. */
 public final class Trail {
   private final ClusterSharding sharding;
 
@@ -20,12 +20,18 @@ public final class Trail {
     return new Trail(ClusterSharding.get(system));
   }
 
-  /** Has it written down soon; for what must not wait, such as refusals. */
+  /**
+   * Records an entry without waiting. Use it where the caller must not be delayed, as with
+   * refusals.
+   */
   public void tell(AuditNote note) {
     gate(note).tell(new GateCommand.Enter(id(), note, Optional.empty()));
   }
 
-  /** Completes once it is written down; for acts that count only when they are on record. */
+  /**
+   * Records an entry and completes once it is stored. Use it for actions that are valid only when
+   * recorded.
+   */
   public CompletionStage<GateReply> write(AuditNote note, Duration patience) {
     String id = id();
     return gate(note).ask(to -> new GateCommand.Enter(id, note, Optional.of(to)), patience);

@@ -1,4 +1,4 @@
-/** The audit trail: what is noted, in which words, and how it is checked. */
+/** The entries, events and queries of the audit trail. */
 @NullMarked
 package io.signalbox.protocol.audit;
 

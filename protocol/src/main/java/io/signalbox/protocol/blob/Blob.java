@@ -10,22 +10,22 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A large value with the claim that stands for it; {@code value} must not be changed any more. */
+/** A large value together with its blob reference. The {@code value} must not be modified. */
 public record Blob(Claim claim, JsonNode value) {
-  /** The value under its digest. */
+  /** Creates a blob by computing the value's digest. */
   public static Blob of(JsonNode value) {
     try {
       Digesting digesting = new Digesting(MessageDigest.getInstance("SHA-256"));
       Json.MAPPER.writeValue(digesting, value);
       return new Blob(digesting.claim(), value);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** The value as UTF-8 JSON, which is what the digest is of. */
+  /** Returns the value as UTF-8 JSON, from which the digest is computed. */
   public byte[] content() {
     try {
       return Json.MAPPER.writeValueAsBytes(value);
@@ -34,7 +34,7 @@ public record Blob(Claim claim, JsonNode value) {
     }
   }
 
-  /** Keeps nothing of what is written: a large value would be held twice. */
+  /** Computes a digest without buffering, so that a large value is not held in memory twice. */
   private static final class Digesting extends OutputStream {
     private final MessageDigest digest;
     private long length;

@@ -8,23 +8,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where large values are kept, each once per tenant, so that only claims travel between nodes and
- * into the journal (decision 11). Whoever takes a value in keeps it before the claim goes on.
+ * Stores large values once per tenant, so that only references travel between nodes and into the
+ * journal (decision 11). The code that receives a value must store it before passing on the
+ * reference.
  */
 public interface Blobs {
-  /** Bytes of JSON that a value may have before it is kept here. */
+  /** Returns the size in bytes of JSON above which a value is stored as a blob. */
   int limit();
 
-  /** Completes once all are stored; harmless to repeat. */
+  /** Completes once all blobs are stored. The operation is idempotent. */
   CompletionStage<?> keep(String tenant, Collection<Blob> blobs);
 
   /**
-   * The values of these claims, which must not be changed; fails with {@link MissingBlob} where the
-   * tenant has none.
+   * Loads the referenced values, which must not be modified. Fails with {@link MissingBlob} if the
+   * tenant lacks one.
    */
   CompletionStage<Map<Claim, JsonNode>> fetch(String tenant, Set<Claim> claims);
 
-  /** Keeps what is large in a message, and gives the message with claims in its place. */
+  /**
+   * Stores the large values of a message and returns the message with references in their place.
+   */
   default <T> CompletionStage<T> checkIn(String tenant, T message) {
     Checking.Checked<T> checked = Checking.in(message, limit(), Map.of());
     return checked.blobs().isEmpty()
@@ -32,7 +35,9 @@ public interface Blobs {
         : keep(tenant, checked.blobs()).thenApply(_ -> checked.value());
   }
 
-  /** Fetches what a message claims, and gives the message with the values in their place. */
+  /**
+   * Loads the values that a message references and returns the message with the values in place.
+   */
   default <T> CompletionStage<T> checkOut(String tenant, T message) {
     Set<Claim> claims = Checking.claims(message);
     return claims.isEmpty()

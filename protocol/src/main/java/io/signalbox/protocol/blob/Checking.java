@@ -15,14 +15,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Puts claims in place of large values, and values in place of claims. A value over the limit is
- * first relieved of large values inside it, so that a big list next to a counter is kept once
- * however often the counter moves; it is claimed as a whole where that does not help. What is kept
- * holds no claims itself.
+ * Replaces large values with blob references and resolves references again. A value over the limit
+ * first has its large children replaced, so that a large list next to a counter is stored once
+ * however often the counter changes. If that is not enough, the whole value is replaced. Stored
+ * blobs never contain references.
  */
-@SuppressWarnings("ReferenceEquality") // what did not change is the very same object
+@SuppressWarnings("ReferenceEquality") // Unchanged nodes are detected by identity.
 public final class Checking {
-  /** A field smaller than this is not worth a claim of its own. */
+  /** A field below this size in bytes does not get its own blob. */
   private static final int WORTH = 1024;
 
   private final int limit;
@@ -30,7 +30,9 @@ public final class Checking {
   private final Map<JsonNode, Blob> made = new IdentityHashMap<>();
   private final Map<Claim, Blob> blobs = new LinkedHashMap<>();
 
-  /** What is sent or stored in place of the original, and what must be kept before. */
+  /**
+   * The value to send or store instead of the original, and the blobs that must be stored first.
+   */
   public record Checked<T>(T value, Set<Blob> blobs) {}
 
   private Checking(int limit, Map<JsonNode, Claim> known) {
@@ -39,10 +41,10 @@ public final class Checking {
   }
 
   /**
-   * Claims for all that is large.
+   * Replaces all large values with references.
    *
-   * @param limit bytes of JSON that a value may have
-   * @param known values kept already, by identity
+   * @param limit the maximum size of an inline value in bytes of JSON
+   * @param known the values that are already stored, by identity
    */
   public static <T> Checked<T> in(T value, int limit, Map<JsonNode, Claim> known) {
     Checking checking = new Checking(limit, known);
@@ -50,17 +52,19 @@ public final class Checking {
     return new Checked<>(light, new LinkedHashSet<>(checking.blobs.values()));
   }
 
-  /** Values for all claims; those that {@code values} lacks stay. */
+  /**
+   * Replaces references with their values. References that are missing from {@code values} remain.
+   */
   public static <T> T out(T value, Map<Claim, JsonNode> values) {
     return values.isEmpty() ? value : out(value, claim -> values.getOrDefault(claim, claim.node()));
   }
 
-  /** What is put in the place of each claim, wherever it stands, in their order. */
+  /** Replaces each reference, in order, with the result of the function. */
   public static <T> T out(T value, Function<Claim, JsonNode> instead) {
     return Values.map(value, node -> replaced(node, instead));
   }
 
-  /** All claims inside. */
+  /** Returns all references in the value. */
   public static Set<Claim> claims(Object value) {
     Set<Claim> found = new LinkedHashSet<>();
     Values.each(value, node -> collect(node, found));
@@ -96,7 +100,9 @@ public final class Checking {
     return claimed(node);
   }
 
-  /** Claims the largest fields until the rest is small, so that the small ones stay readable. */
+  /**
+   * Replaces the largest fields until the object is small enough, so that small fields stay inline.
+   */
   private ObjectNode spread(ObjectNode object) {
     ObjectNode lighter = JsonNodeFactory.instance.objectNode().setAll(object);
     List<Map.Entry<String, JsonNode>> largest =
@@ -131,7 +137,8 @@ public final class Checking {
     return node.isPojo() ? Claim.of(node).map(value).orElse(node) : node;
   }
 
-  @SuppressWarnings("ReferenceEquality") // an unchanged tree is the same tree, and is not copied
+  @SuppressWarnings(
+      "ReferenceEquality") // An unchanged tree is detected by identity and is not copied.
   private static JsonNode children(JsonNode node, UnaryOperator<JsonNode> change) {
     boolean changed = false;
     if (node instanceof ObjectNode object) {

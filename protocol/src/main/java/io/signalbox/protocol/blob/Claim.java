@@ -11,22 +11,22 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Stands for a large JSON value that is kept in the blob table. Within a tree it is a node of a
- * kind of its own, so that nothing a definition or a client writes can ever be one.
+ * Refers to a large JSON value in the blob table. In a JSON tree it is a special node type, so a
+ * definition or client cannot forge one.
  *
- * @param digest hex SHA-256 of the value's JSON bytes
- * @param bytes their number
+ * @param digest the hexadecimal SHA-256 of the value's JSON bytes
+ * @param bytes the number of those bytes
  */
 public record Claim(String digest, long bytes) implements JsonSerializable {
   static final String MARK = "~claim";
   static final String BYTES = "bytes";
 
-  /** The node that stands for the value. */
+  /** Returns the node that represents this reference. */
   public JsonNode node() {
     return new POJONode(this);
   }
 
-  /** The claim that a node is, if it is one. */
+  /** Returns the reference that the node represents, if any. */
   public static Optional<Claim> of(JsonNode node) {
     return node instanceof POJONode pojo && pojo.getPojo() instanceof Claim claim
         ? Optional.of(claim)
@@ -35,7 +35,10 @@ public record Claim(String digest, long bytes) implements JsonSerializable {
 
   @Override
   public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
-    if (out instanceof TokenBuffer) { // on its way into another tree, where it stays what it is
+    if (out
+        instanceof
+        TokenBuffer) { // The value is being copied into another tree, where it must remain a
+                       // reference.
       out.writeEmbeddedObject(node());
       return;
     }

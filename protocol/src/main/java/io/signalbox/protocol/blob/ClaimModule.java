@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Lets claims keep their kind in the journal, in snapshots and between nodes, and values be kept
- * beside the row they belong to.
+ * A Jackson module that preserves blob references in the journal, in snapshots and between nodes.
+ * It also lets JSON values be stored separately from the row that contains them.
  */
 public final class ClaimModule extends SimpleModule {
   private static final long serialVersionUID = 1L;

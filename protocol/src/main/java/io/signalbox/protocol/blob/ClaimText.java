@@ -9,28 +9,30 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * How claims look where they are stored or sent: {@code {"~claim": DIGEST, "bytes": N}}. A key of
- * somebody's own that looks like the mark gets one more {@code ~} there and loses it on the way
- * back, so that a claim can be told from its likeness.
+ * Encodes blob references for storage and transport as {@code {"~claim": DIGEST, "bytes": N}}. A
+ * user's key that resembles the marker is escaped with one more {@code ~}, so it cannot be mistaken
+ * for a reference.
  */
-@SuppressWarnings("ReferenceEquality") // what did not change is the very same object
+@SuppressWarnings("ReferenceEquality") // Unchanged nodes are detected by identity.
 final class ClaimText {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   private ClaimText() {}
 
-  /** The tree with its likenesses marked as such; the very same where it has none. */
+  /** Escapes keys that resemble the marker. Returns the same tree if there are none. */
   static JsonNode escaped(JsonNode node) {
     return node.isContainerNode() ? renamed(node, key -> "~" + key, 1) : node;
   }
 
-  /** The tree with its claims made nodes of their kind, and the likenesses as they were. */
+  /** Turns encoded references into reference nodes and unescapes keys that resemble the marker. */
   static JsonNode read(JsonNode node) {
     return node.isContainerNode() ? renamed(node, key -> key.substring(1), 2) : node;
   }
 
   /**
-   * @param tildes from how many on a mark's likeness is renamed
+   * Renames the keys that resemble the marker.
+   *
+   * @param tildes the minimum number of leading tildes of such a key
    */
   private static JsonNode renamed(JsonNode node, UnaryOperator<String> rename, int tildes) {
     if (tildes == 2 && isClaim(node)) {

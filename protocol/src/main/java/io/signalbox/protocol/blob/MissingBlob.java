@@ -1,10 +1,10 @@
 package io.signalbox.protocol.blob;
 
-/** A claim whose value the tenant does not have. */
+/** Thrown when a tenant has no value for a blob reference. */
 public final class MissingBlob extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public MissingBlob(Claim claim) {
-    super("there is no value with digest " + claim.digest());
+    super("There is no stored value with digest " + claim.digest() + ".");
   }
 }

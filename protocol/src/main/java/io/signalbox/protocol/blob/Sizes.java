@@ -3,7 +3,9 @@ package io.signalbox.protocol.blob;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** About how many bytes of JSON a tree makes; stops counting once it is beyond the limit. */
+/**
+ * Estimates the serialized size of a JSON tree in bytes. Counting stops once the limit is exceeded.
+ */
 final class Sizes {
   private Sizes() {}
 
@@ -37,7 +39,10 @@ final class Sizes {
     return node.isContainerNode() ? 2 : node.isPojo() ? 96 : 8;
   }
 
-  /** Bytes in UTF-8, or a little less: characters beyond ASCII count as three at most. */
+  /**
+   * Estimates the size in UTF-8, possibly slightly too low. A non-ASCII character counts as at most
+   * three bytes.
+   */
   private static long text(String text) {
     int length = text.length();
     long bytes = length;

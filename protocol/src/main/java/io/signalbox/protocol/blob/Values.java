@@ -23,11 +23,11 @@ import org.pcollections.PMap;
 import org.pcollections.PSequence;
 
 /**
- * The JSON values inside messages, facts and states, whatever their kind: records are looked
- * through, with the options, lists and maps in them, persistent ones too; anything else stays as it
- * is.
+ * Visits or replaces the JSON values inside any message, event or state. It descends into records,
+ * optionals, lists and maps, including persistent collections, and leaves all other values
+ * unchanged.
  */
-@SuppressWarnings("ReferenceEquality") // what did not change is the very same object
+@SuppressWarnings("ReferenceEquality") // Unchanged values are detected by identity.
 public final class Values {
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
@@ -39,13 +39,16 @@ public final class Values {
 
   private Values() {}
 
-  /** The same with every JSON value replaced; the very same object where none is. */
-  @SuppressWarnings("unchecked") // what comes out is of the class that went in
+  /**
+   * Returns the value with the function applied to every JSON value in it. Returns the same object
+   * if nothing changed.
+   */
+  @SuppressWarnings("unchecked") // The result has the same class as the argument.
   public static <T> T map(T value, UnaryOperator<JsonNode> change) {
     return (T) any(value, change);
   }
 
-  /** Shows every JSON value inside. */
+  /** Passes every JSON value inside the value to the visitor. */
   static void each(Object value, Consumer<JsonNode> look) {
     switch (value) {
       case JsonNode node -> look.accept(node);
@@ -66,7 +69,7 @@ public final class Values {
       }
       case Record record -> eachPart(record, look);
       default -> {
-        // anything else holds none
+        // Other types contain no JSON values.
       }
     }
   }
@@ -77,7 +80,8 @@ public final class Values {
         try {
           each(part.accessor().invoke(record), look);
         } catch (ReflectiveOperationException e) {
-          throw new IllegalStateException("cannot look into " + record.getClass(), e);
+          throw new IllegalStateException(
+              "Could not read the components of " + record.getClass() + ".", e);
         }
       }
     }
@@ -161,9 +165,11 @@ public final class Values {
       }
       return changed ? shape.constructor().newInstance(parts) : record;
     } catch (InvocationTargetException e) {
-      throw new IllegalStateException("cannot rebuild " + record.getClass(), e.getCause());
+      throw new IllegalStateException(
+          "Could not create a copy of " + record.getClass() + ".", e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot look into " + record.getClass(), e);
+      throw new IllegalStateException(
+          "Could not read the components of " + record.getClass() + ".", e);
     }
   }
 
@@ -186,14 +192,15 @@ public final class Values {
         }
         return new Shape(constructor, List.copyOf(parts), parts.stream().anyMatch(Part::mayHold));
       } catch (NoSuchMethodException e) {
-        throw new IllegalStateException("a record without its constructor: " + type, e);
+        throw new IllegalStateException("The record " + type + " has no canonical constructor.", e);
       }
     }
 
     /**
-     * By what is declared, so that most parts of most records are never looked at.
+     * Decides from the declared type whether it can contain JSON, so that most components are never
+     * read.
      *
-     * @param seen records that are being asked about already
+     * @param seen the record types that are already being examined
      */
     private static boolean mayHold(Type type, Set<Type> seen) {
       return switch (type) {

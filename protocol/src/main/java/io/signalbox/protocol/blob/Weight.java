@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * About how many bytes of memory JSON values take: small objects take many times what their text
- * does. What is shared counts once, and a claim as much as the value that it stands for.
+ * Estimates the heap size of JSON values, which for small objects is many times the size of their
+ * text. Shared nodes count once, and a blob reference counts as the value that it refers to.
  */
 public final class Weight {
-  /** What weighs less is not worth knowing again. */
+  /** Smaller nodes are not checked for sharing. */
   private static final long LIGHT = 1024;
 
   private static final long TEXT = 56;
@@ -25,7 +25,7 @@ public final class Weight {
   private final boolean claimed;
   private long sum;
 
-  /** Nothing has been weighed yet. */
+  /** Creates an estimator with a total of zero. */
   public Weight() {
     this(true);
   }
@@ -34,17 +34,17 @@ public final class Weight {
     this.claimed = claimed;
   }
 
-  /** Of the values that are in memory themselves: what a claim stands for is not. */
+  /** Returns the size of the values that are in memory, excluding referenced blobs. */
   public static long resident(Object value) {
     return new Weight(false).plus(value);
   }
 
-  /** Of all JSON values in a message, a fact or a state. */
+  /** Returns the size of all JSON values in a message, event or state. */
   public static long of(Object value) {
     return new Weight().plus(value);
   }
 
-  /** What has been weighed so far, together with this. */
+  /** Adds a value and returns the new total. */
   public long plus(Object value) {
     Values.each(value, node -> sum += weigh(node));
     return sum;

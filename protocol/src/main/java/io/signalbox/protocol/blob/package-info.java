@@ -1,4 +1,7 @@
-/** The claim check: large values are kept once, and only references to them travel. */
+/**
+ * The claim check pattern: large values are stored once, and only references to them are passed
+ * around.
+ */
 @NullMarked
 package io.signalbox.protocol.blob;
 

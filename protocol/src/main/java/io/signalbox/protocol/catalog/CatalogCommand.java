@@ -13,31 +13,33 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the node's catalog can be asked; local to a node, answered from the shared database. */
+/** The commands of the node-local catalog, which answers from the shared database. */
 public sealed interface CatalogCommand {
   ActorRef<CatalogReply> replyTo();
 
   /**
-   * Checks and keeps a workflow definition.
+   * Validates and stores a workflow definition.
    *
    * @param text YAML or JSON
    */
   record DeployWorkflow(String tenant, String text, Rights rights, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
-    /** By somebody who may do so in every namespace. */
+    /** Deploys with permission for all namespaces. */
     public DeployWorkflow(String tenant, String text, ActorRef<CatalogReply> replyTo) {
       this(tenant, text, Rights.ALL, replyTo);
     }
   }
 
-  /** Checks a workflow definition and keeps nothing; answered {@code Checked}. */
+  /**
+   * Validates a workflow definition without storing it. The reply is {@link CatalogReply.Checked}.
+   */
   record CheckWorkflow(String tenant, String text, Rights rights, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
   /**
-   * Evaluates an expression as a run would; answered {@code Tried}.
+   * Evaluates an expression as a run would. The reply is {@link CatalogReply.Tried}.
    *
-   * @param variables by name, without {@code $}
+   * @param variables the variables by name, without {@code $}
    */
   record TryExpression(
       String tenant,
@@ -53,10 +55,10 @@ public sealed interface CatalogCommand {
   }
 
   /**
-   * Plays a definition through without deploying it, calling anything or keeping anything; answered
-   * {@code Rehearsed}.
+   * Performs a dry run of a definition, which deploys, calls and stores nothing. The reply is
+   * {@link CatalogReply.Rehearsed}.
    *
-   * @param standIns by the JSON pointer of a task, or by its name
+   * @param standIns the stubs by task name or JSON pointer
    */
   record TryWorkflow(
       Principal by,
@@ -71,7 +73,7 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /** One version, or without a version the newest. */
+  /** Gets one version of a workflow, or the latest if no version is given. */
   record GetWorkflow(
       String tenant,
       String namespace,
@@ -80,7 +82,7 @@ public sealed interface CatalogCommand {
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** All versions of one workflow, or without a name all workflows; newest first. */
+  /** Lists the versions of one workflow, or all workflows if no name is given, newest first. */
   record ListWorkflows(
       String tenant,
       Optional<String> namespace,
@@ -90,7 +92,9 @@ public sealed interface CatalogCommand {
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Refused with Conflict while a run of it is not ended. */
+  /**
+   * Deletes a workflow version. It is refused with Conflict while a run of that version is active.
+   */
   record DeleteWorkflow(
       String tenant, String namespace, String name, String version, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
@@ -102,22 +106,23 @@ public sealed interface CatalogCommand {
   record PutTool(String tenant, ToolDefinition tool, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** A rule about what is said and called, checked already by the catalog. */
+  /** Stores a guardrail, which the catalog validates. */
   record PutGuardrail(
       String tenant, Guardrail guardrail, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** About servers of the Model Context Protocol. */
+  /** The commands for Model Context Protocol servers. */
   sealed interface OfMcp extends CatalogCommand {}
 
-  /** Keeps how a server of the Model Context Protocol is reached. */
+  /** Stores the connection settings of an MCP server. */
   record PutMcpServer(String tenant, McpServer server, ActorRef<CatalogReply> replyTo)
       implements OfMcp {}
 
   /**
-   * What a server offers now, or why it does not answer. The first offer is accepted as it is.
+   * Records a server's current offer, or the reason why it does not respond. The first offer is
+   * accepted automatically.
    *
-   * @param digest of the server's definition as it was when it was asked
+   * @param digest the digest of the server's definition at the time of the request
    */
   record McpSeen(
       String tenant,
@@ -128,7 +133,7 @@ public sealed interface CatalogCommand {
       ActorRef<CatalogReply> replyTo)
       implements OfMcp {}
 
-  /** Accepts what a server offers otherwise than before; without items, all of it. */
+  /** Accepts changes in a server's offer. An empty list of items accepts all changes. */
   record McpAccept(
       String tenant, String server, java.util.List<String> items, ActorRef<CatalogReply> replyTo)
       implements OfMcp {
@@ -137,27 +142,27 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /** Forgets a server, its tools with it. */
+  /** Deletes a server and its tools. */
   record McpDelete(String tenant, String server, ActorRef<CatalogReply> replyTo) implements OfMcp {}
 
-  /** How things stand with one server, with all of a tenant, or with all there are. */
+  /** Gets the status of one server, of a tenant's servers or of all servers. */
   record McpStandings(
       Optional<String> tenant, Optional<String> server, ActorRef<CatalogReply> replyTo)
       implements OfMcp {}
 
-  /** A policy; refused where a condition of it cannot be compiled. */
+  /** Stores a policy. It is refused if one of its conditions does not compile. */
   record PutPolicy(String tenant, Policy policy, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Something that is kept by name, and checked already. */
+  /** Stores a named resource that the caller has already validated. */
   record Put(String tenant, String kind, String name, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** An agent, a tool or the like by name; built-in tools are there without being put. */
+  /** Gets an agent, tool or other resource by name. Built-in tools exist without being deployed. */
   record Get(String tenant, String kind, String name, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Whether there is such a tool; asked before every call of one, so answered from memory. */
+  /** Checks whether a tool exists. This precedes every tool call, so it is answered from memory. */
   record Knows(String tenant, String tool, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
@@ -169,7 +174,7 @@ public sealed interface CatalogCommand {
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Every version there ever was of one thing, newest first, also of one that is deleted. */
+  /** Lists all versions of a resource, newest first, even if the resource was deleted. */
   record Versions(
       String tenant,
       String kind,

@@ -10,26 +10,26 @@ import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.util.List;
 import java.util.Optional;
 
-/** The catalog's answers. */
+/** The replies of the catalog. */
 public sealed interface CatalogReply {
   /**
-   * It is kept.
+   * The resource is stored.
    *
-   * @param created false when the very same was there before
-   * @param latest for a workflow: the version that a run takes which names none
+   * @param created false if an identical resource already existed
+   * @param latest for a workflow, the version that a run uses if it names none
    */
   record Kept(Resource resource, boolean created, Optional<String> latest) implements CatalogReply {
-    /** What has one version at a time. */
+    /** Creates the reply for a resource that has only one version at a time. */
     public Kept(Resource resource, boolean created) {
       this(resource, created, Optional.empty());
     }
   }
 
   /**
-   * What was asked for.
+   * The requested resource.
    *
-   * @param catalog for a workflow: the number of the tenant's catalog at this moment, which grows
-   *     with every change to it
+   * @param catalog for a workflow, the current revision of the tenant's catalog, which increases
+   *     with every change
    */
   record Found(Resource resource, Optional<Long> catalog) implements CatalogReply {
     public Found(Resource resource) {
@@ -37,21 +37,21 @@ public sealed interface CatalogReply {
     }
   }
 
-  /** What is wrong with a definition; nothing, if it can be deployed. */
+  /** The validation errors of a definition. The list is empty if it can be deployed. */
   record Checked(List<Fault> faults) implements CatalogReply {
     public Checked {
       faults = List.copyOf(faults);
     }
   }
 
-  /** What an expression gave, or why it did not. */
+  /** The value of an expression, or its error. */
   record Tried(Optional<JsonNode> value, Optional<String> error) implements CatalogReply {}
 
   /**
-   * How far a workflow came with its stand-ins.
+   * The result of a dry run.
    *
-   * @param asked all that it wanted of the outside, in its order, with a stand-in or without
-   * @param cut whether it was broken off for its length
+   * @param asked all external requests in order, whether or not they had a stub
+   * @param cut whether the dry run was stopped because it was too long
    */
   record Rehearsed(
       RunStatus status,
@@ -67,17 +67,17 @@ public sealed interface CatalogReply {
     }
 
     /**
-     * What a task wants of the outside.
+     * An external request of a task.
      *
-     * @param wants the field of a stand-in that answers it: {@code result}, {@code decision} or
-     *     {@code events}
-     * @param what is called or asked
-     * @param with the arguments, or the attributes of the event that is wanted, the first time
+     * @param wants the stub field that answers it: {@code result}, {@code decision} or {@code
+     *     events}
+     * @param what the target of the call or question
+     * @param with the arguments or the expected event's attributes at the first occurrence
      */
     public record Asked(String task, String wants, String what, JsonNode with, boolean answered) {}
   }
 
-  /** It is there. */
+  /** The resource exists. */
   record Known() implements CatalogReply {}
 
   record Page(List<Resource> items, Optional<String> nextCursor) implements CatalogReply {
@@ -86,7 +86,7 @@ public sealed interface CatalogReply {
     }
   }
 
-  /** How things stand with servers of the Model Context Protocol. */
+  /** The status of Model Context Protocol servers. */
   record Mcp(List<McpStanding> standings) implements CatalogReply {
     public Mcp {
       standings = List.copyOf(standings);

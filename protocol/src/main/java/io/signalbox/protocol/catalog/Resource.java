@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 
 /**
- * A deployed thing: one version of a workflow, an agent or a tool.
+ * One deployed version of a workflow, agent, tool or other resource.
  *
  * @param kind {@code workflow}, {@code agent}, {@code tool} or {@code guardrail}
  * @param namespace a folder within the tenant; empty for agents and tools
- * @param digest {@code sha256:} and hex digest of the body
- * @param source the text as it was sent, for workflows
+ * @param digest {@code sha256:} followed by the hexadecimal digest of the body
+ * @param source for workflows, the text as it was submitted
  */
 public record Resource(
     String kind,

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the outside is taken to do at one task of a workflow that is only tried; the same each time
- * that it comes there.
+ * Simulates the outside world for one task of a dry run. It behaves the same every time the task
+ * runs.
  *
- * @param result what its call answers
- * @param status with which the call fails instead, as in HTTP
- * @param decision of the people who are asked there
- * @param events that arrive while it listens, in this order
+ * @param result the result of the task's call
+ * @param status the HTTP status with which the call fails instead
+ * @param decision the decision of the task's approvers
+ * @param events the events that arrive, in order, while the task listens
  */
 public record StandIn(
     Optional<JsonNode> result,
     Optional<Integer> status,
     Optional<Decision> decision,
     List<CloudEvent> events) {
-  /** Nothing is said. */
+  /** A stub that specifies nothing. */
   public static final StandIn NONE =
       new StandIn(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
@@ -27,7 +27,7 @@ public record StandIn(
     events = List.copyOf(events);
   }
 
-  /** What people do with a question; {@code NOBODY} lets its time pass. */
+  /** The response to an approval request. {@code NOBODY} lets the request expire. */
   public enum Decision {
     APPROVE,
     REJECT,

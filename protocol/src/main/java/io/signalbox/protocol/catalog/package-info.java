@@ -1,4 +1,4 @@
-/** Deployed workflows, agents and tools. */
+/** The commands and replies of the catalog of deployed workflows, agents and tools. */
 @NullMarked
 package io.signalbox.protocol.catalog;
 

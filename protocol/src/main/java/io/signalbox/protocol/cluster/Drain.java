@@ -6,10 +6,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * Tells the node of whoever hears it to leave in an orderly way and to end; answered before it
+ * Tells the receiving node to leave the cluster gracefully and stop. The node replies before it
  * begins.
  *
- * @param by who wants it
+ * @param by the requesting principal
  */
 public record Drain(String by, ActorRef<Done> replyTo) implements Sent {
   public static final ServiceKey<Drain> KEY = ServiceKey.create(Drain.class, "drain");

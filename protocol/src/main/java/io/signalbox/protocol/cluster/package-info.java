@@ -1,4 +1,4 @@
-/** What nodes are told as members of a cluster. */
+/** Messages that nodes receive as members of a cluster. */
 @NullMarked
 package io.signalbox.protocol.cluster;
 

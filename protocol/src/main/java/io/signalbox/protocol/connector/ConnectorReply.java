@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.run.Outcome;
 
-/** What became of a call that a connection was handed. */
+/** The result of a call that was passed to a connection. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "reply")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "settled", value = ConnectorReply.Settled.class),
@@ -14,15 +14,15 @@ import io.signalbox.protocol.run.Outcome;
 })
 public sealed interface ConnectorReply extends Sent {
   /**
-   * The connector's word.
+   * The connector reported an outcome.
    *
-   * @param outcome large values in it are claims
+   * @param outcome the outcome, in which large values are blob references
    */
   record Settled(Outcome outcome) implements ConnectorReply {}
 
-  /** It did not leave the gateway; another connection may be tried. */
+  /** The call did not leave the gateway, so another connection may be tried. */
   record NotTaken(String why) implements ConnectorReply {}
 
-  /** The connection ended while the call was under way. */
+  /** The connection ended while the call was in progress. */
   record Lost(String why) implements ConnectorReply {}
 }

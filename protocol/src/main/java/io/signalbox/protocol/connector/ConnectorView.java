@@ -5,14 +5,15 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One connection of a connector.
+ * The status of one connection of a connector.
  *
- * @param status {@code connected}, or {@code leaving} where it ends its calls and takes no more
- * @param node the gateway's node that holds it
- * @param address where it comes from, as the node sees it
- * @param tools what the connector is willing to carry out
- * @param places calls it takes at the same time
- * @param until when its certificate ends
+ * @param status {@code connected}, or {@code leaving} if it is finishing its calls and accepts no
+ *     more
+ * @param node the gateway node that holds the connection
+ * @param address the remote address as that node sees it
+ * @param tools the tools that the connector executes
+ * @param places its maximum number of concurrent calls
+ * @param until the expiry of its certificate
  */
 public record ConnectorView(
     ConnectorId id,

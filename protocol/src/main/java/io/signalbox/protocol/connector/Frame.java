@@ -9,9 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * What a connector and the gateway say to each other: JSON, one text message of a WebSocket each.
- */
+/** The messages between a connector and the gateway. Each is one WebSocket text message in JSON. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "frame")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "hello", value = Frame.Hello.class),
@@ -24,45 +22,53 @@ import java.util.Objects;
   @JsonSubTypes.Type(name = "leaving", value = Frame.Leaving.class),
 })
 public sealed interface Frame {
-  /** The WebSocket's sub-protocol; another one is another version. */
+  /** The WebSocket subprotocol, which also identifies the protocol version. */
   String PROTOCOL = "signalbox.connector.v1";
 
-  /** Where it is spoken. */
+  /** The path of the WebSocket endpoint. */
   String PATH = "/v1/connector";
 
   /**
-   * Who hears nothing for so long takes the connection for lost. A connector then gives up what it
-   * has under way, and only after as long a time again does the gateway call it unknown.
+   * A side that receives nothing for this long considers the connection lost. The connector then
+   * abandons its calls, and the gateway waits as long again before it reports their outcome as
+   * unknown.
    */
   Duration SILENCE = Duration.ofSeconds(10);
 
-  /** The connector's first word; short, since it is shown wherever connectors are listed. */
+  /**
+   * The connector's first message. Its size is limited because it appears in every list of
+   * connectors.
+   */
   record Hello(String version, List<String> tools, int places) implements Frame {
     private static final int WORDS = 50_000;
 
     public Hello {
       tools = List.copyOf(tools);
       if (version.length() + tools.stream().mapToInt(String::length).sum() > WORDS) {
-        throw new IllegalArgumentException("more than " + WORDS + " characters name the tools");
+        throw new IllegalArgumentException(
+            "The version and tool names have more than " + WORDS + " characters.");
       }
     }
   }
 
   /**
-   * The gateway's first word.
+   * The gateway's first message.
    *
-   * @param time the gateway's, by which leases count
-   * @param limit characters of the longest frame it reads
+   * @param time the gateway's time, against which leases are measured
+   * @param limit the maximum frame length in characters
    */
   record Welcome(ConnectorId id, Instant time, long limit) implements Frame {}
 
-  /** To the connector: carry this out, or look for it. */
+  /** Tells the connector to execute or probe a call. */
   record Carry(String call, Perform order) implements Frame {}
 
-  /** To the connector: nobody waits for this call any more; what is not sent stays unsent. */
+  /**
+   * Tells the connector that the call's result is no longer needed. A call that has not been sent
+   * must not be sent.
+   */
   record Abandon(String call) implements Frame {}
 
-  /** To the gateway: what became of a call. */
+  /** Reports the outcome of a call to the gateway. */
   record Settled(String call, Outcome outcome) implements Frame {
     public Settled {
       Objects.requireNonNull(call, "call");
@@ -70,12 +76,15 @@ public sealed interface Frame {
     }
   }
 
-  /** To the gateway, every few seconds. */
+  /** The heartbeat that the connector sends every few seconds. */
   record Beat() implements Frame {}
 
-  /** Its answer. */
+  /** The reply to a heartbeat. */
   record Echo(Instant time) implements Frame {}
 
-  /** From either: no new calls on this connection; it ends with those under way. */
+  /**
+   * Announces, from either side, that the connection accepts no new calls and closes when the
+   * current ones end.
+   */
   record Leaving(String why) implements Frame {}
 }

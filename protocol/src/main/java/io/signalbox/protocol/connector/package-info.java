@@ -1,4 +1,4 @@
-/** Connectors: what carries out calls inside private networks, and the words it is told in. */
+/** The messages of connectors, which execute calls inside private networks. */
 @NullMarked
 package io.signalbox.protocol.connector;
 

@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One journal row of a conversation, which has one fact: row n has the position {@code
+ * One journal row of a conversation. A row holds one event, so row n has the position {@code
  * share.position + n}.
  *
- * @param previous hex SHA-256 of the stored bytes of the turn before; empty text for the first
+ * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
  */
 public record ConversationTurn(Instant at, String previous, Share share, List<Fact> facts)
     implements Stored {
@@ -19,7 +19,7 @@ public record ConversationTurn(Instant at, String previous, Share share, List<Fa
     facts = List.copyOf(facts);
   }
 
-  /** Facts only gain optional fields. */
+  /** A conversation event. Released events may only gain optional fields. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
   @JsonSubTypes({
     @JsonSubTypes.Type(name = "said", value = Said.class),
@@ -27,9 +27,12 @@ public record ConversationTurn(Instant at, String previous, Share share, List<Fa
   })
   public sealed interface Fact {}
 
-  /** {@code print} is the same for remarks that say the same on the same grounds. */
+  /**
+   * A remark was added. {@code print} is a digest that is equal for remarks with the same text and
+   * evidence.
+   */
   public record Said(Remark remark, @Content String print) implements Fact {}
 
-  /** All that was said is gone for good, and nothing more will be. */
+  /** The conversation's content was permanently erased, and it accepts no more remarks. */
   public record Erased(String by, String reason) implements Fact {}
 }

@@ -4,30 +4,33 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The conversations of all runs. Every method waits, so it is for virtual threads, and may throw
- * {@link Refusing}.
+ * Stores the conversations of all runs. Every method blocks, so call it on a virtual thread, and
+ * may throw {@link Refusing}.
  */
 public interface Conversations {
-  /** A remark in its place, counted from 1. */
+  /** A remark and its position, counted from 1. */
   record Entry(long position, Instant at, Remark remark) {}
 
   /**
-   * {@code stalled}: its speaker has repeated itself twice, and nobody has said anything new since
-   * the first time.
+   * The result of an append. {@code stalled} means that the speaker has repeated itself twice, and
+   * no member has said anything new since the first time.
    */
   record Placed(long position, boolean stalled) {}
 
   /**
-   * Appends a remark, unless one with its key is there.
+   * Appends a remark unless one with the same key exists.
    *
-   * @param grounds what its speaker learnt on the way; the same words on other grounds are no
-   *     repetition
+   * @param grounds the information that the speaker gathered; the same text with other evidence is
+   *     not a repetition
    */
   Placed append(ConversationId id, Remark remark, String grounds);
 
-  /** At most so many entries and some MiB of them; none only where there are no more. */
+  /**
+   * Returns the entries after a position, limited in number and to a few MiB. The list is empty
+   * only at the end.
+   */
   List<Entry> after(ConversationId id, long position, int most);
 
-  /** The last position; 0 where nothing was said. */
+  /** Returns the last position, or 0 for an empty conversation. */
   long end(ConversationId id);
 }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Something said in a conversation.
+ * One message in a conversation.
  *
- * @param key the same for every attempt to say it, so that it is there once
- * @param kind {@code say} by a workflow or a person; {@code reply} or {@code handoff} by a member
- *     in its turn; {@code ask}, {@code tell} and {@code answer} between two members
- * @param vouched the beginning of what somebody trusted wrote of it
- * @param session whose journal has, under {@code key}, how it came about
- * @param sensitive whether its speaker had read what is nobody's business outside
+ * @param key the idempotency key, which is the same for every attempt to append it
+ * @param kind {@code say} for a workflow or a person; {@code reply} or {@code handoff} for a member
+ *     in its turn; {@code ask}, {@code tell} or {@code answer} between two members
+ * @param vouched the beginning of the part that has a trusted author
+ * @param session the session whose journal records, under {@code key}, how it was produced
+ * @param sensitive whether the speaker had read sensitive data
  */
 public record Remark(
     String key,
@@ -29,7 +29,7 @@ public record Remark(
     boolean sensitive) {
   private static final int LONGEST_VOUCHED = 4_000;
 
-  /** By a workflow or a person. */
+  /** Creates a remark by a workflow or a person. */
   public static Remark say(
       String key, String by, Optional<String> to, String text, String vouched) {
     return new Remark(
@@ -44,12 +44,12 @@ public record Remark(
         false);
   }
 
-  /** Whether it passed between two members, and the others do not hear it. */
+  /** Returns whether the remark passed between two members and is hidden from the others. */
   public boolean aside() {
     return Set.of("ask", "tell", "answer").contains(kind);
   }
 
-  /** Which of these words stand in it. */
+  /** Returns those of the given words that occur in the text. */
   public List<String> mentions(List<String> words) {
     return words.stream().filter(text::contains).toList();
   }

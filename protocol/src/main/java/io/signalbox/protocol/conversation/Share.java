@@ -3,8 +3,8 @@ package io.signalbox.protocol.conversation;
 import io.signalbox.protocol.Sent;
 
 /**
- * How much a fork has in common with the conversation of the same name in another run; nothing at
- * position 0.
+ * The prefix that a forked conversation shares with the conversation of the same name in another
+ * run. Position 0 means that nothing is shared.
  */
 public record Share(String run, long position) implements Sent {
   public static final Share NOTHING = new Share("", 0);

@@ -1,5 +1,6 @@
 /**
- * What the members of a crew say to each other: kept apart from their run, which knows positions.
+ * The conversations between crew members. They are stored apart from their run, which only records
+ * positions.
  */
 @NullMarked
 package io.signalbox.protocol.conversation;

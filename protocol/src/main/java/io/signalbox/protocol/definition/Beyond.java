@@ -5,10 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a task declares beyond the DSL, in its {@code metadata.signalbox}.
+ * Signalbox-specific settings that a task declares in its {@code metadata.signalbox}.
  *
- * @param compensation what undoes the task once it is done
- * @param labels put on the run when the task is done: literals and expressions
+ * @param compensation the tasks that undo this task after it has completed
+ * @param labels the labels, literals or expressions, that are added to the run when the task
+ *     completes
  */
 public record Beyond(Optional<Steps> compensation, Map<String, JsonNode> labels) {
   public static final Beyond NOTHING = new Beyond(Optional.empty(), Map.of());

@@ -4,27 +4,30 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What a {@code call} task calls. */
+/** The kind of target that a {@code call} task invokes. */
 public enum CallKind {
   HTTP,
   OPENAPI,
   TOOL,
   AGENT,
   APPROVAL,
-  /** Another workflow, as a run of its own. */
+  /** Another workflow, started as a separate run. */
   WORKFLOW,
-  /** A shell command, a script or a container, in a process of its own. */
+  /** A shell command, script or container, started as a separate process. */
   PROCESS,
-  /** A model, or a route of models. */
+  /** A model or a model route. */
   MODEL,
-  /** An agent elsewhere, by the Agent2Agent protocol. */
+  /** A remote agent, called through the Agent2Agent protocol. */
   A2A,
-  /** Nobody: an agent that runs elsewhere comes by itself, and its calls stand below this one. */
+  /**
+   * No outbound call: an external agent connects to the gateway, and its calls are recorded as
+   * children of this one.
+   */
   JOB;
 
   /**
-   * Whether the other side is durable itself: it is asked again rather than doubted, and its answer
-   * may take as long as it likes.
+   * Returns whether the target is itself durable. An interrupted call to a durable target is
+   * repeated instead of getting an unknown outcome, and the response may take any amount of time.
    */
   public boolean durable() {
     return this == AGENT || this == WORKFLOW || this == JOB;

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * Which errors a try catches, how often it tries again, and what handles the rest.
+ * The {@code catch} of a try task: the errors it catches, its retry policy and its handler.
  *
- * @param with error properties that must be equal; an empty object catches every error
+ * @param with the error properties that must match; an empty object catches every error
  * @param as the variable that holds the error, {@code error} by default
  */
 public record Catch(

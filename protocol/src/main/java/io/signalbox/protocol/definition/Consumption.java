@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which events are consumed, and until when (DSL reference, "Event Consumption Strategy").
+ * Specifies which events are consumed and when consumption ends (DSL reference, "Event Consumption
+ * Strategy").
  *
- * @param filters never empty: {@code any: []} is the one filter that takes every event
- * @param untilHolds a condition on the array of what has been consumed so far
- * @param untilHeard events that end it, and are no part of what was consumed
+ * @param filters never empty; {@code any: []} becomes a single filter that matches every event
+ * @param untilHolds a condition on the array of events consumed so far that ends consumption
+ * @param untilHeard the events that end consumption; they are not included in the result
  */
 public record Consumption(
     Mode mode,
@@ -19,22 +20,22 @@ public record Consumption(
     filters = List.copyOf(filters);
   }
 
-  /** How many of the events are wanted. */
+  /** How many events are required. */
   public enum Mode {
-    /** One event of the one filter. */
+    /** One event that matches the only filter. */
     ONE,
-    /** One event of any filter, or with {@code until} as many as come before that. */
+    /** One event that matches any filter or, with {@code until}, all that arrive before the end. */
     ANY,
-    /** One event of each filter. */
+    /** One event for each filter. */
     ALL
   }
 
-  /** One event that this filter takes. */
+  /** Returns a strategy that consumes one event that matches the filter. */
   public static Consumption one(EventFilter filter) {
     return new Consumption(Mode.ONE, List.of(filter), Optional.empty(), Optional.empty());
   }
 
-  /** Whether a single event ends it. */
+  /** Returns whether a single event ends consumption. */
   public boolean single() {
     return mode == Mode.ONE
         || (mode == Mode.ANY && untilHolds.isEmpty() && untilHeard.isEmpty())

@@ -4,11 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * A link between events (DSL reference, "Correlation").
+ * A value that related events must share (DSL reference, "Correlation").
  *
- * @param from an expression that takes the value out of the event, of which {@code .} is the
- *     envelope
- * @param expect the value it must have: in a definition as written, in a run evaluated; without it
- *     the first event consumed says what the others must have
+ * @param from an expression that extracts the value from the event, with the envelope as {@code .}
+ * @param expect the required value, as written in a definition or evaluated in a run; if absent,
+ *     the first consumed event determines the value for the others
  */
 public record Correlation(String from, Optional<JsonNode> expect) {}

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A workflow definition that passed every check at deployment.
+ * A workflow definition that passed validation at deployment.
  *
- * @param digest {@code sha256:} and the hex digest of the definition's canonical JSON
- * @param source the definition as it was deployed, as JSON
- * @param secrets the secrets there are to its expressions, each with the fields they take of it;
- *     one without fields is a text
+ * @param digest {@code sha256:} followed by the hex digest of the definition's canonical JSON
+ * @param source the deployed definition as JSON
+ * @param secrets the secrets available to its expressions, each with the fields that they read; a
+ *     secret without fields is a string
  * @param steps every step by its JSON pointer, such as {@code /do/0/tryGetPet/try/0/getPet}
- * @param extensions in the order they are declared
+ * @param extensions the extensions in declaration order
  */
 public record Definition(
     WorkflowRef ref,

@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which events somebody wants (DSL reference, "Event Filter").
+ * Selects events (DSL reference, "Event Filter").
  *
- * @param with attributes an event must have: a literal, a regular expression, or an expression
- *     about the attribute that must hold; with none every event is wanted
- * @param correlate what else must be equal, by name; the same name means the same value in every
- *     filter of one consumption
+ * @param with the required attributes, each a literal, a regular expression or an expression that
+ *     must be true for the attribute; an empty map matches every event
+ * @param correlate the correlations by name; within one consumption, the same name requires the
+ *     same value in every filter
  */
 public record EventFilter(
     Map<String, JsonNode> with, Optional<Map<String, Correlation>> correlate) {
-  /** Every event there is. */
+  /** The filter that matches every event. */
   public static final EventFilter EVERY = new EventFilter(Map.of());
 
   public EventFilter {
@@ -26,7 +26,7 @@ public record EventFilter(
     this(with, Optional.empty());
   }
 
-  /** The correlations by name; empty where there are none. */
+  /** Returns the correlations by name, or an empty map if there are none. */
   public Map<String, Correlation> correlations() {
     return correlate.orElse(Map.of());
   }

@@ -3,11 +3,11 @@ package io.signalbox.protocol.definition;
 import java.util.Optional;
 
 /**
- * An extension of the DSL ({@code use.extensions}): tasks around other tasks.
+ * A DSL extension ({@code use.extensions}), which runs tasks before and after other tasks.
  *
- * @param pointer where it stands, such as {@code /use/extensions/0/logging}
- * @param extend the kind of task it extends, {@code composite} (do and fork) or {@code all}
- * @param when an expression that must hold for it to apply
+ * @param pointer its location, such as {@code /use/extensions/0/logging}
+ * @param extend the kind of task that it extends, {@code composite} (do and fork) or {@code all}
+ * @param when an expression that must be true for the extension to apply
  */
 public record Extension(
     String pointer,
@@ -15,7 +15,10 @@ public record Extension(
     Optional<String> when,
     Optional<Steps> before,
     Optional<Steps> after) {
-  /** Whether it extends tasks of this kind, told by the property that makes it one. */
+  /**
+   * Returns whether this extension applies to a kind of task, given as the property that identifies
+   * the kind.
+   */
   public boolean extendsKind(String kind) {
     return switch (extend) {
       case "all" -> true;

@@ -3,9 +3,9 @@ package io.signalbox.protocol.definition;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** A flow directive: where control goes once a task is done. */
+/** Specifies where control goes after a task completes. */
 public sealed interface Flow {
-  /** The directive as the DSL writes it. */
+  /** Returns the directive as it is written in the DSL. */
   @JsonValue
   String text();
 
@@ -19,7 +19,7 @@ public sealed interface Flow {
     };
   }
 
-  /** On to the next task in the list. */
+  /** Continues with the next task in the list. */
   record Continue() implements Flow {
     @Override
     public String text() {
@@ -27,7 +27,7 @@ public sealed interface Flow {
     }
   }
 
-  /** Out of the enclosing list of tasks. */
+  /** Leaves the enclosing task list. */
   record Exit() implements Flow {
     @Override
     public String text() {
@@ -35,7 +35,7 @@ public sealed interface Flow {
     }
   }
 
-  /** The whole workflow ends. */
+  /** Ends the whole workflow. */
   record End() implements Flow {
     @Override
     public String text() {
@@ -43,7 +43,7 @@ public sealed interface Flow {
     }
   }
 
-  /** To the named task of the same list. */
+  /** Jumps to the named task in the same list. */
   record Goto(String task) implements Flow {
     @Override
     public String text() {

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * What happens with each event that a {@code listen} task consumes, one after the other (DSL
+ * The tasks that run, in sequence, for each event that a {@code listen} task consumes (DSL
  * reference, "Subscription Iterator").
  *
- * @param item and {@code at} name the variables that hold the event and its number, from 0
- * @param body begins with the event as its input
- * @param outputAs makes the event's part of the task's output from what the body gave
+ * @param item the variable that holds the event; {@code at} names the variable for its zero-based
+ *     index
+ * @param body the tasks, which receive the event as input
+ * @param outputAs transforms the body's output into this event's element of the task output
  */
 public record ForEach(
     String item,

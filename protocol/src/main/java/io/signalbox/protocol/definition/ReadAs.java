@@ -1,11 +1,11 @@
 package io.signalbox.protocol.definition;
 
-/** What of an event a {@code listen} task gives ({@code listen.read}). */
+/** The part of an event that a {@code listen} task outputs ({@code listen.read}). */
 public enum ReadAs {
-  /** Its data. */
+  /** The event's data. */
   DATA,
   /** The event with all its attributes. */
   ENVELOPE,
-  /** Its data as text, as it was sent. */
+  /** The event's data as text, exactly as it was sent. */
   RAW
 }

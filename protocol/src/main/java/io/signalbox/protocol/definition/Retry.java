@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * A retry policy of the DSL; durations are objects, ISO 8601 texts or expressions.
+ * A retry policy of the DSL. Durations are objects, ISO 8601 strings or expressions.
  *
- * @param maxDuration no retry begins later than this after the first try
- * @param attemptDuration a retry that takes longer is given up with a timeout error
- * @param maxAttempts retries after the first try; absent means no limit by count
+ * @param maxDuration the time after the first attempt beyond which no retry starts
+ * @param attemptDuration the time after which a retry fails with a timeout error
+ * @param maxAttempts the number of retries after the first attempt; unlimited if absent
  */
 public record Retry(
     Optional<String> when,
@@ -22,11 +22,11 @@ public record Retry(
     Optional<JsonNode> jitterFrom,
     Optional<JsonNode> jitterTo) {
   /**
-   * Parameters of a backoff, which the DSL leaves to the runtime.
+   * Backoff parameters, which the DSL leaves to the runtime.
    *
-   * @param increment what a linear backoff adds each time; the delay itself when absent
-   * @param factor what an exponential backoff multiplies by each time; 2 when absent
-   * @param maxDelay the delay never grows beyond it
+   * @param increment the amount that a linear backoff adds per retry; defaults to the delay
+   * @param factor the multiplier of an exponential backoff; defaults to 2
+   * @param maxDelay the upper bound of the delay
    */
   public record Growth(
       Optional<JsonNode> increment, Optional<Double> factor, Optional<JsonNode> maxDelay) {

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * A named task with what every kind of task may have.
+ * A named task together with the properties that all kinds of task share.
  *
- * @param when the {@code if} expression; false skips the task
- * @param timeout the DSL's {@code timeout.after}: a duration object, an ISO 8601 text or an
+ * @param when the {@code if} expression; the task is skipped if it is false
+ * @param timeout the DSL's {@code timeout.after}: a duration object, an ISO 8601 string or an
  *     expression
  * @param source the task as written
- * @param beyond what the task declares in {@code metadata.signalbox}
+ * @param beyond the task's {@code metadata.signalbox}
  */
 public record Step(
     String pointer,
@@ -24,7 +24,10 @@ public record Step(
     Flow then,
     JsonNode source,
     Beyond beyond) {
-  /** Whether its input is what a call of a function gives it, and not what flows to the call. */
+  /**
+   * Returns whether the step's input is the arguments of a function call instead of the data that
+   * flows into the call.
+   */
   public boolean isGiven() {
     return inputFrom.isPresent() && source.at("/input/from").isMissingNode();
   }

@@ -3,7 +3,10 @@ package io.signalbox.protocol.definition;
 import java.util.List;
 import java.util.Optional;
 
-/** A list of steps that run one after the other; {@code pointer} is where the list stands. */
+/**
+ * A list of steps that run in sequence. {@code pointer} is the location of the list in the
+ * definition.
+ */
 public record Steps(String pointer, List<Step> list) {
   public Steps {
     list = List.copyOf(list);
@@ -13,7 +16,7 @@ public record Steps(String pointer, List<Step> list) {
     return list.stream().filter(step -> step.name().equals(name)).findFirst();
   }
 
-  /** The step after the one at this pointer, in the order they are written. */
+  /** Returns the step that follows the one at the pointer, in written order. */
   public Optional<Step> after(String pointer) {
     for (int i = 0; i < list.size() - 1; i++) {
       if (list.get(i).pointer().equals(pointer)) {

@@ -4,29 +4,34 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
-/** The kinds of task that the interpreter carries out (Serverless Workflow DSL 1.0). */
+/** The kinds of task that the interpreter executes (Serverless Workflow DSL 1.0). */
 public sealed interface Task {
-  /** Sub-tasks one after the other. */
+  /** Runs subtasks in sequence. */
   record Do(Steps body) implements Task {}
 
-  /** The body once per item of {@code in}; {@code each} and {@code at} name the variables. */
+  /**
+   * Runs the body once per item of {@code in}. {@code each} and {@code at} name the item and index
+   * variables.
+   */
   record For(String each, String at, String in, Optional<String> whilst, Steps body)
       implements Task {}
 
-  /** All branches at once; when they compete, the first to finish gives the output. */
+  /** Runs all branches concurrently. If they compete, the first to finish provides the output. */
   record Fork(boolean compete, List<Step> branches) implements Task {
     public Fork {
       branches = List.copyOf(branches);
     }
   }
 
-  /** The body, and what to do when it faults. */
+  /** Runs the body and handles its errors. */
   record Try(Steps body, Catch caught) implements Task {}
 
-  /** A new output from a template. */
+  /** Produces a new output from a template. */
   record Set(JsonNode value) implements Task {}
 
-  /** The first case that holds chooses where to go; a case without condition is the default. */
+  /**
+   * Follows the directive of the first matching case. A case without a condition is the default.
+   */
   record Switch(List<Case> cases) implements Task {
     public Switch {
       cases = List.copyOf(cases);
@@ -36,25 +41,27 @@ public sealed interface Task {
   /** One case of a switch. */
   record Case(String name, Optional<String> when, Flow then) {}
 
-  /** Faults on purpose with an error made from the template. */
+  /** Raises an error built from the template. */
   record Raise(JsonNode error) implements Task {}
 
-  /** Goes on after a duration (object, ISO 8601 text or expression). */
+  /** Waits for a duration (an object, an ISO 8601 string or an expression). */
   record Wait(JsonNode duration) implements Task {}
 
-  /** Publishes a CloudEvent made from the template. */
+  /** Publishes a CloudEvent built from the template. */
   record Emit(JsonNode event) implements Task {}
 
-  /** Goes on when the events it wants have arrived, and each has been through its own tasks. */
+  /**
+   * Waits until the required events have arrived and the {@code foreach} tasks have run for each.
+   */
   record Listen(Consumption to, ReadAs read, Optional<ForEach> foreach) implements Task {}
 
   /**
-   * The body once per item of {@code in}, items side by side ({@code call: map}).
+   * Runs the body concurrently for the items of {@code in} ({@code call: map}).
    *
-   * @param concurrency how many items at once; absent for as many as the gateway is set to
-   * @param onFailure what becomes of an item that fails
-   * @param tolerate how many items may fail without failing the map: a number, or below 1 a share;
-   *     absent for any number, unless failures are not kept at all
+   * @param concurrency the maximum number of items in progress; defaults to the gateway's setting
+   * @param onFailure how a failed item is handled
+   * @param tolerate how many items may fail without failing the map: a count, or a fraction if
+   *     below 1; if absent, any number may fail unless the first failure fails the map
    */
   record Mapping(
       String each,
@@ -66,19 +73,19 @@ public sealed interface Task {
       Steps body)
       implements Task {}
 
-  /** What a map does about an item that fails. */
+  /** How a map handles a failed item. */
   enum OnFailure {
     /** The map fails. */
     FAIL,
-    /** The output says of each item what it put out or how it failed. */
+    /** The output contains the result or the error of each item. */
     COLLECT,
-    /** The output leaves the item out. */
+    /** The output omits the item. */
     SKIP
   }
 
-  /** Undoes what the {@code try} around it, or else the run, has done so far. */
+  /** Undoes the completed work of the enclosing {@code try}, or of the run if there is none. */
   record Compensate() implements Task {}
 
-  /** Reaches outside: another system, an agent, or a person. */
+  /** Calls an external system, an agent or a person. */
   record Call(CallKind kind, JsonNode with) implements Task {}
 }

@@ -1,4 +1,4 @@
-/** A workflow definition as the interpreter reads it. */
+/** The parsed model of a workflow definition, which the interpreter executes. */
 @NullMarked
 package io.signalbox.protocol.definition;
 

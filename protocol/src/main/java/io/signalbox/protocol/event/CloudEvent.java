@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A CloudEvents 1.0 event; {@code source} and {@code id} together identify it.
+ * A CloudEvents 1.0 event, identified by {@code source} and {@code id} together.
  *
- * @param bare names of those extensions that are numbers or booleans, and no text
+ * @param bare the names of the extensions that are numbers or booleans instead of strings
  */
 public record CloudEvent(
     String id,
@@ -31,7 +31,7 @@ public record CloudEvent(
     bare = bare.map(Set::copyOf).filter(names -> !names.isEmpty());
   }
 
-  /** One whose extensions are all text. */
+  /** Creates an event whose extensions are all strings. */
   public CloudEvent(
       String id,
       String source,
@@ -63,7 +63,7 @@ public record CloudEvent(
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException _) {
-      return TextNode.valueOf(text); // erased since
+      return TextNode.valueOf(text); // The value has been erased.
     }
   }
 }

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 
 /**
- * Something that could not be delivered however often it was tried.
+ * An event whose delivery failed on every attempt.
  *
- * @param kind {@code event}: an event for a listening run; {@code start}: one that should have
+ * @param kind {@code event} if it was for a listening run, or {@code start} if it should have
  *     started a run
- * @param run the run it was meant for
- * @param reason what the last attempt failed with
+ * @param run the target run
+ * @param reason the error of the last attempt
  * @param body the event
  */
 public record DeadLetter(

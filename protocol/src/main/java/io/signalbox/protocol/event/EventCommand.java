@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the node's event router can be told. */
+/** The commands of the node's event router. */
 public sealed interface EventCommand {
   /**
-   * Publishes events to every run that listens and every workflow scheduled on them. The inbox rows
-   * and deliveries are committed before the answer; the same source and id acts once.
+   * Publishes events to every listening run and every workflow that they trigger. The inbox rows
+   * and deliveries are committed before the reply. An event with the same source and id takes
+   * effect only once.
    */
   record Publish(String tenant, List<CloudEvent> events, ActorRef<Reply> replyTo)
       implements EventCommand {
@@ -21,8 +22,8 @@ public sealed interface EventCommand {
   }
 
   /**
-   * A run now listens: from the answer on, every event that one of the filters takes reaches it.
-   * Takes the place of what the subscription wanted before.
+   * Subscribes a run. After the reply, the run receives every event that matches one of the
+   * filters. The filters replace the subscription's previous ones.
    */
   record Subscribe(
       RunId run, String subscription, List<EventFilter> filters, ActorRef<Reply> replyTo)
@@ -32,31 +33,33 @@ public sealed interface EventCommand {
     }
   }
 
-  /** The run no longer listens. */
+  /** Removes a run's subscription. */
   record Unsubscribe(RunId run, String subscription) implements EventCommand {}
 
-  /** Deliveries given up, newest first; {@code before} is the cursor of the page before. */
+  /**
+   * Lists dead letters, newest first. The {@code before} value is the cursor of the previous page.
+   */
   record ListDeadLetters(String tenant, int limit, Optional<String> before, ActorRef<Reply> replyTo)
       implements EventCommand {}
 
-  /** Tries a delivery again that was given up. */
+  /** Retries the delivery of a dead letter. */
   record Resend(String tenant, String id, ActorRef<Reply> replyTo) implements EventCommand {}
 
-  /** The router's answers. */
+  /** The replies of the event router. */
   sealed interface Reply {
-    /** {@code fresh} of the events had not been seen before. */
+    /** The events were accepted, and {@code fresh} of them were new. */
     record Accepted(int fresh) implements Reply {}
 
     record Refused(Refusal refusal) implements Reply {}
 
-    /** One page; {@code next} is absent on the last. */
+    /** One page of dead letters. The last page has no {@code next}. */
     record DeadLetters(List<DeadLetter> items, Optional<String> next) implements Reply {
       public DeadLetters {
         items = List.copyOf(items);
       }
     }
 
-    /** It is on its way again. */
+    /** The delivery is queued again. */
     record Resent() implements Reply {}
   }
 }

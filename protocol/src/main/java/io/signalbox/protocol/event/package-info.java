@@ -1,4 +1,4 @@
-/** CloudEvents and their routing. */
+/** CloudEvents and the commands of the event router. */
 @NullMarked
 package io.signalbox.protocol.event;
 

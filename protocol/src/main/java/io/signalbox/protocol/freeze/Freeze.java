@@ -3,12 +3,13 @@ package io.signalbox.protocol.freeze;
 import java.time.Instant;
 
 /**
- * An order to stand still. What it covers begins nothing new on any node until it is taken back,
- * and then goes on where it stopped; nothing fails because of it.
+ * A kill switch. The covered resources start nothing new on any node until the freeze is lifted,
+ * and then continue where they stopped. A freeze causes no failures.
  *
- * @param what it covers: {@code agent}, {@code tool}, {@code namespace} or {@code everything}
+ * @param what the kind of target: {@code agent}, {@code tool}, {@code namespace} or {@code
+ *     everything}
  * @param target the name of the agent, tool or namespace; empty for everything
- * @param by the principal that gave the order
+ * @param by the principal that created the freeze
  */
 public record Freeze(String id, String what, String target, String reason, String by, Instant at) {
   public static final String AGENT = "agent";
@@ -16,17 +17,17 @@ public record Freeze(String id, String what, String target, String reason, Strin
   public static final String NAMESPACE = "namespace";
   public static final String EVERYTHING = "everything";
 
-  /** Whether this covers the thing of that kind and name. */
+  /** Returns whether the freeze covers the resource of this kind and name. */
   public boolean covers(String kind, String name) {
     return what.equals(EVERYTHING) || (what.equals(kind) && target.equals(name));
   }
 
-  /** The rule's name, as journals and refusals tell it. */
+  /** Returns the rule name that journals and refusals report. */
   public String rule() {
     return "freeze:" + id;
   }
 
-  /** What is frozen, in one word: {@code agent:NAME}, or {@code everything}. */
+  /** Returns the scope as text, such as {@code agent:NAME} or {@code everything}. */
   public String scope() {
     return target.isEmpty() ? what : what + ":" + target;
   }

@@ -1,4 +1,4 @@
-/** The kill switch. */
+/** Freezes, which are the gateway's kill switch. */
 @NullMarked
 package io.signalbox.protocol.freeze;
 

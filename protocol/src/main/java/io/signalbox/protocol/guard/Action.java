@@ -3,25 +3,25 @@ package io.signalbox.protocol.guard;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
 
-/** What is done about a finding; the later in this order, the graver. */
+/** The action taken on a finding. The constants are ordered by increasing severity. */
 public enum Action {
-  /** Noted nowhere: switches a detector off where another guardrail has it on. */
+  /** Records nothing. This disables a detector that another guardrail enables. */
   @JsonProperty("allow")
   ALLOW,
-  /** Noted in the history; the content goes on as it is. */
+  /** Records the finding in the history and passes the content unchanged. */
   @JsonProperty("flag")
   FLAG,
-  /** A pseudonym takes its place, and the content goes on. */
+  /** Replaces the match with a pseudonym and passes the content. */
   @JsonProperty("redact")
   REDACT,
-  /** A person is asked before it goes on. */
+  /** Holds the content until a person approves it. */
   @JsonProperty("ask")
   ASK,
-  /** It does not go on. */
+  /** Rejects the content. */
   @JsonProperty("block")
   BLOCK;
 
-  /** The word for it in JSON. */
+  /** Returns the name used in JSON. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

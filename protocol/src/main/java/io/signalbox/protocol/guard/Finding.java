@@ -3,12 +3,12 @@ package io.signalbox.protocol.guard;
 import java.util.Optional;
 
 /**
- * Something a guardrail found. Never holds what was found.
+ * A match reported by a guardrail. A finding never contains the matched content.
  *
- * @param rule which of the detector's rules, such as {@code github-token}
- * @param place where: the JSON pointer of the text
- * @param action what was done about it
- * @param score how sure the detector is, from 0 to 1, where it can say
+ * @param rule the detector's rule that matched, such as {@code github-token}
+ * @param place the JSON pointer of the text
+ * @param action the action that was taken
+ * @param score the detector's confidence from 0 to 1, if it reports one
  */
 public record Finding(
     String guardrail,

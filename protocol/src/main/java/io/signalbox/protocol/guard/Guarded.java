@@ -4,14 +4,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What the guardrails made of a call or message, journalled with its outcome.
+ * The result of applying guardrails to a call or message. It is journalled with the outcome.
  *
- * @param approvers who is asked when it is held
- * @param micros how long the looking took, in microseconds
+ * @param approvers the people or roles who may approve held content
+ * @param micros the duration of the inspection in microseconds
  */
 public record Guarded(
     Verdict verdict, List<Finding> findings, List<String> approvers, long micros) {
-  /** The most findings that are told of one content; the rest are as good as these. */
+  /**
+   * The maximum number of findings reported for one piece of content. Further findings are dropped.
+   */
   public static final int MOST = 100;
 
   public Guarded {
@@ -19,7 +21,7 @@ public record Guarded(
     approvers = List.copyOf(approvers);
   }
 
-  /** Whether the content went on. */
+  /** Whether the content was passed, blocked or held for approval. */
   public enum Verdict {
     @JsonProperty("passed")
     PASSED,

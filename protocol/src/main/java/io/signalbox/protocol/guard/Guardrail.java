@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is looked for, where, and what is done about it. Patterns are names in which {@code *}
- * stands for anything; an empty list fits everything.
+ * Specifies which checks apply to which content, and their actions. In a pattern, {@code *} matches
+ * any text. An empty list of patterns matches everything.
  *
- * @param namespaces of the workflow whose run it is
- * @param agents whose messages, replies and tool calls it is about; calls of a workflow itself are
- *     of no agent, and fit an empty list alone
- * @param tools what is called
- * @param reveal to which tools pseudonyms are given as the true values
- * @param approvers who is asked; entries are {@code role:NAME} or {@code user:ID}
- * @param onError what is done when a detector cannot be asked
+ * @param namespaces patterns for the namespace of the run's workflow
+ * @param agents patterns for the agents whose messages, replies and tool calls are checked; a
+ *     workflow's own calls have no agent and match only an empty list
+ * @param tools patterns for the call target
+ * @param reveal the tools that receive the original values instead of pseudonyms
+ * @param approvers the approvers of held content, each {@code role:NAME} or {@code user:ID}
+ * @param onError the action taken when a detector is unavailable
  */
 public record Guardrail(
     String name,
@@ -32,7 +32,7 @@ public record Guardrail(
     approvers = List.copyOf(approvers);
   }
 
-  /** Whether it is about this. */
+  /** Returns whether this guardrail applies at the location. */
   public boolean fits(Where where) {
     return fits(namespaces, where.namespace())
         && fits(agents, where.agent())
@@ -44,10 +44,10 @@ public record Guardrail(
   }
 
   /**
-   * Who receives the true values.
+   * Specifies the tools that receive original values instead of pseudonyms.
    *
-   * @param tools patterns of names of tools
-   * @param kinds of values, such as {@code email}; empty for all
+   * @param tools patterns for tool names
+   * @param kinds the kinds of value, such as {@code email}; empty for all kinds
    */
   public record Reveal(List<String> tools, List<String> kinds) {
     public Reveal {
@@ -55,7 +55,7 @@ public record Guardrail(
       kinds = List.copyOf(kinds);
     }
 
-    /** Whether this tool receives values of this kind. */
+    /** Returns whether the tool may receive original values of this kind. */
     public boolean fits(String tool, String kind) {
       return tools.stream().anyMatch(it -> Pattern.fits(it, tool))
           && (kinds.isEmpty() || kinds.contains(kind));
@@ -63,10 +63,10 @@ public record Guardrail(
   }
 
   /**
-   * Where content is on its way.
+   * The location at which content is checked.
    *
-   * @param agent empty for calls of a workflow itself
-   * @param target what is called; empty for messages to and replies of an agent
+   * @param agent the agent, or empty for a workflow's own calls
+   * @param target the call target, or empty for an agent's messages and replies
    */
   public record Where(String namespace, String agent, String target) {}
 }

@@ -1,10 +1,13 @@
 package io.signalbox.protocol.guard;
 
-/** Names with {@code *} for anything. */
+/** Matches names against patterns in which {@code *} stands for any text. */
 final class Pattern {
   private Pattern() {}
 
-  /** Walks both at once and remembers the last star, so that no pattern takes long. */
+  /**
+   * Scans the pattern and the name together and backtracks only to the last star, so no pattern
+   * takes exponential time.
+   */
   static boolean fits(String pattern, String name) {
     int p = 0;
     int n = 0;

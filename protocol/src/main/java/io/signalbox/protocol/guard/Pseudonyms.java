@@ -7,16 +7,21 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps what a run's pseudonyms stand for, apart from journals and logs, so that it can be erased.
- * The same value has the same pseudonym within a run and another in every other run.
+ * Stores the values behind a run's pseudonyms separately from journals and logs, so that they can
+ * be erased. A value has one pseudonym within a run and a different one in every other run.
  */
 public interface Pseudonyms {
-  /** A value to be kept from sight, and what kind it is of. */
+  /** A value to redact, and its kind. */
   record Hidden(String kind, String value) {}
 
-  /** The pseudonym of each, kept once the stage completes. */
+  /**
+   * Returns the pseudonym of each value. The pseudonyms are stored by the time the stage completes.
+   */
   CompletionStage<Map<Hidden, String>> of(RunId run, Collection<Hidden> values);
 
-  /** What these stand for in this run; what is not of this run is left out. */
+  /**
+   * Returns the values behind the pseudonyms. Pseudonyms that do not belong to this run are
+   * omitted.
+   */
   CompletionStage<Map<String, Hidden>> behind(RunId run, Set<String> pseudonyms);
 }

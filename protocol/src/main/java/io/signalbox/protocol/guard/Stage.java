@@ -3,22 +3,22 @@ package io.signalbox.protocol.guard;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
 
-/** Where on its way content is looked at. */
+/** The point at which content is inspected. */
 public enum Stage {
-  /** A message to an agent, before its session takes it in. */
+  /** A message to an agent, before its session accepts it. */
   @JsonProperty("input")
   INPUT,
-  /** What a call to the outside is about to send. */
+  /** The arguments of an outbound call, before they are sent. */
   @JsonProperty("arguments")
   ARGUMENTS,
-  /** What such a call brought back. */
+  /** The result of an outbound call. */
   @JsonProperty("result")
   RESULT,
-  /** What an agent says in the end. */
+  /** An agent's final reply. */
   @JsonProperty("output")
   OUTPUT;
 
-  /** The word for it in JSON. */
+  /** Returns the name used in JSON. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

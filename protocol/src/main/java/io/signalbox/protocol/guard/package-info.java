@@ -1,4 +1,4 @@
-/** What guardrails are told and what they found; never the content they found it in. */
+/** Guardrail configuration and findings. Findings never contain the inspected content. */
 @NullMarked
 package io.signalbox.protocol.guard;
 

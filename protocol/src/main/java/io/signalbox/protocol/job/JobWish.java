@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
-/** What an agent that runs elsewhere wants of its job (decision 28). */
+/** A request from an external agent to its job (decision 28). */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "wish")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "model", value = JobWish.Model.class),
@@ -14,20 +14,26 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "end", value = JobWish.End.class),
 })
 public sealed interface JobWish {
-  /** The built-in workflow whose runs are jobs, and the label that has a job's name. */
+  /**
+   * The name of the built-in workflow whose runs are jobs, and of the label that holds a job's
+   * name.
+   */
   String JOB = "job";
 
-  /** How the answer to a call begins that has no result yet. */
+  /** The beginning of the response to a call that has no result yet. */
   String NOT_YET = "Not done yet: call again with the same arguments; nothing is done twice.";
 
-  /** Before the name that a process has given itself; other names are those of MCP sessions. */
+  /**
+   * The prefix of a name that a process chose for itself. Names without it identify MCP sessions.
+   */
   String PROCESS = "process:";
 
   /**
-   * A model's reply.
+   * Requests a model response.
    *
-   * @param print the same for requests that are the same
-   * @param with as of {@code call: model}, or of {@code run: workflow} where an agent is to answer
+   * @param print a digest that is equal for identical requests
+   * @param with the arguments of {@code call: model}, or of {@code run: workflow} if an agent is to
+   *     answer
    * @param shown the last tool calls of the transcript
    */
   record Model(String model, String print, JsonNode with, List<Seen> shown) implements JobWish {
@@ -37,11 +43,11 @@ public sealed interface JobWish {
   }
 
   /**
-   * A tool's result.
+   * Requests a tool result.
    *
-   * @param called the name by which the client knows the tool
-   * @param child as of {@code run: workflow}, where the tool is an agent or a workflow
-   * @param key by which the caller tells calls apart that are otherwise the same
+   * @param called the client's name for the tool
+   * @param child the arguments of {@code run: workflow} if the tool is an agent or a workflow
+   * @param key the caller's key, which distinguishes otherwise identical calls
    */
   record Tool(
       String tool,
@@ -51,16 +57,16 @@ public sealed interface JobWish {
       Optional<String> key)
       implements JobWish {}
 
-  /** Nothing more: the job ends. */
+  /** Ends the job. */
   record End() implements JobWish {}
 
-  /** A tool call in a transcript; {@code print} is that of its {@link Want}. */
+  /** A tool call in a transcript. {@code print} is the digest of its {@link Want}. */
   record Seen(String id, String print, Showing shows) {}
 
-  /** What a transcript has in the place of a call's result. */
+  /** The kind of content that a transcript holds as a call's result. */
   enum Showing {
     RESULT,
-    /** The words of a failure, which may be the client's own: it may have given up waiting. */
+    /** An error message. The client may have written it after it stopped waiting. */
     FAILURE,
     NOTHING
   }

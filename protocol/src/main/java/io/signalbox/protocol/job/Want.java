@@ -9,14 +9,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** A tool call as a model has written it. */
+/** A tool call as a model wrote it. */
 public record Want(String id, String name, JsonNode arguments) {
   private static final Pattern SIGNS = Pattern.compile("[^a-z0-9]");
 
-  /** A name that was too long with its prefix, and ends in a digest instead. */
+  /** Matches a name that was too long with its prefix and therefore ends in a digest. */
   private static final Pattern CUT = Pattern.compile(".{50,}_[0-9a-f]{8}");
 
-  /** Those of one message of a chat. */
+  /** Returns the tool calls of one chat message. */
   public static List<Want> in(JsonNode message) {
     return message
         .path("tool_calls")
@@ -30,14 +30,14 @@ public record Want(String id, String name, JsonNode arguments) {
         .toList();
   }
 
-  /** The same for calls that differ in nothing but their ids. */
+  /** Returns a digest that is equal for calls that differ only in their ids. */
   public String print() {
     return Prints.of(Json.object().set(name, arguments));
   }
 
   /**
-   * Whether a client may have made this of it: frameworks put prefixes before names, fill in
-   * defaults and convert values.
+   * Returns whether a client may have derived the given call from this one. Frameworks prefix
+   * names, fill in defaults and convert values.
    */
   public boolean fits(String called, JsonNode sent) {
     return within(arguments, sent)

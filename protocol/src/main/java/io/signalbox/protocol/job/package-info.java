@@ -1,4 +1,7 @@
-/** What an agent that runs elsewhere asks of its job, and how a request is known again. */
+/**
+ * The requests that external agents send to their jobs, and the means to recognise a repeated
+ * request.
+ */
 @NullMarked
 package io.signalbox.protocol.job;
 

@@ -1,10 +1,11 @@
 package io.signalbox.protocol.journal;
 
 /**
- * A snapshot whose entity alone can read it.
+ * A snapshot that only its entity can decrypt.
  *
- * @param manifest the logical name of what is inside
- * @param box not to be changed
+ * @param manifest the logical name of the encrypted state
+ * @param box the encrypted bytes, which must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // on its way between an entity and the database
+@SuppressWarnings(
+    "ArrayRecordComponent") // The array only passes between an entity and the database.
 record ClosedSnapshot(String manifest, byte[] box) {}

@@ -2,7 +2,7 @@ package io.signalbox.protocol.journal;
 
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Stores closed snapshots as they are; the manifest is that of what is inside. */
+/** Stores encrypted snapshots unchanged, under the manifest of the state that they contain. */
 public final class ClosedSnapshots extends SerializerWithStringManifest {
   @Override
   public int identifier() {

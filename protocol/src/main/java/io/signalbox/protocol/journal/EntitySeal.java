@@ -8,8 +8,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * What one entity closes its rows and snapshots with, and opens them when it wakes up. An entity
- * that began without a key goes on without; one that was erased reads words in place of content.
+ * Encrypts the rows and snapshots of one entity and decrypts them during recovery. An entity that
+ * started without a key stays unencrypted. An erased entity reads placeholders instead of content.
  */
 public final class EntitySeal {
   private final Seals seals;
@@ -23,33 +23,33 @@ public final class EntitySeal {
   }
 
   /**
-   * A turn on its way into the journal.
+   * Creates the journal row for an event batch.
    *
-   * @param first whether it is the entity's first, which says whether there is a key
+   * @param first whether this is the entity's first batch, which determines whether it has a key
    */
   public <T extends Stored> JournalRow<T> close(T turn, boolean first) {
     if (first && seals.on()) {
       Seal own = seal.orElseGet(Seal::fresh);
-      seals.born(persistenceId, own); // also when the first attempt to store it failed
+      seals.born(persistenceId, own); // The key is offered again if the first write failed.
       seal = Optional.of(own);
       known = true;
     }
     return JournalRow.of(turn, seal);
   }
 
-  /** A row as the entity folds it: read from the journal, or just written. */
+  /** Returns the row with its content, whether it was read from the journal or just written. */
   public <T extends Stored> JournalRow<T> open(JournalRow<T> row, Class<T> type) {
     return row.closed() ? woken().map(key -> row.opened(type, key)).orElse(row) : row;
   }
 
-  /** A snapshot on its way into the database. */
+  /** Encrypts a snapshot for storage if the entity has a key. */
   public Object close(Object snapshot, SerializerWithStringManifest as) {
     return seal.<Object>map(
             key -> new ClosedSnapshot(as.manifest(snapshot), key.close(as.toBinary(snapshot))))
         .orElse(snapshot);
   }
 
-  /** A snapshot as it was before it was closed. */
+  /** Decrypts a snapshot if it is encrypted. */
   public Object open(Object snapshot, SerializerWithStringManifest as) {
     if (!(snapshot instanceof ClosedSnapshot closed)) {
       return snapshot;
@@ -57,11 +57,12 @@ public final class EntitySeal {
     Seal key =
         woken()
             .orElseThrow(
-                () -> new IllegalStateException("the snapshot of " + persistenceId + " is erased"));
+                () ->
+                    new IllegalStateException("The snapshot of " + persistenceId + " is erased."));
     try {
       return as.fromBinary(key.open(closed.box()), closed.manifest());
     } catch (NotSerializableException e) {
-      throw new IllegalStateException("cannot read the snapshot of " + persistenceId, e);
+      throw new IllegalStateException("Could not read the snapshot of " + persistenceId + ".", e);
     }
   }
 

@@ -8,10 +8,10 @@ import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Entities whose ids were made up on this node a moment ago, so that nothing can be stored of them:
- * they wake up without a question to the database. That holds only below the very shard that lived
- * here before the id was known: any other may have been on another node meanwhile, and the entity
- * with it.
+ * Tracks entity ids that this node has just generated. Such entities have no stored data, so they
+ * can start without querying the database. This holds only under the same shard actor that ran here
+ * before the id was published. Any other shard, and the entity with it, may have been on another
+ * node in the meantime.
  */
 public final class FreshIds implements Extension {
   private static final ExtensionId<FreshIds> ID =
@@ -22,7 +22,9 @@ public final class FreshIds implements Extension {
         }
       };
 
-  /** More than this at once ask the database like all others. */
+  /**
+   * Beyond this number of ids the table is cleared, and the entities query the database as usual.
+   */
   private static final int MOST = 10_000;
 
   private final ConcurrentHashMap<String, ActorRef<?>> made = new ConcurrentHashMap<>();
@@ -33,7 +35,7 @@ public final class FreshIds implements Extension {
     return ID.get(system);
   }
 
-  /** This entity's id was made up just now, and this is the actor of its shard. */
+  /** Records a newly generated id and the actor of its shard. */
   public void add(String persistenceId, ActorRef<?> shard) {
     if (made.size() >= MOST) {
       made.clear();
@@ -41,12 +43,15 @@ public final class FreshIds implements Extension {
     made.put(persistenceId, shard);
   }
 
-  /** The entity wakes up below this actor; told before {@link #take} is asked. */
+  /** Records the shard actor under which the entity starts. Call this before {@link #take}. */
   public void wakes(String persistenceId, ActorRef<?> shard) {
     made.computeIfPresent(persistenceId, (_, expected) -> expected.equals(shard) ? shard : null);
   }
 
-  /** Whether nothing can be stored of it; true once at most. */
+  /**
+   * Returns whether the entity is certain to have no stored data. It returns true at most once per
+   * id.
+   */
   public boolean take(String persistenceId) {
     return made.remove(persistenceId) != null;
   }

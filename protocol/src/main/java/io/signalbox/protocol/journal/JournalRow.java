@@ -15,9 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A turn together with the very bytes that are stored for it, so that the next turn can carry their
- * hash and a verifier needs nothing but the stored rows. Where its content is closed by a {@link
- * Seal}, the hash is over what is closed, and stays true when the key is gone (decision 21).
+ * An event batch together with its exact stored bytes. The next batch carries the hash of these
+ * bytes, so a verifier needs only the stored rows. If a {@link Seal} encrypts the content, the hash
+ * covers the ciphertext and stays valid after the key is destroyed (decision 21).
  */
 public final class JournalRow<T extends Stored> {
   private final T turn;
@@ -30,7 +30,7 @@ public final class JournalRow<T extends Stored> {
     this.closed = closed;
   }
 
-  /** A turn on its way into the journal. */
+  /** Creates an unencrypted row for a batch. */
   public static <T extends Stored> JournalRow<T> of(T turn) {
     try {
       return new JournalRow<>(turn, KeptJson.MAPPER.writeValueAsBytes(turn), false);
@@ -39,7 +39,7 @@ public final class JournalRow<T extends Stored> {
     }
   }
 
-  /** The same, its content closed where there is a seal. */
+  /** Creates a row whose content is encrypted if a cipher is given. */
   public static <T extends Stored> JournalRow<T> of(T turn, Optional<Seal> seal) {
     return seal.isEmpty() ? of(turn) : closed(turn, seal.get());
   }
@@ -59,12 +59,12 @@ public final class JournalRow<T extends Stored> {
     }
   }
 
-  /** A turn on its way out of the journal; where its content is closed, as if it were erased. */
+  /** Reads a stored row without a key. Encrypted content appears as erased. */
   public static <T extends Stored> JournalRow<T> read(byte[] bytes, Class<T> type) {
     return read(bytes, type, Optional.empty());
   }
 
-  /** The same with its content; a row that was stored without a seal needs none. */
+  /** Reads a stored row with its content. An unencrypted row needs no cipher. */
   public static <T extends Stored> JournalRow<T> read(
       byte[] bytes, Class<T> type, Optional<Seal> seal) {
     try {
@@ -80,17 +80,17 @@ public final class JournalRow<T extends Stored> {
     }
   }
 
-  /** Whether these stored bytes need a key to be read with their content. */
+  /** Returns whether the content of these stored bytes needs a key. */
   public static boolean isClosed(byte[] bytes) {
     return SealedRow.box(bytes).isPresent();
   }
 
-  /** Whether content of the turn is missing, since the row was read without its key. */
+  /** Returns whether the batch lacks content because the row was read without its key. */
   public boolean closed() {
     return closed;
   }
 
-  /** The same with its content. */
+  /** Returns the row with its content decrypted. */
   JournalRow<T> opened(Class<T> type, Seal seal) {
     return read(bytes, type, Optional.of(seal));
   }
@@ -103,22 +103,25 @@ public final class JournalRow<T extends Stored> {
     return bytes.clone();
   }
 
-  /** Whether these are the bytes that are stored. */
+  /** Returns whether the row has exactly these stored bytes. */
   public boolean holds(byte[] stored) {
     return Arrays.equals(bytes, stored);
   }
 
-  /** How many bytes are stored. */
+  /** Returns the number of stored bytes. */
   public int size() {
     return bytes.length;
   }
 
-  /** Hex SHA-256 of the stored bytes: what the next turn carries as {@code previous}. */
+  /**
+   * Returns the hexadecimal SHA-256 of the stored bytes, which the next batch carries as {@code
+   * previous}.
+   */
   public String digest() {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 }

@@ -9,7 +9,10 @@ import io.signalbox.protocol.run.Turn;
 import java.io.NotSerializableException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Stores turns as the bytes their row already holds; the manifest is a logical name. */
+/**
+ * Stores event batches as the bytes that their rows already hold, with a logical name as the
+ * manifest.
+ */
 public final class JournalSerializer extends SerializerWithStringManifest {
   private static final String RUN = "turn";
   private static final String SESSION = "session-turn";
@@ -30,7 +33,8 @@ public final class JournalSerializer extends SerializerWithStringManifest {
       case ConversationTurn _ -> CONVERSATION;
       case QuotaTurn _ -> QUOTA;
       case GateTurn _ -> GATE;
-      case Stored other -> throw new IllegalArgumentException("no logical name for " + other);
+      case Stored other ->
+          throw new IllegalArgumentException("There is no logical name for " + other + ".");
     };
   }
 
@@ -47,7 +51,9 @@ public final class JournalSerializer extends SerializerWithStringManifest {
       case CONVERSATION -> JournalRow.read(bytes, ConversationTurn.class);
       case QUOTA -> JournalRow.read(bytes, QuotaTurn.class);
       case GATE -> JournalRow.read(bytes, GateTurn.class);
-      default -> throw new NotSerializableException("unknown journal name " + manifest);
+      default ->
+          throw new NotSerializableException(
+              "The journal contains the unknown journal name " + manifest + ".");
     };
   }
 }

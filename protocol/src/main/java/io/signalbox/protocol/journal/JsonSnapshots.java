@@ -7,9 +7,9 @@ import java.io.UncheckedIOException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Keeps snapshots of one kind of entity as JSON under a logical name. Pekko makes serializers by
- * their class, so each kind has a subclass that says no more than which it is. What cannot be read
- * is a {@link NotSerializableException}.
+ * Stores the snapshots of one entity type as JSON under a logical name. Pekko instantiates
+ * serializers by class, so each entity type has a small subclass. An unreadable snapshot causes a
+ * {@link NotSerializableException}.
  */
 public abstract class JsonSnapshots extends SerializerWithStringManifest {
   private final int identifier;
@@ -17,7 +17,9 @@ public abstract class JsonSnapshots extends SerializerWithStringManifest {
   private final ObjectMapper mapper;
   private final Class<?> state;
 
-  /** {@code identifier} and {@code name} are stored with every snapshot, and never change. */
+  /**
+   * The {@code identifier} and {@code name} are stored with every snapshot and must never change.
+   */
   protected JsonSnapshots(int identifier, String name, ObjectMapper mapper, Class<?> state) {
     this.identifier = identifier;
     this.name = name;

@@ -6,8 +6,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * How closed content lies in a row: as its last field, {@code "sealed"}. Only a row's own last
- * field can stand directly before the end of the text, so nothing else is ever taken for it.
+ * Stores encrypted content in the last field of a row, {@code "sealed"}. Only the row's own last
+ * field can directly precede the end of the text, so no other field can be mistaken for it.
  */
 final class SealedRow {
   private static final byte[] FIELD = ",\"sealed\":\"".getBytes(StandardCharsets.US_ASCII);
@@ -17,7 +17,7 @@ final class SealedRow {
 
   static byte[] join(byte[] row, byte[] box) {
     byte[] text = Base64.getEncoder().encode(box);
-    int open = row.length - 1; // without the closing brace
+    int open = row.length - 1; // This excludes the closing brace.
     byte[] joined = Arrays.copyOf(row, open + FIELD.length + text.length + END.length);
     System.arraycopy(FIELD, 0, joined, open, FIELD.length);
     System.arraycopy(text, 0, joined, open + FIELD.length, text.length);
@@ -25,7 +25,7 @@ final class SealedRow {
     return joined;
   }
 
-  /** What is closed in it, if anything is. */
+  /** Returns the row's encrypted content, if it has any. */
   static Optional<byte[]> box(byte[] row) {
     int end = row.length - END.length;
     if (end <= 0 || row[end] != '"' || row[end + 1] != '}') {

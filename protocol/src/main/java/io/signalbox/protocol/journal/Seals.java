@@ -10,12 +10,12 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * Hands keys over between the entities of a node, which close and open their own rows, and the
- * database, which keeps each key from an entity's first row until it is erased. Each is taken once,
- * so that only the entity itself ever holds it.
+ * Passes keys between a node's entities, which encrypt and decrypt their own rows, and the
+ * database, which stores each key from the entity's first row until erasure. Each key is taken only
+ * once, so only the entity retains it.
  */
 public final class Seals implements Extension {
-  /** Names the file with the master keys; empty: nothing is closed. */
+  /** The setting that names the master key file. If it is empty, nothing is encrypted. */
   public static final String KEY_FILE = "signalbox.runtime.erasure.key-file";
 
   private static final ExtensionId<Seals> ID =
@@ -39,31 +39,34 @@ public final class Seals implements Extension {
     return ID.get(system);
   }
 
-  /** Whether entities that begin now close their content. */
+  /** Returns whether new entities encrypt their content. */
   boolean on() {
     return on;
   }
 
-  /** The entity's first row is closed with this, and must not be stored without it. */
+  /**
+   * Offers the key that encrypts the entity's first row. That row must not be stored without the
+   * key.
+   */
   void born(String persistenceId, Seal seal) {
     born.put(persistenceId, seal);
   }
 
-  /** What has to be stored with the entity's first row. */
+  /** Takes the key that must be stored with the entity's first row. */
   public Optional<Seal> takeBorn(String persistenceId) {
     return Optional.ofNullable(born.remove(persistenceId));
   }
 
-  /** An entity wakes up that has a key, or, where there is none any more, was erased. */
+  /** Offers the key of a recovering entity. An empty value means that the entity was erased. */
   public void woken(String persistenceId, Optional<Seal> seal) {
     woken.put(persistenceId, seal);
   }
 
-  /** The key of an entity that wakes up; empty where it was erased. */
+  /** Takes the key of a recovering entity. The result is empty if the entity was erased. */
   Optional<Seal> takeWoken(String persistenceId) {
     Optional<Seal> found = woken.remove(persistenceId);
     if (found == null) {
-      throw new IllegalStateException("the content key of " + persistenceId + " is not at hand");
+      throw new IllegalStateException("The content key of " + persistenceId + " was not loaded.");
     }
     return found;
   }

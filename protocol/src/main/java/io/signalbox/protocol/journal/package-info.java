@@ -1,4 +1,7 @@
-/** How turns are stored: one JSON text a row, chained by hashes, under a logical name. */
+/**
+ * The storage format of event batches: one JSON text per row, linked by hashes and stored under a
+ * logical name.
+ */
 @NullMarked
 package io.signalbox.protocol.journal;
 

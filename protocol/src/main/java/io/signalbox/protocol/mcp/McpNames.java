@@ -7,20 +7,20 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The names that a server's tools have among the gateway's; the same each time. Pure. */
+/** Maps the tools of an MCP server to gateway tool names. The mapping is pure and deterministic. */
 public final class McpNames {
   private static final int LONGEST = 128;
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0," + (LONGEST - 1) + "}");
 
-  /** What the gateway itself adds to every server. */
+  /** The tools that the gateway adds to every server. */
   private static final Set<String> OWN = Set.of("read-resource", "get-prompt");
 
   private McpNames() {}
 
   /**
-   * The prefix and the server's own name; where that cannot be a name here, the like of it with a
-   * few digits of its digest.
+   * Returns the server's prefix plus the tool's name. If that is invalid or reserved, returns a
+   * sanitized name with a short digest.
    */
   public static String of(McpServer server, String tool) {
     String name = server.prefix() + tool;
@@ -35,14 +35,14 @@ public final class McpNames {
         + (plain.isEmpty() ? end.substring(1) : end);
   }
 
-  /** Eight digits that hardly another name has. */
+  /** Returns eight hexadecimal digits of the name's digest. */
   public static String digits(String name) {
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(digest, 0, 4);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 }

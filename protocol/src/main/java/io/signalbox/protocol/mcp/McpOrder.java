@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A request to a federated server that changes nothing and is no run: a completion, a subscription.
- * Local to a node.
+ * A node-local request to a federated server that changes nothing and needs no run, such as a
+ * completion or subscription.
  *
- * @param session the client's session it is asked for
+ * @param session the client session for which the request is made
  */
 public record McpOrder(
     String tenant,
@@ -20,11 +20,11 @@ public record McpOrder(
     Duration patience,
     ActorRef<Answer> replyTo) {
 
-  /** What the server said. */
+  /** The server's response. */
   public sealed interface Answer {
     record Result(JsonNode result) implements Answer {}
 
-    /** A JSON-RPC error of the server, or of the gateway where the server cannot be reached. */
+    /** A JSON-RPC error from the server, or from the gateway if the server is unreachable. */
     record No(int code, String message) implements Answer {}
   }
 }

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a server says and a model reads is pinned: instructions, tools and prompts. A server that
- * says something else later is not believed until somebody accepts it.
+ * Pins the parts of a server's offer that a model reads: instructions, tools and prompts. Later
+ * changes take effect only after they are accepted.
  */
 public final class McpPins {
   private static final ObjectWriter CANONICAL =
@@ -28,7 +28,10 @@ public final class McpPins {
 
   private McpPins() {}
 
-  /** Everything of an offer that is pinned, by {@code tools/NAME}, {@code prompts/NAME}, ... */
+  /**
+   * Returns the pinned items of an offer under keys such as {@code tools/NAME} and {@code
+   * prompts/NAME}.
+   */
   public static Map<String, JsonNode> items(JsonNode offer) {
     Map<String, JsonNode> items = new TreeMap<>();
     for (String kind : List.of("tools", "prompts")) {
@@ -42,7 +45,7 @@ public final class McpPins {
     return items;
   }
 
-  /** The item without what says nothing to a model. */
+  /** Returns the item without the metadata that a model does not see. */
   public static JsonNode pinned(JsonNode item) {
     if (item instanceof ObjectNode object && object.has("_meta")) {
       ObjectNode rest = object.deepCopy();
@@ -52,18 +55,18 @@ public final class McpPins {
     return item;
   }
 
-  /** The same for the same item, whatever the order of its keys. */
+  /** Returns a digest of the item that does not depend on key order. */
   public static String digest(JsonNode item) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       String text = CANONICAL.writeValueAsString(pinned(item));
       return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException | JsonProcessingException e) {
-      throw new IllegalStateException("every JVM has SHA-256, every tree is JSON", e);
+      throw new IllegalStateException("Could not compute the SHA-256 digest of an MCP item.", e);
     }
   }
 
-  /** What differs between what was accepted and what is offered. */
+  /** Returns the differences between the accepted items and the offer. */
   public static List<Change> changes(JsonNode accepted, JsonNode offer) {
     Map<String, JsonNode> offered = items(offer);
     TreeSet<String> names = new TreeSet<>(offered.keySet());
@@ -80,7 +83,10 @@ public final class McpPins {
     return changes;
   }
 
-  /** What is accepted once the offered items of these names are; without names, all of them. */
+  /**
+   * Returns the accepted items after the named changes are applied. An empty list applies all
+   * changes.
+   */
   public static ObjectNode accept(JsonNode accepted, JsonNode offer, List<String> names) {
     ObjectNode result = accepted instanceof ObjectNode object ? object.deepCopy() : Json.object();
     for (Change change : changes(result, offer)) {

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How a server is reached. Secrets are named, never held. */
+/**
+ * The connection settings of an MCP server. They refer to secrets by name and never contain them.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "transport")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "http", value = McpReach.Http.class),
@@ -15,10 +17,10 @@ import java.util.Optional;
 })
 public sealed interface McpReach {
   /**
-   * Streamable HTTP.
+   * The Streamable HTTP transport.
    *
-   * @param secrets headers whose values are secrets, by the secrets' names
-   * @param authentication a policy as the DSL has it, such as {@code {bearer: {use: SECRET}}} or
+   * @param secrets maps header names to secret names
+   * @param authentication a policy in the DSL's format, such as {@code {bearer: {use: SECRET}}} or
    *     {@code {oauth2: {...}}}
    */
   record Http(
@@ -34,9 +36,9 @@ public sealed interface McpReach {
   }
 
   /**
-   * A process of the gateway's own, spoken to over its standard input and output.
+   * A child process of the gateway that communicates over standard input and output.
    *
-   * @param secrets environment variables whose values are secrets, by the secrets' names
+   * @param secrets maps environment variables to secret names
    */
   record Stdio(
       String command, List<String> args, Map<String, String> env, Map<String, String> secrets)

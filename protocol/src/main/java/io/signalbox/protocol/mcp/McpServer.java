@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A server of the Model Context Protocol whose tools, prompts and resources the gateway offers.
+ * A Model Context Protocol server whose tools, prompts and resources the gateway offers.
  *
- * @param prefix put before the names of its tools and prompts; may be empty
- * @param timeout for one call, unless the tool has one of its own
- * @param risk of its tools, unless a rule says otherwise
- * @param trustAnnotations whether the server's own hints ({@code readOnlyHint}, {@code
- *     destructiveHint}, {@code idempotentHint}) are believed
- * @param tools what is known better than the server says, by the server's own names
+ * @param prefix the prefix for its tool and prompt names; may be empty
+ * @param timeout the timeout of one call, unless the tool has its own
+ * @param risk the risk of its tools, unless a rule overrides it
+ * @param trustAnnotations whether the server's hints ({@code readOnlyHint}, {@code
+ *     destructiveHint}, {@code idempotentHint}) are trusted
+ * @param tools overrides for individual tools, by the server's own tool names
  */
 public record McpServer(
     String name,

@@ -11,9 +11,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**
- * What the session of an MCP client can be told, wherever in the cluster it lives. Its entity id is
- * {@code tenant|session}. Sessions are kept in memory only: one that its node took with it is
- * answered 404, and the client begins another.
+ * The commands of an MCP client session, which may be on any node. Its entity id is {@code
+ * tenant|session}. Sessions exist only in memory. If their node stops, the client receives 404 and
+ * starts a new session.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
@@ -34,26 +34,29 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 public interface McpSessionCommand extends Sent {
   EntityTypeKey<McpSessionCommand> KEY = EntityTypeKey.create(McpSessionCommand.class, "mcp");
 
-  /** Begins the session. */
+  /** Opens the session. */
   record Open(
       Principal by, String version, JsonNode capabilities, JsonNode client, ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
-  /** Whether it is there, and whose it is. */
+  /** Checks that the session exists and belongs to the caller. */
   record Look(Principal by, ActorRef<Reply> replyTo) implements McpSessionCommand {}
 
-  /** What its client can do. */
+  /** Requests the client's capabilities. */
   record Abilities(ActorRef<Reply> replyTo) implements McpSessionCommand {}
 
-  /** A stream for what the server has to say; after an event, the rest of that event's stream. */
+  /**
+   * Opens a stream for server messages. If an event id is given, resumes that event's stream after
+   * it.
+   */
   record Listen(Principal by, Optional<String> after, ActorRef<Frame> sink, ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
   /**
-   * A request that is carried out by a run, and the stream for all that belongs to it.
+   * Begins a request that a run executes, and opens the stream for its messages.
    *
-   * @param progress the client's token for news of progress
-   * @param essence what a retry of it must say as well, where it may be one
+   * @param progress the client's progress token
+   * @param essence the parts that a retry must repeat, if the request can be retried
    */
   record Begin(
       Principal by,
@@ -65,11 +68,11 @@ public interface McpSessionCommand extends Sent {
       implements McpSessionCommand {}
 
   /**
-   * A request of the stateless revision once more, with the input that it needed.
+   * Repeats a request of the stateless protocol revision with the input that it needed.
    *
-   * @param run that carries it out
-   * @param state what it was told to come back with
-   * @param responses by the keys of what was asked
+   * @param run the run that executes the request
+   * @param state the state that the client was asked to return
+   * @param responses the responses, by the keys of the input requests
    */
   record Resume(
       Principal by,
@@ -82,10 +85,10 @@ public interface McpSessionCommand extends Sent {
       ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
-  /** The response to a request that was begun; it is the last of its stream. */
+  /** Sends the response to a request, which ends its stream. */
   record Finish(String run, JsonNode response) implements McpSessionCommand {}
 
-  /** The client does not want this request any more; answered with its run. */
+  /** The client cancelled the request. The reply names its run. */
   record Cancelled(Principal by, JsonNode request, ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
@@ -93,10 +96,12 @@ public interface McpSessionCommand extends Sent {
   record Answered(Principal by, JsonNode response, ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
-  /** A notification for the client, in the stream of the request that this run carries out. */
+  /** Sends a notification to the client in the stream of the request that the run executes. */
   record Tell(Optional<String> run, String method, JsonNode params) implements McpSessionCommand {}
 
-  /** A request to the client; answered with its response, or with an error of its own. */
+  /**
+   * Sends a request to the client. The reply is the client's response or an error from the session.
+   */
   record Ask(
       Optional<String> run,
       String method,
@@ -105,14 +110,14 @@ public interface McpSessionCommand extends Sent {
       ActorRef<ClientReply> replyTo)
       implements McpSessionCommand {}
 
-  /** The least important level of log messages that the client wants. */
+  /** Sets the minimum level of the log messages that the client receives. */
   record SetLevel(Principal by, String level, ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
 
-  /** Ends it. */
+  /** Closes the session. */
   record Close(Principal by, ActorRef<Reply> replyTo) implements McpSessionCommand {}
 
-  /** The session's answers. */
+  /** The replies of a session. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "reply")
   @JsonSubTypes({
     @JsonSubTypes.Type(name = "there", value = Reply.There.class),
@@ -121,16 +126,16 @@ public interface McpSessionCommand extends Sent {
     @JsonSubTypes.Type(name = "busy", value = Reply.Busy.class),
   })
   sealed interface Reply extends Sent {
-    /** It is there, and speaks this version of the protocol with a client that can do this. */
+    /** The session exists, with this protocol version and these client capabilities. */
     record There(String version, JsonNode capabilities) implements Reply {}
 
-    /** The run of this id is to carry the request out. */
+    /** The run with this id must execute the request. */
     record Begun(String run, String version, JsonNode capabilities) implements Reply {}
 
-    /** There is no such session for this caller. */
+    /** The caller has no such session. */
     record Gone() implements Reply {}
 
-    /** It has too much to do already. */
+    /** The session is at its capacity. */
     record Busy(String why) implements Reply {}
   }
 
@@ -141,12 +146,14 @@ public interface McpSessionCommand extends Sent {
     @JsonSubTypes.Type(name = "end", value = Frame.End.class),
   })
   sealed interface Frame extends Sent {
-    /** Without data it only gives the reader a place to go on from. */
+    /**
+     * A stream event. An event without data only gives the client a position from which to resume.
+     */
     record Event(String id, Optional<JsonNode> data) implements Frame {}
 
     record End() implements Frame {}
   }
 
-  /** What a client answered to a request of the server. */
+  /** The client's response to a server request. */
   record ClientReply(Optional<JsonNode> result, Optional<JsonNode> error) implements Sent {}
 }

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How things stand with a server: whether it answers, what it offers, and what of that counts.
+ * The status of an MCP server: its health, its offer and the accepted part of the offer.
  *
- * @param digest of the server's definition
+ * @param digest the digest of the server's definition
  * @param health {@code unknown}, {@code up} or {@code down}
- * @param trouble why it is down
- * @param since since when it is so
- * @param offered what it said last: serverInfo, instructions, tools, prompts, resources,
+ * @param trouble the reason why it is down
+ * @param since the time of the last health change
+ * @param offered its latest offer: serverInfo, instructions, tools, prompts, resources and
  *     resourceTemplates
  * @param accepted the pinned items by {@link McpPins#items their keys}
- * @param changes what is offered otherwise than it was accepted, and is held back until it is
- * @param leftOut tools that are accepted and yet not among the gateway's, and why; absent where
- *     nobody has looked
+ * @param changes the differences from the accepted items, which are withheld until accepted
+ * @param leftOut the accepted tools that the gateway does not offer, with reasons; absent if this
+ *     was not determined
  */
 public record McpStanding(
     String tenant,
@@ -37,7 +37,7 @@ public record McpStanding(
     leftOut = leftOut.map(Map::copyOf);
   }
 
-  /** The same once somebody has looked which tools there are. */
+  /** Returns a copy that lists the tools that are left out. */
   public McpStanding without(Map<String, String> tools) {
     return new McpStanding(
         tenant,
@@ -54,9 +54,9 @@ public record McpStanding(
   }
 
   /**
-   * One item that is not as it was accepted.
+   * An item that differs from its accepted form.
    *
-   * @param item such as {@code tools/echo}
+   * @param item for example {@code tools/echo}
    * @param kind {@code added}, {@code changed} or {@code removed}
    */
   public record Change(

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an operator says of one tool of a server.
+ * An operator's overrides for one tool of a server.
  *
- * @param hidden the tool is not offered at all
+ * @param hidden whether the tool is not offered at all
  */
 public record McpToolRule(
     Optional<Risk> risk,
@@ -17,7 +17,7 @@ public record McpToolRule(
     Optional<Duration> timeout,
     List<String> approvers,
     boolean hidden) {
-  /** Nothing is known better. */
+  /** No overrides. */
   public static final McpToolRule NONE =
       new McpToolRule(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), false);
 

@@ -1,4 +1,4 @@
-/** The Model Context Protocol: servers that are federated, and sessions of clients. */
+/** Model Context Protocol types for federated servers and client sessions. */
 @NullMarked
 package io.signalbox.protocol.mcp;
 

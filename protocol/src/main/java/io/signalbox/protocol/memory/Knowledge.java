@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collections of documents, each searched as the scope {@code knowledge:NAME}. Every method waits,
- * and may throw {@link Refusing}.
+ * Manages collections of documents, each searchable as the scope {@code knowledge:NAME}. Every
+ * method blocks and may throw {@link Refusing}.
  */
 public interface Knowledge {
-  /** Of one document. */
+  /** The maximum size of one document in bytes. */
   int MOST_BYTES = 32 << 20;
 
-  /** Where documents come from besides uploads, and how often changes are looked for. */
+  /**
+   * The folders and URLs that supply documents besides uploads, and how often they are checked for
+   * changes.
+   */
   record Sources(List<String> folders, List<String> urls, Duration every) {
     public Sources {
       folders = List.copyOf(folders);
@@ -21,10 +24,16 @@ public interface Knowledge {
     }
   }
 
-  /** {@code trouble} says why it could not be read the last time; what was read before stays. */
+  /**
+   * An indexed document. {@code trouble} explains why the last read failed; the earlier content
+   * then stays indexed.
+   */
   record Document(String name, int passages, Instant readAt, Optional<String> trouble) {}
 
-  /** {@code lookedAt} is absent until these sources have been read once. */
+  /**
+   * A collection and its documents. {@code lookedAt} is absent until the current sources have been
+   * read once.
+   */
   record Library(
       String name, Sources sources, Optional<Instant> lookedAt, List<Document> documents) {
     public Library {
@@ -32,14 +41,14 @@ public interface Knowledge {
     }
   }
 
-  /** Its sources are read in the background from now on. */
+  /** Creates or updates a collection. Its sources are then read in the background. */
   Library put(String tenant, String name, Sources sources);
 
   Library get(String tenant, String name);
 
   void delete(String tenant, String name);
 
-  /** Takes the place of a document of the same name. */
+  /** Adds a document, replacing any document of the same name. */
   Document upload(String tenant, String name, String document, byte[] content);
 
   void remove(String tenant, String name, String document);

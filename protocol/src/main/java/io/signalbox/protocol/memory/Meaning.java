@@ -2,11 +2,11 @@ package io.signalbox.protocol.memory;
 
 import java.util.List;
 
-/** An embedding model. Asking it waits, and may throw {@link Refusing}. */
+/** An embedding model. Calls block and may throw {@link Refusing}. */
 public interface Meaning {
-  /** Vectors of models of other names cannot be compared with this one's. */
+  /** Returns the model's name. Vectors from models with different names are not comparable. */
   String model();
 
-  /** One vector for each text. */
+  /** Returns one vector for each text. */
   List<float[]> of(List<String> texts);
 }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All that is remembered. Every method waits, so it is for virtual threads, and may throw {@link
- * Refusing}.
+ * Stores and searches long-term memories. Every method blocks, so call it on a virtual thread, and
+ * may throw {@link Refusing}.
  */
 public interface Memories {
   /**
-   * A note on its way in.
+   * A note to be stored.
    *
-   * @param key the same for every attempt, so that it is kept once
-   * @param supersedes the memory that it corrects. What is untrusted does not correct what is
-   *     trusted: it contradicts it
-   * @param keep after which it is forgotten
+   * @param key an idempotency key, so that repeated attempts store the note once
+   * @param supersedes the memory that this note corrects; an untrusted note cannot supersede a
+   *     trusted memory and is recorded as contradicting it
+   * @param keep the time after which the note expires
    */
   record Adding(String key, Note note, Optional<Long> supersedes, Optional<Duration> keep) {
     public Adding(String key, Note note) {
@@ -26,8 +26,8 @@ public interface Memories {
   }
 
   /**
-   * A note as it is kept; {@code contradicts} has the newest others about the same that nothing has
-   * superseded.
+   * A stored note. {@code contradicts} lists the newest other memories on the same subject that
+   * have not been superseded.
    */
   record Memory(
       String scope,
@@ -42,27 +42,27 @@ public interface Memories {
     }
   }
 
-  /** What another memory says of the same. */
+  /** Another memory on the same subject. */
   record Other(long id, String text, String trust) {}
 
-  /** {@code recency} from 0 to 1: how much newer memories are preferred. */
+  /** A search query. {@code recency}, from 0 to 1, is the preference given to newer memories. */
   record Query(String text, int limit, double recency) {}
 
-  /** Keeps all or none; answers their ids. */
+  /** Stores the notes atomically and returns their ids. */
   List<Long> add(MemoryScope scope, List<Adding> notes);
 
-  /** The best first, without those that are superseded. */
+  /** Returns the matching memories, best first. Superseded memories are excluded. */
   List<Memory> search(List<MemoryScope> scopes, Query query);
 
-  /** The newest first, with ids below {@code before}. */
+  /** Returns the memories with ids below {@code before}, newest first. */
   List<Memory> list(MemoryScope scope, long before, int limit);
 
   /**
-   * Forgets one memory with all that it has superseded, or without an id all of the scope; answers
-   * how many.
+   * Deletes one memory and all that it superseded or, without an id, every memory of the scope.
+   * Returns the number deleted.
    */
   int forget(MemoryScope scope, Optional<Long> id);
 
-  /** The names of the scopes that hold anything, in their order, after this one. */
+  /** Returns the names of the non-empty scopes that sort after {@code after}, in order. */
   List<String> scopes(String tenant, String after, int limit);
 }

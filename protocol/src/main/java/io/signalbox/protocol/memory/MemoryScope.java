@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Whose memories: {@code KIND:NAME} within a tenant. Nothing is ever found across scopes that were
- * not asked for.
+ * Identifies the owner of memories as {@code KIND:NAME} within a tenant. A search never returns
+ * memories from scopes that it did not name.
  */
 public record MemoryScope(String tenant, String name) {
-  /** Kinds that an agent may name alone, and means its own by. */
+  /** The kinds that an agent may give without a name to refer to its own scope of that kind. */
   public static final List<String> OWN = List.of("session", "agent", "crew", "namespace", "person");
 
   public static final String KNOWLEDGE = "knowledge:";
@@ -20,7 +20,10 @@ public record MemoryScope(String tenant, String name) {
 
   public MemoryScope {
     if (!isName(name)) {
-      throw Refusing.invalid("a scope is KIND:NAME, with a kind of " + OWN + " or knowledge");
+      throw Refusing.invalid(
+          "A memory scope must have the form KIND:NAME, where KIND is one of "
+              + OWN
+              + " or knowledge.");
     }
   }
 
@@ -29,8 +32,8 @@ public record MemoryScope(String tenant, String name) {
   }
 
   /**
-   * The name of a principal's own scope: {@code person:ada} of {@code user:ada}, {@code
-   * person::service:ci} of others.
+   * Returns the name of a principal's own scope: {@code person:ada} for {@code user:ada}, and names
+   * such as {@code person::service:ci} for other principals.
    */
   public static String of(String principal) {
     return "person:"
@@ -39,13 +42,16 @@ public record MemoryScope(String tenant, String name) {
             : ":" + principal);
   }
 
-  /** Whether documents fill it, and nobody else writes to it. */
+  /**
+   * Returns whether this scope is a knowledge collection, which is written only by indexing
+   * documents.
+   */
   public boolean ofDocuments() {
     return name.startsWith(KNOWLEDGE);
   }
 
   /**
-   * The permission that somebody lacks for this scope, if any.
+   * Returns the permission that the principal lacks for this scope, if any.
    *
    * @param act {@code read} or {@code write}
    */
@@ -62,7 +68,7 @@ public record MemoryScope(String tenant, String name) {
     return may ? Optional.empty() : Optional.of(needed);
   }
 
-  /** The namespace that it lies in: {@code namespace:NS} and {@code crew:NS.NAME} do. */
+  /** Returns the scope's namespace. Only {@code namespace:NS} and {@code crew:NS.NAME} have one. */
   public Optional<String> namespace() {
     String[] words = name.split("[:.]", 3);
     return words[0].equals("namespace") || words[0].equals("crew")
@@ -71,8 +77,8 @@ public record MemoryScope(String tenant, String name) {
   }
 
   /**
-   * Whether what somebody says to an agent may be trusted here: one person does not vouch to all
-   * others.
+   * Returns whether a user's messages to an agent may be trusted in this scope. They are not
+   * trusted in scopes shared with other people.
    */
   public static boolean isPersonal(String name) {
     return name.startsWith("person:") || name.startsWith("session:");

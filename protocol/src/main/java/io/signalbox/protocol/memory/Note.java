@@ -7,14 +7,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Something to be remembered, word for word.
+ * A text to be remembered verbatim.
  *
- * @param trust {@code trusted} where somebody trusted wrote all of it, else {@code untrusted}
- * @param episode what it is part of, such as a session; its neighbours there help to find it
- * @param about what it is a fact about; two about the same contradict each other
- * @param importance from 0 to 1, 0.5 being usual
- * @param source where it comes from: {@code run} and {@code number}, or {@code document}, {@code
- *     page} and {@code heading}
+ * @param trust {@code trusted} if all of it comes from a trusted author, otherwise {@code
+ *     untrusted}
+ * @param episode the sequence that it belongs to, such as a session; neighbouring notes contribute
+ *     to its search score
+ * @param about the subject of the fact; two notes on the same subject contradict each other
+ * @param importance from 0 to 1, by default 0.5
+ * @param source its origin: {@code run} and {@code number}, or {@code document}, {@code page} and
+ *     {@code heading}
  */
 public record Note(
     String text,
@@ -29,10 +31,10 @@ public record Note(
   public static final String UNTRUSTED = "untrusted";
   public static final double USUAL = 0.5;
 
-  /** Characters of a text. */
+  /** The maximum length of the text in characters. */
   public static final int LONGEST = 16_000;
 
-  /** The source of what was said under the key {@code RUN-NUMBER}. */
+  /** Returns the source of the message with the key {@code RUN-NUMBER}. */
   public static JsonNode from(RunId run, String key) {
     return Json.object()
         .put("run", run.id())

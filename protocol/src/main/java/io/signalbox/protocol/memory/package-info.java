@@ -1,4 +1,4 @@
-/** What agents remember beyond a session, and the documents they know. */
+/** Interfaces for long-term agent memory and for knowledge collections. */
 @NullMarked
 package io.signalbox.protocol.memory;
 

@@ -13,14 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads OpenAI's chat completions, the form in which the gateway keeps what models are asked and
- * answer.
+ * Reads OpenAI's chat completion format, in which the gateway stores model requests and responses.
  */
 public final class Chat {
-  /** Where a completion has its first message. */
+  /** The JSON pointer to the first message of a completion. */
   public static final String MESSAGE = "/choices/0/message";
 
-  /** The longest that one call of a model may take, with all that its route tries. */
+  /** The maximum duration of a model call, including all retries and fallbacks of its route. */
   public static final Duration LONGEST = Duration.ofMinutes(10);
 
   private static final ObjectReader WHOLE =
@@ -28,7 +27,7 @@ public final class Chat {
 
   private Chat() {}
 
-  /** The words in a message's content, which is a text or a list of parts. */
+  /** Returns the text of a message's content, which is a string or a list of parts. */
   public static String text(JsonNode content) {
     return content.isTextual()
         ? content.textValue()
@@ -40,7 +39,7 @@ public final class Chat {
             .collect(Collectors.joining());
   }
 
-  /** The arguments of a tool call as a value; what is not JSON stays text. */
+  /** Parses the arguments of a tool call. Invalid JSON is returned as text. */
   public static JsonNode arguments(JsonNode given) {
     if (given.isMissingNode()
         || given.isNull()
@@ -55,12 +54,12 @@ public final class Chat {
     }
   }
 
-  /** Whether a message holds instructions of the agent's author. */
+  /** Returns whether a message holds instructions from the agent's author. */
   public static boolean instructs(JsonNode message) {
     return Set.of("system", "developer").contains(message.path("role").asText());
   }
 
-  /** How many tokens a request lets the model write, if it says so. */
+  /** Returns the request's output token limit, if it sets one. */
   public static Optional<Integer> limit(JsonNode request) {
     return Stream.of("max_completion_tokens", "max_tokens")
         .map(it -> request.path(it).asInt())
@@ -68,12 +67,12 @@ public final class Chat {
         .max(Comparator.naturalOrder());
   }
 
-  /** Whether a request asks for embeddings, and not for words. */
+  /** Returns whether a request asks for embeddings and not for a completion. */
   public static boolean embeds(JsonNode request) {
     return !request.has("messages");
   }
 
-  /** What a caller needs to ask the model or route that it names so. */
+  /** Returns the permission that is required to call the named model or route. */
   public static String permission(String model) {
     return "model:" + model + ":call";
   }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A named chain of models: the first that is fit and answers gives the reply.
+ * A named fallback chain of models. The first eligible model that responds supplies the response.
  *
- * @param retries further rounds over the models whose failure may pass
- * @param firstToken after which a model that has said nothing is given up
- * @param betweenTokens the same for one that has begun
- * @param cache how long the very same request of the tenant gets the same reply
- * @param live whether words go to the caller while another model could still take over
+ * @param retries the number of extra rounds over the models whose failure was transient
+ * @param firstToken the timeout for a model's first token
+ * @param betweenTokens the timeout between two tokens
+ * @param cache how long an identical request of the same tenant gets the cached response
+ * @param live whether tokens are streamed to the caller while a fallback is still possible
  */
 public record ModelRoute(
     String name,
@@ -23,17 +23,17 @@ public record ModelRoute(
     Circuit circuit,
     Optional<Duration> cache,
     boolean live) {
-  /** In the catalog. */
+  /** The resource kind of routes in the catalog. */
   public static final String KIND = "model-route";
 
-  /** Before a route's name, where a provider's would stand. */
+  /** The prefix of a route's name, used in place of a provider name. */
   public static final String PREFIX = "route/";
 
   public ModelRoute {
     models = List.copyOf(models);
   }
 
-  /** Straight to one model: whoever asks for that tries again by themselves. */
+  /** Returns a route to one model without retries, which are left to the caller. */
   public static ModelRoute to(String model) {
     return new ModelRoute(
         "",
@@ -51,8 +51,9 @@ public record ModelRoute(
    * One model of a route.
    *
    * @param model {@code provider/model}
-   * @param order the lowest is asked first; among equals chance decides, by {@code weight}
-   * @param maxInFlight calls at one node, beyond which the model is passed over
+   * @param order the priority; the lowest is tried first, and ties are broken at random by {@code
+   *     weight}
+   * @param maxInFlight the number of concurrent calls per node above which the model is skipped
    */
   public record Leg(
       String model,
@@ -63,9 +64,10 @@ public record ModelRoute(
       Optional<Integer> maxInFlight) {}
 
   /**
-   * The requests that a model is fit for: all that is given must hold. Tokens are estimated.
+   * The conditions under which a model is eligible. All that are set must hold. Token counts are
+   * estimates.
    *
-   * @param callers patterns of principals; anybody where there are none
+   * @param callers patterns of principals; an empty list matches every caller
    */
   public record When(
       Optional<Integer> minInputTokens,
@@ -78,7 +80,10 @@ public record ModelRoute(
     }
   }
 
-  /** After so many failures in a row a node leaves a model alone for so long; 0 failures: never. */
+  /**
+   * After {@code failures} consecutive failures, a node skips a model for {@code resetAfter}. Zero
+   * disables the circuit breaker.
+   */
   public record Circuit(int failures, Duration resetAfter) {
     public static final Circuit USUAL = new Circuit(5, Duration.ofSeconds(30));
   }

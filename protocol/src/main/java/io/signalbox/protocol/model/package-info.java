@@ -1,4 +1,4 @@
-/** Requests to models in the form of chat completions, and the routes that they take. */
+/** The chat completion format of model requests, and model routes. */
 @NullMarked
 package io.signalbox.protocol.model;
 

@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A message to be brought to people, once; never leaves the node.
+ * A node-local request to deliver one notification once.
  *
- * @param id the same however often it is tried
- * @param person who is meant, where the channel reaches somebody in particular
- * @param shown the arguments or details, as much as goes into a message
- * @param link a page that decides, for this person alone
- * @param reference where the message about the question is, once there is one
- * @param leaseUntil nothing may be sent after this moment
+ * @param id the same for every attempt
+ * @param person the recipient, if the channel addresses individuals
+ * @param shown the arguments or details, shortened to fit a message
+ * @param link the recipient's personal decision page
+ * @param reference the location of the earlier message about the approval, if any
+ * @param leaseUntil the time after which nothing may be sent
  */
 public record Errand(
     String id,
@@ -28,22 +28,22 @@ public record Errand(
     Optional<JsonNode> reference,
     Instant leaseUntil,
     ActorRef<Report> replyTo) {
-  /** What the message says. */
+  /** The subject of the notification. */
   public enum What {
-    /** Somebody is asked. */
+    /** An approval is requested. */
     ASKED,
-    /** Somebody is asked because nobody has answered yet. */
+    /** An approval request was escalated because it has no answer yet. */
     ESCALATED,
-    /** Nobody is asked any more. */
+    /** The approval request is closed. */
     SETTLED
   }
 
-  /** What became of it. */
+  /** The result of a delivery attempt. */
   public sealed interface Report {
-    /** Taken; {@code reference} says where it is, if it can be changed later. */
+    /** The message was accepted. The {@code reference} locates it if it can be updated later. */
     record Delivered(String id, Optional<JsonNode> reference) implements Report {}
 
-    /** Not taken; {@code forGood} when trying again would not help. */
+    /** The message was not accepted. If {@code forGood} is true, a retry would not help. */
     record Failed(String id, String why, boolean forGood) implements Report {}
   }
 }

@@ -4,23 +4,23 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the keeper of links can be asked; never leaves the node. */
+/** The commands of the node-local service for approval links. */
 public sealed interface LinkCommand {
   ActorRef<Reply> replyTo();
 
-  /** What this token opens. */
+  /** Looks up the link for a token. */
   record Open(String token, ActorRef<Reply> replyTo) implements LinkCommand {}
 
-  /** The link was used; it opens nothing any more. */
+  /** Marks the link as used, which invalidates it. */
   record Use(String token, String decision, ActorRef<Reply> replyTo) implements LinkCommand {}
 
-  /** The answers. */
+  /** The replies of the link service. */
   sealed interface Reply {
     /**
-     * The link is good.
+     * The link is valid.
      *
-     * @param principal as whom it decides
-     * @param argumentsHash of the arguments it is about
+     * @param principal the principal to which the decision is attributed
+     * @param argumentsHash the hash of the arguments to be approved
      */
     record Good(
         String tenant,
@@ -35,16 +35,16 @@ public sealed interface LinkCommand {
       }
     }
 
-    /** Somebody has decided with it; what they did. */
+    /** The link was already used for this decision. */
     record Used(String decision) implements Reply {}
 
-    /** Its time is over. */
+    /** The link has expired. */
     record Expired() implements Reply {}
 
-    /** Nobody made this link. */
+    /** The link does not exist. */
     record Unknown() implements Reply {}
 
-    /** The database is away. */
+    /** The database is unavailable. */
     record Away() implements Reply {}
   }
 }

@@ -1,4 +1,4 @@
-/** Messages to people who are asked, and the links in them. */
+/** Notifications for approvers and the links that they contain. */
 @NullMarked
 package io.signalbox.protocol.notify;
 

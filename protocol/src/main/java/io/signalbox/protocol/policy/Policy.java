@@ -7,27 +7,27 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Rules over tool calls. Deny beats ask beats allow; a tool that some rule allows is denied where
- * none does.
+ * A set of rules for tool calls. Deny overrides ask, and ask overrides allow. If any rule allows a
+ * tool, calls of that tool that no rule allows are denied.
  *
- * @param mode {@code enforce}, or {@code shadow}: only written down
+ * @param mode {@code enforce}, or {@code shadow} to record decisions without enforcing them
  */
 public record Policy(String name, String description, String mode, List<Rule> rules) {
   public Policy {
     rules = List.copyOf(rules);
   }
 
-  /** Whether it decides; else it is on trial. */
+  /** Returns whether the policy is enforced and not in shadow mode. */
   public boolean enforced() {
     return mode.equals("enforce");
   }
 
-  /** The name under which a rule is told and journalled. */
+  /** Returns the name under which a rule is reported and journalled. */
   public String named(Rule rule) {
     return "policy:" + name + "/" + rule.id();
   }
 
-  /** What a rule does where it applies. */
+  /** The effect of a rule that applies. */
   public enum Effect {
     ALLOW,
     DENY,
@@ -48,8 +48,8 @@ public record Policy(String name, String description, String mode, List<Rule> ru
    * One rule.
    *
    * @param tools patterns of tool names, in which {@code *} stands for any text
-   * @param when a CEL condition; without one it always applies
-   * @param approvers who is asked, for {@code ask}
+   * @param when a CEL condition; without one the rule always applies
+   * @param approvers the approvers for {@code ask}
    */
   public record Rule(
       String id,

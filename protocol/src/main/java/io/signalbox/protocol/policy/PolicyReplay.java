@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which past calls would be decided otherwise.
+ * Asks which past calls would be decided differently under other policies.
  *
- * @param policies put in the place of those of the same name, as if they were enforced
- * @param from runs that began since then
- * @param to and before then
- * @param runs how many of the newest are looked at
+ * @param policies replace the policies of the same name and are treated as enforced
+ * @param from the earliest start time of the runs, inclusive
+ * @param to the latest start time, exclusive
+ * @param runs the number of most recent runs to examine
  */
 public record PolicyReplay(
     List<Policy> policies,

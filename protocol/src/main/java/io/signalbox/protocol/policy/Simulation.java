@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A tool call that nobody makes, to see what would be decided about it.
+ * A hypothetical tool call that is evaluated against the policies but not made.
  *
- * @param roles of the principal's credential; those that name it as a member are added
- * @param agent that asks for the tool; without one a task of the workflow does
- * @param policies put in the place of those of the same name, as if they were enforced
+ * @param roles the roles of the principal's credential; roles that list the principal as a member
+ *     are added
+ * @param agent the requesting agent; if absent, a workflow task makes the call
+ * @param policies replace the policies of the same name and are treated as enforced
  */
 public record Simulation(
     String principal,

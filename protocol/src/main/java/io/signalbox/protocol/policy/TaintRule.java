@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a tenant does about calls that content steers, where its patterns match; an empty list
- * stands for everything.
+ * A tenant's rule for calls that untrusted content has steered. It applies where its patterns
+ * match; an empty list matches everything.
  *
  * @param onSteered {@code ask}, {@code block}, {@code allow} or {@code ignore}
- * @param ruleOfTwo {@code ask}, {@code block} or {@code allow}, where an agent has read something
- *     untrusted and something sensitive and wants to reach outside
- * @param approvers who is asked, where the tool names nobody
+ * @param ruleOfTwo {@code ask}, {@code block} or {@code allow}, for an agent that has read both
+ *     untrusted and sensitive data and makes an external call
+ * @param approvers the approvers if the tool names none
  */
 public record TaintRule(
     String name,

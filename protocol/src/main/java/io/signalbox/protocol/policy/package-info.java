@@ -1,4 +1,4 @@
-/** Policies: rules over tool calls, as they are administered. */
+/** Policies for tool calls, in the form in which administrators define them. */
 @NullMarked
 package io.signalbox.protocol.policy;
 

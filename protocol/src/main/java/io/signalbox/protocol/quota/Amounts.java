@@ -1,8 +1,8 @@
 package io.signalbox.protocol.quota;
 
 /**
- * What is counted: calls, model tokens, money in millionths of a dollar, and the time that calls
- * take in milliseconds.
+ * The quantities that budgets count: calls, model tokens, cost in millionths of a dollar, and call
+ * duration in milliseconds.
  */
 public record Amounts(long calls, long tokens, long costMicros, long millis) {
   public static final Amounts NONE = new Amounts(0, 0, 0, 0);

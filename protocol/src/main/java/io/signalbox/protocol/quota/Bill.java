@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a call is going to draw, at most, and from whom.
+ * The maximum that a call will consume, and the scopes that are charged for it.
  *
- * @param key of the call: the same for every attempt, so that it is counted once
- * @param path where in the tenant's tree the call belongs: values by dimension
- * @param above where it belongs besides: a run that starts another pays for that, too
+ * @param key the call's key; it is the same for every attempt, so that the call is counted once
+ * @param path the call's position in the tenant's budget tree, as values by dimension
+ * @param above further charged paths, because a run also pays for the runs that it starts
  */
 public record Bill(
     String tenant,
@@ -28,16 +28,16 @@ public record Bill(
     above = above.map(it -> it.stream().map(Map::copyOf).toList());
   }
 
-  /** One that nobody else pays for. */
+  /** Creates a bill that is charged to one path only. */
   public Bill(String tenant, String key, Map<String, String> path, Amounts most) {
     this(tenant, key, path, most, Optional.empty());
   }
 
   /**
-   * The same, paid for by the runs above as well.
+   * Returns a copy that is also charged to the ancestor runs.
    *
-   * @param namespaces of the run, and of those above it
-   * @param root the topmost of them, whose counters so hold for all below it
+   * @param namespaces the namespaces of the run and its ancestors
+   * @param root the topmost ancestor, whose counters cover all its descendants
    */
   public Bill under(List<String> namespaces, Optional<String> root) {
     List<Map<String, String>> others =
@@ -53,7 +53,7 @@ public record Bill(
     return other;
   }
 
-  /** Every place where it counts, each once. */
+  /** Returns the distinct paths that are charged. */
   public Stream<Map<String, String>> paths() {
     return Stream.concat(Stream.of(path), above.stream().flatMap(List::stream)).distinct();
   }

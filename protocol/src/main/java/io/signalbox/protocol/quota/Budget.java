@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How much the calls of one place in the tenant's tree may draw. Every limit that is set holds.
+ * Limits the consumption of the calls in one scope of a tenant. Every limit that is set applies.
  *
- * @param scope which calls count: values by dimension, all of which must fit; {@link #EACH} for a
- *     budget of its own for each value; without entries every call of the tenant
- * @param calls tool calls, other calls to the outside and model calls in a period
- * @param tokens of models, in and out, in a period
- * @param costMicros millionths of a dollar in a period
- * @param time that calls take, in a period
- * @param period after which counting begins anew; never, if absent
- * @param rate how fast calls may follow one another
- * @param concurrency calls under way at the same time
+ * @param scope the values by dimension that a call must all match; {@link #EACH} gives each value
+ *     its own budget, and an empty map matches every call of the tenant
+ * @param calls the tool calls, other external calls and model calls per period
+ * @param tokens the input and output tokens per period
+ * @param costMicros the cost per period, in millionths of a dollar
+ * @param time the total call duration per period
+ * @param period the interval after which counting restarts; if absent, it never does
+ * @param rate the rate limit
+ * @param concurrency the maximum number of calls in flight
  */
 public record Budget(
     String name,
@@ -37,7 +37,7 @@ public record Budget(
   public static final String MODEL = "model";
   public static final String RUN = "run";
 
-  /** The levels of the tree below the tenant, from the top. */
+  /** The levels of the budget tree below the tenant, from the top. */
   public static final List<String> DIMENSIONS = List.of(NAMESPACE, KEY, AGENT, TOOL, MODEL, RUN);
 
   public Budget {
@@ -45,18 +45,18 @@ public record Budget(
   }
 
   /**
-   * Calls in a time, evenly.
+   * A rate limit that spreads calls evenly over an interval.
    *
-   * @param burst that may come at once
+   * @param burst the number of calls allowed at once
    */
   public record Rate(int calls, Duration per, int burst) {
-    /** The time from one call to the next, in nanoseconds. */
+    /** Returns the interval between two calls, in nanoseconds. */
     public long interval() {
       return Math.max(1, per.toNanos() / calls);
     }
   }
 
-  /** Whether a call with this path counts here. */
+  /** Returns whether a call with this path counts against the budget. */
   public boolean covers(Map<String, String> path) {
     return scope.entrySet().stream()
         .allMatch(

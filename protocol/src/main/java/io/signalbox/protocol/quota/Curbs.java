@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What holds a tenant's calls back: its budgets and freezes, and the routes of its models, as they
- * are now.
- */
+/** A snapshot of a tenant's budgets, freezes and model routes. */
 public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, ModelRoute> routes) {
   public static final Curbs NONE = new Curbs(List.of(), List.of());
 
@@ -19,7 +16,7 @@ public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, Mode
     routes = Map.copyOf(routes);
   }
 
-  /** Without routes. */
+  /** Creates limits without model routes. */
   public Curbs(List<Budget> budgets, List<Freeze> freezes) {
     this(budgets, freezes, Map.of());
   }
@@ -30,8 +27,8 @@ public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, Mode
   }
 
   /**
-   * Whether all that is reserved for the bill comes back should its call not be made, and takes
-   * nobody's turn meanwhile: not so under a rate, or a limit of calls at once.
+   * Returns whether the reservation can be undone completely if the call is not made, and delays no
+   * other call meanwhile. That is not so under a rate or concurrency limit.
    */
   public boolean returnable(Bill bill) {
     return budgets.stream()
@@ -39,7 +36,7 @@ public record Curbs(List<Budget> budgets, List<Freeze> freezes, Map<String, Mode
         .noneMatch(budget -> bill.paths().anyMatch(budget::covers));
   }
 
-  /** The freeze that covers the thing of that kind and name, if one does. */
+  /** Returns the freeze that covers the resource of this kind and name, if any. */
   public Optional<Freeze> freeze(String kind, String name) {
     return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();
   }

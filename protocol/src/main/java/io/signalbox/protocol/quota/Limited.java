@@ -1,13 +1,13 @@
 package io.signalbox.protocol.quota;
 
 /**
- * Why a call was not made: a limit.
+ * The limit that prevented a call.
  *
  * @param rule {@code budget:NAME}
- * @param onLimit what the run is to do
+ * @param onLimit how the run reacts
  */
 public record Limited(String rule, OnLimit onLimit) {
-  /** Whether the call is to wait for its turn instead of failing. */
+  /** Returns whether the call waits for capacity instead of failing. */
   public boolean waits() {
     return switch (onLimit) {
       case WAIT -> true;

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What a run does whose call meets a limit. */
+/** How a run reacts when a call reaches a limit. */
 public enum OnLimit {
   /** The call fails with status 429; the run may catch that. */
   FAIL,
-  /** The call waits for its turn. */
+  /** The call waits for capacity. */
   WAIT;
 
   @JsonValue

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** What a tenant's keeper of quotas can be told. Its entity id is the tenant. */
+/** The commands of a tenant's quota entity. The entity id is the tenant. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "reserve", value = QuotaCommand.Reserve.class),
@@ -20,33 +20,34 @@ public interface QuotaCommand extends Sent {
   EntityTypeKey<QuotaCommand> KEY = EntityTypeKey.create(QuotaCommand.class, "quota");
 
   /**
-   * Before the call. A key that was granted before is granted again without counting twice.
+   * Reserves quota before a call. A key that was already granted is granted again and not counted
+   * twice.
    *
-   * @param until after this the call no longer takes a place among those under way
+   * @param until the time after which the call no longer counts as in flight
    */
   record Reserve(Bill bill, Instant until, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
 
   /**
-   * After the call.
+   * Settles the reservation after a call.
    *
-   * @param actual what it really drew, if that is known
+   * @param actual the actual consumption, if known
    */
   record Settle(String key, End end, Optional<Amounts> actual, ActorRef<QuotaReply> replyTo)
       implements QuotaCommand {}
 
   /** How a call ended. */
   enum End {
-    /** It was made. */
+    /** The call was made. */
     DONE,
-    /** It certainly did not happen: what was reserved comes back. */
+    /** The call certainly did not happen, so the reservation is refunded. */
     FAILED,
-    /** Nobody knows: it stays counted. */
+    /** The outcome is unknown, so the reservation stays counted. */
     UNKNOWN
   }
 
-  /** Forgets what was counted for a budget that is no more. */
+  /** Discards the counters of a deleted budget. */
   record Drop(String budget, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
 
-  /** How a budget stands. */
+  /** Requests the current usage of a budget. */
   record Show(String budget, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
 }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Something that was counted. Facts only gain optional fields. */
+/** An event in a tenant's quota journal. Released events may only gain optional fields. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "reserved", value = QuotaFact.Reserved.class),
@@ -18,11 +18,11 @@ import java.util.Map;
 })
 public sealed interface QuotaFact {
   /**
-   * A call may be made.
+   * Quota was reserved, so the call may be made.
    *
-   * @param counters that it counts in
-   * @param rates for counters with a rate: when they will have recovered from it
-   * @param places counters in which it takes a place among the calls under way, until {@code until}
+   * @param counters the counters that it is charged to
+   * @param rates for each rate-limited counter, the time at which it has recovered from this call
+   * @param places the counters in which it holds a concurrency permit until {@code until}
    */
   record Reserved(
       String key,
@@ -39,23 +39,23 @@ public sealed interface QuotaFact {
     }
   }
 
-  /** The call was made, and drew this. */
+  /** The call was made and consumed these amounts. */
   record Settled(String key, Amounts actual) implements QuotaFact {}
 
   /** The call certainly did not happen. */
   record Returned(String key) implements QuotaFact {}
 
-  /** Nobody knows whether the call took effect: it stays counted as if it had. */
+  /** The call's outcome is unknown. It stays counted as if it had taken effect. */
   record Kept(String key) implements QuotaFact {}
 
-  /** The budget is no more, nor is what was counted for it. */
+  /** The budget was deleted, along with its counters. */
   record Dropped(String budget) implements QuotaFact {}
 
   /**
-   * What is over is forgotten.
+   * Expired entries were removed.
    *
-   * @param before calls that ended before this are no longer told apart
-   * @param counters whose period is over
+   * @param before calls that ended before this time are no longer deduplicated
+   * @param counters the counters whose period has ended
    */
   record Swept(Instant before, List<String> counters) implements QuotaFact {
     public Swept {

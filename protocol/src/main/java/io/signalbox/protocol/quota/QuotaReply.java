@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The answers of a tenant's keeper of quotas. */
+/** The replies of a tenant's quota entity. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "reply")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "granted", value = QuotaReply.Granted.class),
@@ -24,12 +24,12 @@ public sealed interface QuotaReply extends Sent {
   /** A limit is reached; nothing was counted. */
   record Refused(Limited limit, String detail, Duration retryAfter) implements QuotaReply {}
 
-  /** Too much to decide already. */
+  /** The entity has too many pending requests. */
   record Busy(Duration retryAfter) implements QuotaReply {}
 
   record Done() implements QuotaReply {}
 
-  /** How a budget stands, for each of the values it counts separately. */
+  /** The usage of a budget, for each value that it counts separately. */
   record Gauges(List<Gauge> gauges) implements QuotaReply {
     public Gauges {
       gauges = List.copyOf(gauges);
@@ -39,11 +39,11 @@ public sealed interface QuotaReply extends Sent {
   /**
    * One counter.
    *
-   * @param value which of the values that are counted separately; empty where there is but one
-   * @param since when its period began, if it has one
-   * @param used by calls that were made, or of which nobody knows
-   * @param reserved by calls under way
-   * @param open calls under way
+   * @param value the value that is counted separately; empty if the budget has a single counter
+   * @param since the start of its period, if it has one
+   * @param used the consumption of calls that were made or whose outcome is unknown
+   * @param reserved the amounts reserved by calls in flight
+   * @param open the number of calls in flight
    */
   record Gauge(String value, Optional<Instant> since, Amounts used, Amounts reserved, int open) {}
 }

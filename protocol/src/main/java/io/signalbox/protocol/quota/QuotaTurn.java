@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One journal row of a tenant's quotas: everything that was decided together.
+ * One row of a tenant's quota journal, holding all events that were decided together.
  *
- * @param previous hex SHA-256 of the stored bytes of the turn before; empty text for the first
+ * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
  */
 public record QuotaTurn(Instant at, String previous, List<QuotaFact> facts) implements Stored {
   public QuotaTurn {

@@ -1,4 +1,7 @@
-/** Budgets, rate and concurrency limits, and how calls are counted against them. */
+/**
+ * Budgets, rate limits and concurrency limits, and the messages and events that count calls against
+ * them.
+ */
 @NullMarked
 package io.signalbox.protocol.quota;
 

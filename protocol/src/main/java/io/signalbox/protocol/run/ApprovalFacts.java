@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What facts do to an approval, for the run that asks and for the views alike. Pure and total. */
+/**
+ * Applies events to an approval, for both the run and the views. All methods are pure and total.
+ */
 public final class ApprovalFacts {
   private ApprovalFacts() {}
 
-  /** The question as it was asked. */
+  /** Returns a newly requested approval. */
   public static ApprovalView asked(Fact.ApprovalRequested f, String run, Instant at) {
     return new ApprovalView(
         f.approvalId(),
@@ -44,19 +46,19 @@ public final class ApprovalFacts {
     Change change = new Change(v);
     change.approvers = joined(v.approvers(), f.to());
     change.escalated = f.step();
-    // whoever held it had their time
+    // An escalation ends the current claim.
     change.claim = Optional.empty();
     return change.made();
   }
 
-  /** A vote, perhaps for arguments that it changes; earlier votes were for others then. */
+  /** Applies a vote. If it edits the arguments, earlier votes no longer count. */
   public static ApprovalView voted(ApprovalView v, Fact.ApprovalDecided f) {
     Change change = new Change(v);
     change.decisions = joined(v.decisions(), List.of(f.vote()));
     if (f.arguments().isPresent()) {
       change.arguments = f.arguments();
       change.argumentsHash = f.vote().argumentsHash();
-      // what others allowed before were other arguments
+      // Earlier approvals by others were for different arguments.
       change.terms = v.terms().map(Terms::alone);
     }
     if (f.settled()) {
@@ -86,14 +88,14 @@ public final class ApprovalFacts {
     return change.made();
   }
 
-  /** The same with another status. */
+  /** Returns a copy with another status. */
   public static ApprovalView with(ApprovalView v, String status) {
     Change change = new Change(v);
     change.status = status;
     return change.made();
   }
 
-  /** The same, told with the run it belongs to. */
+  /** Returns a copy with the id of its run. */
   public static ApprovalView of(ApprovalView v, String run) {
     Change change = new Change(v);
     change.run = run;
@@ -106,7 +108,7 @@ public final class ApprovalFacts {
     return all;
   }
 
-  /** What can differ from one moment to the next. */
+  /** Copies a view and changes the fields that can vary over time. */
   private static final class Change {
     private final ApprovalView v;
     private String run;

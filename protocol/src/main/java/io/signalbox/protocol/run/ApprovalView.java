@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question that holds a run back until people have answered it.
+ * An approval request, which blocks a run until people decide on it.
  *
  * @param status {@code open}, {@code approved}, {@code rejected}, {@code expired} or {@code
  *     withdrawn}
- * @param argumentsHash what an approval of a tool call is bound to
- * @param escalated how many escalation steps have been taken
- * @param terms absent in old journals, where none were set
- * @param claim who has said to look after it, if anybody
- * @param delegations who handed the question to whom
+ * @param argumentsHash the hash that binds the approval of a tool call to its arguments
+ * @param escalated the number of escalation steps taken
+ * @param terms absent in old journals, which had none
+ * @param claim the approver who has claimed the request, if any
+ * @param delegations the delegations between approvers
  */
 public record ApprovalView(
     String id,
@@ -50,7 +50,7 @@ public record ApprovalView(
     delegations = delegations.map(List::copyOf);
   }
 
-  /** Without terms, claims and delegations. */
+  /** Creates a view without terms, claims or delegations. */
   public ApprovalView(
       String id,
       String run,
@@ -94,32 +94,32 @@ public record ApprovalView(
         Optional.empty());
   }
 
-  /** What the question is bound by. */
+  /** Returns the terms that govern the approval. */
   public Terms bound() {
     return terms.orElse(Terms.NONE);
   }
 
-  /** Who handed the question to whom. */
+  /** Returns the delegations made so far. */
   public List<Delegation> delegated() {
     return delegations.orElse(List.of());
   }
 
-  /** The approvals that count: those for the arguments as they are now. */
+  /** Returns the number of approvals for the current arguments. */
   public long approvals() {
     return decisions.stream()
         .filter(vote -> vote.decision().equals("approve") && current(vote))
         .count();
   }
 
-  /** Whether the vote was for the arguments as they are now, not as they were before an edit. */
+  /** Returns whether the vote was for the current arguments, and not for those before an edit. */
   public boolean current(Vote vote) {
     return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(argumentsHash);
   }
 
   /**
-   * From {@code at} on, these may decide too.
+   * Adds approvers at the time {@code at}.
    *
-   * @param channels that tell them; absent in old journals
+   * @param channels the channels that notify them; absent in old journals
    */
   public record Escalation(
       Instant at, List<String> to, @JsonProperty("notify") Optional<List<String>> channels) {
@@ -129,7 +129,7 @@ public record ApprovalView(
       channels = channels.map(List::copyOf);
     }
 
-    /** Without telling anybody. */
+    /** Creates an escalation without notifications. */
     public Escalation(Instant at, List<String> to) {
       this(at, to, Optional.empty());
     }
@@ -138,10 +138,10 @@ public record ApprovalView(
   /**
    * One person's decision, {@code approve} or {@code reject}.
    *
-   * @param argumentsHash of the arguments it is about; absent in old journals and where there are
-   *     none
-   * @param via the channel through which it came, where it was not the API
-   * @param onBehalfOf who had handed the question to this person
+   * @param argumentsHash the hash of the arguments voted on; absent in old journals and if there
+   *     are none
+   * @param via the channel that delivered the vote, unless it was the API
+   * @param onBehalfOf the approver who delegated to this person
    */
   public record Vote(
       String decision,
@@ -154,15 +154,15 @@ public record ApprovalView(
     @JsonCreator
     public Vote {}
 
-    /** Through the API, about no arguments. */
+    /** Creates a vote that came through the API and concerns no arguments. */
     public Vote(String decision, String by, Optional<String> reason, Instant at) {
       this(decision, by, reason, at, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 
-  /** Somebody looks after it until then; nobody else decides meanwhile. */
+  /** An approver's claim. No other approver can decide until it expires. */
   public record Claimed(String by, Instant until) {}
 
-  /** {@code by} handed the question to {@code to}; both together have one voice. */
+  /** {@code by} delegated the decision to {@code to}. Together they have one vote. */
   public record Delegation(String by, String to, Optional<String> reason) {}
 }

@@ -1,14 +1,13 @@
 package io.signalbox.protocol.run;
 
 /**
- * Has calls counted while the turns that order them are written, so that the keeper's commit goes
- * by beside the run's. Nothing is sent for a call that is only expected, and no method waits. See
- * decision 15.
+ * Reserves quota for a call in parallel with the journal write that dispatches it. Prefetching
+ * never sends the call, and no method blocks. See decision 15.
  */
 public interface Expected {
-  /** The first attempt of this call is about to be ordered. */
+  /** Starts the reservation for a call whose first attempt is about to be dispatched. */
   void expect(Perform order);
 
-  /** This attempt is answered or never ordered: what was reserved and not used comes back. */
+  /** Refunds an unused reservation after the attempt was answered or was never dispatched. */
   void over(Perform order);
 }

@@ -28,11 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Something that happened to a run. Released facts never change in meaning: they only gain optional
- * fields. {@code id} is always the number of the activation (a task being carried out) it is about,
- * which is the history number of the fact that began it.
+ * An event in a run's journal. A released event never changes its meaning and may only gain
+ * optional fields. {@code id} always identifies the task execution concerned; it is the history
+ * number of the event that started that execution.
  *
- * <p>Longer than 300 lines because all that a run's journal may hold stands together.
+ * <p>Longer than 300 lines because it lists everything that a run's journal may hold in one place.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
 @JsonSubTypes({
@@ -99,18 +99,18 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "jobRecalled", value = Fact.JobRecalled.class),
 })
 public sealed interface Fact {
-  /** How many history numbers this fact takes. */
+  /** Returns how many history numbers this event occupies. */
   default int width() {
     return 1;
   }
 
   /**
-   * The first fact of every run; {@code value} is the input after {@code input.from}.
+   * The first event of every run. {@code value} is the input after {@code input.from}.
    *
-   * @param secretTag what marks the run's markers of secrets as its own; absent where the
-   *     definition has none
-   * @param caller whose credential began it, and with what roles; absent where none did
-   * @param trace the span below which it is told; absent where it has a trace of its own
+   * @param secretTag the tag that identifies this run's secret markers; absent if the definition
+   *     has no secrets
+   * @param caller the credential that started the run, with its roles; absent if there was none
+   * @param trace the parent span; absent if the run has its own trace
    */
   record RunStarted(
       WorkflowRef workflow,
@@ -130,7 +130,7 @@ public sealed interface Fact {
       labels = Map.copyOf(labels);
     }
 
-    /** Of a definition without secrets. */
+    /** Creates the event for a definition without secrets. */
     public RunStarted(
         WorkflowRef workflow,
         String digest,
@@ -160,16 +160,16 @@ public sealed interface Fact {
   record RunSuspended(String by, @Content.Inside Optional<String> reason) implements Fact {}
 
   /**
-   * The run goes on.
+   * The run was resumed.
    *
-   * @param since when it had been suspended: time limits have as long to go as they had then;
-   *     absent in old journals, where they ran on
+   * @param since the time of the suspension, during which timeouts were paused; absent in old
+   *     journals, where they kept running
    */
   record RunResumed(String by, Optional<Instant> since) implements Fact {
     @JsonCreator
     public RunResumed {}
 
-    /** As old journals have it. */
+    /** Creates the event in the form of old journals. */
     public RunResumed(String by) {
       this(by, Optional.empty());
     }
@@ -180,10 +180,10 @@ public sealed interface Fact {
   record RunFaulted(WorkflowError error) implements Fact {}
 
   /**
-   * A faulted run goes on: what did not finish starts again, what is settled stays settled.
+   * A faulted run was retried. Unfinished work restarts, and settled calls stay settled.
    *
-   * @param deadlines of the activations that go on, by number, counted anew; absent in old
-   *     journals, where they stayed as they were
+   * @param deadlines the new deadlines of the continuing task executions, by id; absent in old
+   *     journals, where deadlines did not change
    */
   record RunRetried(String by, Optional<String> task, Optional<Map<Long, Instant>> deadlines)
       implements Fact {
@@ -192,7 +192,7 @@ public sealed interface Fact {
       deadlines = deadlines.map(Map::copyOf);
     }
 
-    /** As old journals have it. */
+    /** Creates the event in the form of old journals. */
     public RunRetried(String by, Optional<String> task) {
       this(by, task, Optional.empty());
     }
@@ -201,40 +201,40 @@ public sealed interface Fact {
   record RunCompleted(JsonNode output) implements Fact {}
 
   /**
-   * The last fact of a run that was deleted after it had ended; its row stays when all before it
-   * are gone, and carries the digest of the last of them.
+   * The last event of a run that was deleted after it ended. Its row remains after all earlier rows
+   * are removed, and holds the digest of the last of them.
    *
-   * @param status how it had ended
+   * @param status the run's final status
    */
   record RunDeleted(String by, Optional<String> reason, RunStatus status) implements Fact {}
 
   /**
-   * The content of a run that had ended is gone for good: what went in, came out and was said. Its
-   * rows stay, and tell what happened, when, by whom and by which rule.
+   * The inputs, outputs and messages of an ended run were permanently erased. Its rows remain and
+   * still show what happened, when, by whom and under which rule.
    */
   record RunErased(String by, String reason) implements Fact {}
 
-  /** How an activation holds its sub-tasks. */
+  /** How a task execution organises its subtasks. */
   enum Shape {
     LEAF,
     SEQUENCE,
     LOOP,
     FORK,
     TRY,
-    /** A map whose output holds what its items put out. */
+    /** A map whose output holds the outputs of its items. */
     MAP,
-    /** A map whose output says of each item whether it put out something or failed. */
+    /** A map whose output holds either the output or the failure of each item. */
     COLLECT,
-    /** Compensations, one after the other. */
+    /** A sequence of compensations. */
     COMPENSATE
   }
 
   /**
-   * A task begins: history shows it created and started.
+   * A task started. The history shows it as both created and started.
    *
-   * @param input the transformed input where it differs from what the task before put out
-   * @param items what a loop or a map goes over
-   * @param item the index of the map's item that the task belongs to
+   * @param input the transformed input, if it differs from the previous task's output
+   * @param items the items of a loop or map
+   * @param item the index of the map item that the task belongs to
    */
   record TaskStarted(
       long id,
@@ -267,10 +267,10 @@ public sealed interface Fact {
   }
 
   /**
-   * Extensions apply to the task just started: their tasks run before and after it.
+   * Extensions apply to the task that just started. Their tasks run before and after it.
    *
-   * @param extensions where they stand in the definition, such as {@code
-   *     /use/extensions/0/logging}, in the order they are declared
+   * @param extensions their positions in the definition, such as {@code /use/extensions/0/logging},
+   *     in declaration order
    */
   record TaskExtended(long id, String task, List<String> extensions) implements Fact {
     public TaskExtended {
@@ -278,38 +278,38 @@ public sealed interface Fact {
     }
   }
 
-  /** The tasks of an extension begin; {@code steps} is where their list stands. */
+  /** The tasks of an extension started. {@code steps} is the position of their list. */
   record ExtensionStarted(long id, String task, String steps) implements Fact {}
 
-  /** Everything that extensions do before the task is done: now it does what it is there for. */
+  /** The extensions that precede the task have finished, and the task itself begins. */
   record TaskEntered(long id, String task) implements Fact {}
 
   /**
-   * The task has its raw output, and extensions follow before it is completed.
+   * The task has its raw output, and extensions run before it completes.
    *
-   * @param result absent when it is the result of the call that settled just before
-   * @param then where a switch sends control
+   * @param result absent if it is the result of the call that just settled
+   * @param then the flow directive that a switch chose
    */
   record TaskReturned(long id, String task, Optional<JsonNode> result, Optional<Flow> then)
       implements Fact {}
 
   /**
-   * The task's {@code if} did not hold.
+   * The task's {@code if} condition was false.
    *
-   * @param then where control goes on from here; absent in journals in which a skipped task's own
-   *     directive was followed
+   * @param then where control continues; absent in journals that followed a skipped task's own
+   *     directive
    */
   record TaskSkipped(long parent, String task, Optional<Flow> then) implements Fact {}
 
   /**
-   * The task is done; control goes on from it.
+   * The task completed, and control moves on.
    *
-   * @param output absent when it is the result of the call that settled just before, or what the
-   *     items of the map put out
-   * @param context the new context, where the task exports one
-   * @param then where a switch sends control, instead of the task's own directive
-   * @param compensable there when the task declares a compensation, which is kept from now on: the
-   *     variables of loops and handlers around it
+   * @param output absent if it is the result of the call that just settled, or the output of the
+   *     map's items
+   * @param context the new context, if the task exports one
+   * @param then the flow directive that a switch chose, which overrides the task's own
+   * @param compensable the variables of the enclosing loops and handlers; present if the task
+   *     declares a compensation, which is registered from now on
    */
   record TaskCompleted(
       long id,
@@ -334,7 +334,10 @@ public sealed interface Fact {
 
   record TaskFaulted(long id, String task, WorkflowError error) implements Fact {}
 
-  /** Abandoned, with all below it: lost a race, or the run or an enclosing task ended. */
+  /**
+   * The task and its subtasks were cancelled, because it lost a race or the run or an enclosing
+   * task ended.
+   */
   record TaskCancelled(long id, String task, String reason) implements Fact {}
 
   record IterationStarted(long id, String task, int index) implements Fact {}
@@ -349,33 +352,36 @@ public sealed interface Fact {
   /**
    * A try runs its body again.
    *
-   * @param until when this attempt is given up, where the policy limits the time of each attempt
+   * @param until the deadline of this attempt, if the retry policy limits each attempt's duration
    */
   record TaskRetried(long id, String task, int attempt, Optional<Instant> until) implements Fact {}
 
   record WaitStarted(long id, String task, Instant until) implements Fact {}
 
   /**
-   * The run now wants events.
+   * The run started to listen for events.
    *
-   * @param filter the first of the filters, evaluated
-   * @param listening all that is wanted; absent in old journals, where one event that {@code
-   *     filter} takes ends the task and its data is the task's output
+   * @param filter the first filter, evaluated
+   * @param listening the complete specification; absent in old journals, where the first event that
+   *     matches {@code filter} ends the task and its data is the task's output
    */
   record ListenStarted(
       long id, String task, String subscription, EventFilter filter, Optional<Listening> listening)
       implements Fact {}
 
-  /** An event was consumed; {@code heard} is absent in old journals, where it was the only one. */
+  /**
+   * An event was consumed. {@code heard} is absent in old journals, where a task consumed only one
+   * event.
+   */
   record EventReceived(long id, String task, CloudEvent event, Optional<Heard> heard)
       implements Fact {}
 
   /**
-   * The tasks for one consumed event are done.
+   * The tasks for one consumed event have finished.
    *
-   * @param output absent when it is what the last of those tasks put out
-   * @param context the new context, where the event exports one
-   * @param last whether no more events are wanted, also of those received already
+   * @param output absent if it is the output of the last of those tasks
+   * @param context the new context, if the event exports one
+   * @param last whether the task processes no more events, including those already received
    */
   record EventProcessed(
       long id,
@@ -386,14 +392,14 @@ public sealed interface Fact {
       boolean last)
       implements Fact {}
 
-  /** To be published under the event's own id, which makes repeating it harmless. */
+  /** An event is to be published. It keeps its id, so publishing it again is harmless. */
   record EventEmitted(long id, String task, CloudEvent event) implements Fact {}
 
   /**
-   * An agent's tool call was allowed, or is held for a person.
+   * An agent's tool call was allowed or is held for approval.
    *
-   * @param id a new activation below {@code parent}, the agent call
-   * @param rule what allowed it
+   * @param id a new task execution below {@code parent}, which is the agent call
+   * @param rule the rule that allowed it
    */
   record ToolRequested(
       long id,
@@ -407,12 +413,12 @@ public sealed interface Fact {
       implements Fact {}
 
   /**
-   * What was decided about a tool call, where a policy or a rule on trial had a say, or a task of
-   * the workflow itself was refused.
+   * The decision on a tool call. It is recorded if a policy or a shadow rule was involved, or if a
+   * workflow task was refused.
    *
    * @param verdict {@code allowed}, {@code held} or {@code refused}
-   * @param notes what rules on trial would have done, each with the rule's name first
-   * @param arguments of a task of the workflow itself that was refused: nothing else tells them
+   * @param notes what shadow rules would have decided, each prefixed with the rule's name
+   * @param arguments the arguments of a refused workflow task, which no other event records
    */
   record CallJudged(
       long id,
@@ -428,7 +434,7 @@ public sealed interface Fact {
     }
   }
 
-  /** An agent's tool call was refused; the agent is told the rule. */
+  /** An agent's tool call was refused. The agent receives the rule's name. */
   record ToolRefused(
       long id,
       long parent,
@@ -442,16 +448,16 @@ public sealed interface Fact {
       implements Fact {}
 
   /**
-   * A call leaves the gateway; recorded before it does.
+   * A call is about to be sent. The event is stored before the call leaves the gateway.
    *
    * @param key the same for every attempt of this call
-   * @param attempt from 1
-   * @param target tool or agent name, or method and endpoint
-   * @param tool the tool as it was when called, for tool calls; absent where the run recorded the
-   *     very same tool under this name before
-   * @param why absent for the first attempt, then why it is sent again
-   * @param risk of the tool, for tool calls
-   * @param cleared the approval that let it pass the guardrails, if one had to
+   * @param attempt counted from 1
+   * @param target the tool or agent name, or the method and endpoint
+   * @param tool for tool calls, the definition at the time of the call; absent if the run already
+   *     recorded an identical one under this name
+   * @param why the reason for sending the call again; absent for the first attempt
+   * @param risk the tool's risk, for tool calls
+   * @param cleared the approval that let the call pass the guardrails, if one was needed
    */
   record CallDispatched(
       long id,
@@ -535,7 +541,7 @@ public sealed interface Fact {
     }
   }
 
-  /** Nobody knows whether the call took effect. {@code policy} says what happens next. */
+  /** It is unknown whether the call took effect. {@code policy} determines what happens next. */
   record CallUnknown(
       long id,
       String task,
@@ -561,31 +567,32 @@ public sealed interface Fact {
     }
   }
 
-  /** Somebody is asked to look whether the call took effect. */
+  /** A probe was sent to check whether the call took effect. */
   record CallProbed(long id, String task, String key, int attempt, Instant leaseUntil)
       implements Fact {}
 
   /**
-   * It is now known what became of the call.
+   * The call's outcome is now known.
    *
-   * @param settledBy {@code answer}, of a model {@code model}, {@code probe} or {@code person}
+   * @param settledBy {@code answer}, {@code model} for a model response, {@code probe} or {@code
+   *     person}
    */
   record CallSettled(long id, String task, String key, Outcome outcome, String settledBy)
       implements Fact {}
 
-  /** What guardrails found in a call or message, and what they did about it. */
+  /** The findings and actions of the guardrails for a call or message. */
   record CallGuarded(long id, String task, String key, Guarded guarded) implements Fact {}
 
-  /** A person said what became of an unknown call. */
+  /** A person resolved a call whose outcome was unknown. */
   record CallResolved(
       long id, String task, String key, String outcome, String by, @Content String reason)
       implements Fact {}
 
   /**
-   * People are asked; the run is held back here until they have answered.
+   * An approval was requested. The task waits until it is decided.
    *
-   * @param tool and {@code arguments}, {@code argumentsHash}: set when a tool call is held back
-   * @param terms what the question is bound by; absent in old journals
+   * @param tool set, along with {@code arguments} and {@code argumentsHash}, if a tool call is held
+   * @param terms the terms that govern the approval; absent in old journals
    */
   record ApprovalRequested(
       long id,
@@ -612,7 +619,7 @@ public sealed interface Fact {
       channels = List.copyOf(channels);
     }
 
-    /** Bound by nothing but its approvers. */
+    /** Creates a request without terms. */
     public ApprovalRequested(
         long id,
         String task,
@@ -657,10 +664,10 @@ public sealed interface Fact {
   }
 
   /**
-   * One vote; {@code settled} once the quorum is reached or somebody rejected.
+   * A vote was cast. {@code settled} is true once the quorum is reached or an approver rejects.
    *
-   * @param arguments those that the call is to have instead, where the vote changes them; earlier
-   *     votes were for others and count no more
+   * @param arguments the edited arguments, if the vote changes them; earlier votes then no longer
+   *     count
    */
   record ApprovalDecided(
       long id,
@@ -673,20 +680,20 @@ public sealed interface Fact {
     @JsonCreator
     public ApprovalDecided {}
 
-    /** A vote for what was asked. */
+    /** Creates a vote that leaves the arguments unchanged. */
     public ApprovalDecided(long id, String task, String approvalId, Vote vote, boolean settled) {
       this(id, task, approvalId, vote, settled, Optional.empty());
     }
   }
 
-  /** An approver looks after the question until then; nobody else decides meanwhile. */
+  /** An approver claimed the request. No other approver can decide until the claim expires. */
   record ApprovalClaimed(long id, String task, String approvalId, String by, Instant until)
       implements Fact {}
 
-  /** Who looked after the question does so no more. */
+  /** An approver released the claim on the request. */
   record ApprovalReleased(long id, String task, String approvalId, String by) implements Fact {}
 
-  /** An approver handed the question to somebody; both together have one voice. */
+  /** An approver delegated the decision. The approver and the delegate together have one vote. */
   record ApprovalDelegated(
       long id,
       String task,
@@ -697,10 +704,10 @@ public sealed interface Fact {
       implements Fact {}
 
   /**
-   * A call that people would have been asked about is covered by a standing grant.
+   * A standing grant covered a call that would otherwise have needed approval.
    *
-   * @param rule what would have made the gateway ask
-   * @param grantedBy who answers for it
+   * @param rule the rule that would have required approval
+   * @param grantedBy the principal responsible for the grant
    */
   record GrantUsed(
       long id,
@@ -715,18 +722,16 @@ public sealed interface Fact {
 
   record ApprovalExpired(long id, String task, String approvalId) implements Fact {}
 
-  /**
-   * A map begins an item, which is a branch of its own; {@code task} is the map's list of tasks.
-   */
+  /** A map started an item as a separate branch. {@code task} is the map's task list. */
   record ItemStarted(long id, long parent, String task, int index) implements Fact {}
 
-  /** An item is done; what its last task put out is its part of the map's output. */
+  /** An item completed. The output of its last task becomes part of the map's output. */
   record ItemCompleted(long id, String task, int index) implements Fact {}
 
-  /** An item failed, and the map goes on without it. */
+  /** An item failed, and the map continues without it. */
   record ItemFaulted(long id, String task, int index, WorkflowError error) implements Fact {}
 
-  /** A task put labels on the run, and took others off. */
+  /** A task added or removed labels of the run. */
   record RunLabelled(String task, @Content.Inside Map<String, String> labels, List<String> removed)
       implements Fact {
     public RunLabelled {
@@ -736,42 +741,42 @@ public sealed interface Fact {
   }
 
   /**
-   * The run gives up what is under way and undoes what is done, last first, before it ends as it
-   * would have at once: faulted with {@code error}, or cancelled {@code by} somebody.
+   * The run cancels its active tasks and compensates completed ones in reverse order. It then ends
+   * as faulted with {@code error}, or as cancelled by the principal {@code by}.
    */
   record RunCompensating(
       Optional<WorkflowError> error, Optional<String> by, @Content.Inside Optional<String> reason)
       implements Fact {}
 
   /**
-   * A compensation begins.
+   * A compensation started.
    *
-   * @param task the compensation's list of tasks
-   * @param of the activation that is undone
+   * @param task the compensation's task list
+   * @param of the task execution that is compensated
    */
   record CompensationStarted(long id, long parent, String task, long of) implements Fact {}
 
   record CompensationCompleted(long id, String task) implements Fact {}
 
-  /** A compensation failed for good; the others go on. */
+  /** A compensation failed permanently. The remaining compensations still run. */
   record CompensationFaulted(long id, String task, WorkflowError error) implements Fact {}
 
-  /** The run goes on with another version of its workflow, which its history fits. */
+  /** The run continues with another version of its workflow that is compatible with its history. */
   record RunMigrated(
       String by, WorkflowRef from, String fromDigest, WorkflowRef workflow, String digest)
       implements Fact {}
 
   /**
-   * All before was copied from another run; from here on this run is on its own.
+   * All earlier events were copied from another run. From here on this run is independent.
    *
-   * @param run the other run
-   * @param atSeq the last history number that both share
-   * @param by whose run it is from here on
-   * @param workflow and {@code digest}: the definition it goes on with
-   * @param input of the run, where it is another one
-   * @param value the same after {@code input.from}, where it is what flows at this point
-   * @param context where it is another one
-   * @param since when the last turn that both share was made; from there on time goes on here
+   * @param run the source run
+   * @param atSeq the last history number that both runs share
+   * @param by the principal that owns the run from here on
+   * @param workflow together with {@code digest}, the definition that the fork continues with
+   * @param input the run's input, if it was replaced
+   * @param value that input after {@code input.from}, if it is the current value at this point
+   * @param context the context, if it was replaced
+   * @param since the time of the last shared event batch, from which the fork's timers continue
    */
   record RunForked(
       String run,
@@ -787,41 +792,40 @@ public sealed interface Fact {
       implements Fact {}
 
   /**
-   * The workflow that the task runs is found; from here on it is always this version of it.
+   * The child workflow was resolved. The task uses this version from now on.
    *
-   * @param run id of the child run, the same however often its start is repeated
+   * @param run the id of the child run, which stays the same if the start is repeated
    */
   record ChildPinned(
       long id, String task, String key, String run, WorkflowRef workflow, String digest)
       implements Fact {}
 
   /**
-   * A child run whose task was abandoned has been cancelled, or had ended already.
+   * The child run of a cancelled task was cancelled or had already ended.
    *
-   * @param how the status the child was left in, or {@code unknown} where it never began
+   * @param how the child's resulting status, or {@code unknown} if it never started
    */
   record ChildReleased(long id, String task, String key, String run, String how) implements Fact {}
 
-  /** The run stands still by order: what arrives is recorded, and nothing begins. */
+  /** A freeze stopped the run. Incoming results are recorded, but no new work starts. */
   record RunFrozen(String rule, String scope, String reason, String by) implements Fact {}
 
   /**
-   * The order was taken back: the run goes on where it stopped.
+   * The freeze was lifted, and the run continues where it stopped.
    *
    * @param since as in {@link RunResumed}
    */
   record RunThawed(String rule, Optional<Instant> since) implements Fact {}
 
   /**
-   * A call waits, and nothing was sent: for a freeze to end, for its turn under a limit, or, if an
-   * earlier attempt may have taken effect, for the service to be there again.
+   * A call was not sent and waits for a freeze to end, for capacity under a limit or, if an earlier
+   * attempt may have taken effect, for the service to recover.
    *
-   * @param attempt how often it was dispatched before
-   * @param tool and {@code onUnknownOutcome}: as in {@link CallDispatched}
+   * @param attempt the number of earlier dispatches
+   * @param tool together with {@code onUnknownOutcome}, as in {@link CallDispatched}
    * @param rule {@code freeze:ID}, {@code budget:NAME} or {@link #DOUBT}
-   * @param until when it is tried again; absent where that does not depend on time
-   * @param granted for a tool's call that was never sent: the rules whose question people have
-   *     answered for it
+   * @param until the time of the next try; absent if that does not depend on time
+   * @param granted for a tool call that was never sent, the rules whose approval it already has
    * @param cleared as in {@link CallDispatched}
    */
   record CallHeld(
@@ -840,24 +844,24 @@ public sealed interface Fact {
       Optional<List<String>> granted,
       Optional<String> cleared)
       implements Fact {
-    /** Holds a call of unknown outcome that cannot be sent again now. */
+    /** The rule that holds a call of unknown outcome which cannot be sent again yet. */
     public static final String DOUBT = "unknown-outcome";
 
-    /** What a call that is held by this rule waits for, as {@link RunView.WaitingFor} has it. */
+    /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
       return rule.equals(DOUBT) ? "timer" : until.isPresent() ? "quota" : "freeze";
     }
   }
 
   /**
-   * A job is asked for something new. A tool's activation was begun by the fact before, any other
-   * begins here.
+   * A job received a new request. For a tool, the previous event started the task execution;
+   * otherwise this event starts it.
    *
-   * @param ticket of the request, by which it finds its answer
-   * @param process who asked, where that is known
-   * @param call what the same request is known by when it comes again
-   * @param about of a model the reply that its transcript goes on from, of a tool what was done
-   *     before with other arguments
+   * @param ticket identifies the request, so that it can find its response
+   * @param process the requesting process, if known
+   * @param call the identity by which a repeated request is recognised
+   * @param about for a model, the response that its transcript continues from; for a tool, the
+   *     earlier call with different arguments
    */
   record JobAsked(
       long id,
@@ -870,7 +874,7 @@ public sealed interface Fact {
       JsonNode about)
       implements Fact {}
 
-  /** A request came that the job has had before: it joins that call, and nothing is sent. */
+  /** A job received a repeated request. It joins the earlier call, and nothing is sent. */
   record JobRecalled(long id, String task, String ticket, Optional<String> process, String target)
       implements Fact {}
 }

@@ -6,15 +6,15 @@ import io.signalbox.protocol.access.Caller;
 import java.util.Optional;
 
 /**
- * Everything a run needs to begin as a copy of another one of its tenant.
+ * The parameters for starting a run as a copy of another run of the same tenant.
  *
- * @param from the other run's id
- * @param atSeq all is shared up to the end of the turn with this history number
- * @param digest of the definition it goes on with, if it is to be another one
- * @param input the run's input, if it is to be another one
- * @param context the same for {@code $context}
- * @param by the principal's id, which is the requester of the run's approvals from here on
- * @param caller whose credential asked for it, and with what roles
+ * @param from the id of the source run
+ * @param atSeq the history is shared up to the end of the event batch with this history number
+ * @param digest the digest of a replacement definition, if any
+ * @param input a replacement input, if any
+ * @param context a replacement for {@code $context}, if any
+ * @param by the id of the principal, who becomes the requester of the run's approvals
+ * @param caller the requesting credential, with its roles
  */
 public record ForkRun(
     String from,
@@ -24,7 +24,7 @@ public record ForkRun(
     Optional<JsonNode> context,
     String by,
     Optional<Caller> caller) {
-  /** The other run. */
+  /** Returns the id of the source run. */
   public RunId source(RunId fork) {
     return new RunId(fork.tenant(), from);
   }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an event that was received is to the listening task.
+ * Describes how a received event matched a listen task.
  *
- * @param slot number of the filter that took it; those of {@code until} are counted on after the
- *     others
- * @param learnt the correlation values that this event was the first to show, by name
- * @param last whether no more events are wanted
- * @param raw the event's data as text, where it is read like that
+ * @param slot the number of the matching filter; the filters of {@code until} are numbered after
+ *     the others
+ * @param learnt the correlation values that this event established, by name
+ * @param last whether the task needs no more events
+ * @param raw the event's data as text, if the task reads it that way
  */
 public record Heard(int slot, Map<String, String> learnt, boolean last, Optional<JsonNode> raw) {
   public Heard {

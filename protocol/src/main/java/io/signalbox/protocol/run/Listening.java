@@ -4,8 +4,9 @@ import io.signalbox.protocol.definition.Consumption;
 import io.signalbox.protocol.definition.ReadAs;
 
 /**
- * What a run listens for, its expressions evaluated where they do not depend on the event.
+ * The events that a run listens for. Expressions that do not depend on the event are already
+ * evaluated.
  *
- * @param each whether every event passes through tasks of its own before it counts as consumed
+ * @param each whether each event passes through its own tasks before it counts as consumed
  */
 public record Listening(Consumption to, ReadAs read, boolean each) {}

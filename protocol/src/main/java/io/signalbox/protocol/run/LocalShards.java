@@ -17,9 +17,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 
 /**
- * The shards of runs that live on this node, as its runs tell when they wake up. It is a moment
- * behind where shards move, which costs a message to another node and nothing else. Safe on any
- * thread.
+ * Tracks which run shards are hosted on this node. Runs register their shard when they start. The
+ * data lags briefly when shards move, which only costs an extra message to another node.
+ * Thread-safe.
  */
 public final class LocalShards implements Extension {
   private static final ExtensionId<LocalShards> ID =
@@ -31,7 +31,9 @@ public final class LocalShards implements Extension {
         }
       };
 
-  /** One id in as many as there are nodes fits; of a hundred nodes' runs one in 13 travels. */
+  /**
+   * With n nodes, one id in n is local. With 100 nodes, this many draws leave one run in 13 remote.
+   */
   private static final int DRAWS = 256;
 
   private final int all;
@@ -52,7 +54,7 @@ public final class LocalShards implements Extension {
     return ID.get(system);
   }
 
-  /** This run wakes up here, below this actor of its shard. */
+  /** Records that the run started on this node, under the given shard actor. */
   public void note(RunId run, ActorRef<?> shard) {
     String name = ids.shardId(run.text());
     if (!shard.equals(here.get(name))) {
@@ -61,16 +63,17 @@ public final class LocalShards implements Extension {
     }
   }
 
-  /** The actor of the run's shard, if that was last seen here. */
+  /** Returns the actor of the run's shard if it was last seen on this node. */
   public Optional<ActorRef<?>> shard(RunId run) {
     return Optional.ofNullable(here.get(ids.shardId(run.text())));
   }
 
   /**
-   * One of the ids drawn whose shard lives here, if that can be had. While this node has less than
-   * half its share of the shards it is the first one: shards are placed only once they are used.
+   * Draws run ids until one belongs to a local shard, or the draws run out. While this node has
+   * less than half its share of the shards, the first id is used, because shards are only allocated
+   * once they are used.
    *
-   * @param nodes how many the cluster has
+   * @param nodes the number of nodes in the cluster
    */
   public RunId near(Supplier<RunId> draw, int nodes) {
     RunId run = draw.get();

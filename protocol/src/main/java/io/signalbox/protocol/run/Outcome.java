@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What became of a call to the outside. */
+/** The outcome of an external call. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "outcome")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "succeeded", value = Outcome.Succeeded.class),
@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
   @JsonSubTypes.Type(name = "absent", value = Outcome.Absent.class),
 })
 public sealed interface Outcome extends Sent {
-  /** The same with all that is said about it, but not its result, put into other words. */
+  /** Returns a copy whose notes and error details are transformed. The result is left unchanged. */
   default Outcome inWords(UnaryOperator<String> change) {
     return switch (this) {
       case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(change));
@@ -39,30 +39,30 @@ public sealed interface Outcome extends Sent {
   }
 
   /**
-   * It happened, with this result; for a probe: our marker was found.
+   * The call took effect with this result. For a probe, the marker was found.
    *
-   * @param note what the history should tell of it besides
+   * @param note an additional note for the history
    */
   record Succeeded(JsonNode result, Usage usage, @Content.Inside Optional<String> note)
       implements Outcome {
     @JsonCreator
     public Succeeded {}
 
-    /** One of which there is nothing else to tell. */
+    /** Creates a success without a note. */
     public Succeeded(JsonNode result, Usage usage) {
       this(result, usage, Optional.empty());
     }
   }
 
   /**
-   * It certainly did not happen, or was refused by the other side.
+   * The call certainly did not take effect, or the remote side refused it.
    *
-   * @param status the HTTP status that fits, such as 404 or 503
+   * @param status the matching HTTP status, such as 404 or 503
    * @param kind a standard error kind of the DSL: communication, timeout, authentication,
-   *     authorization, validation, runtime
-   * @param retryAfter what the other side asked for, if it did
-   * @param error the error a child run ended with, which becomes the task's
-   * @param limited the limit that the call met, if that is why
+   *     authorization, validation or runtime
+   * @param retryAfter the delay that the remote side requested, if any
+   * @param error the error of a child run, which becomes the task's error
+   * @param limited the limit that stopped the call, if any
    */
   record Failed(
       String kind,
@@ -97,7 +97,7 @@ public sealed interface Outcome extends Sent {
           impliedCode(kind, status, error, limited).asField());
     }
 
-    /** A failure that no limit is the reason of. */
+    /** Creates a failure that no limit caused. */
     public Failed(
         String kind,
         int status,
@@ -107,7 +107,7 @@ public sealed interface Outcome extends Sent {
       this(kind, status, detail, retryAfter, error, Optional.empty());
     }
 
-    /** A failure that is no workflow error of somebody else's. */
+    /** Creates a failure that does not carry another run's workflow error. */
     public Failed(String kind, int status, String detail, Optional<Duration> retryAfter) {
       this(kind, status, detail, retryAfter, Optional.empty(), Optional.empty());
     }
@@ -141,10 +141,11 @@ public sealed interface Outcome extends Sent {
   }
 
   /**
-   * Sent, but nobody knows whether it took effect, or what it gave.
+   * The call was sent, but its effect or its result is unknown.
    *
-   * @param answer what the other side said all the same, as the error that it would be of a read
-   * @param repeats whether it would say the same again, so that only a look or a person can tell
+   * @param answer the remote side's response, if any, as the failure that it would be for a read
+   * @param repeats whether a resend would get the same response, so that only a probe or a person
+   *     can resolve it
    */
   record Unknown(
       @Content String detail,
@@ -160,7 +161,7 @@ public sealed interface Outcome extends Sent {
       this(detail, answer, repeats, ErrorCode.OUTCOME_UNKNOWN.asField());
     }
 
-    /** One of which the other side said nothing. */
+    /** Creates an unknown outcome without a response. */
     public Unknown(String detail) {
       this(detail, Optional.empty(), false);
     }
@@ -180,8 +181,8 @@ public sealed interface Outcome extends Sent {
   }
 
   /**
-   * Nothing is there, so it is safe to send it again under the same key: a probe did not find our
-   * marker, or the lease was over before the call was sent.
+   * The call left no trace, so it is safe to send it again under the same key. Either a probe did
+   * not find the marker, or the lease expired before the call was sent.
    */
   record Absent() implements Outcome {}
 }

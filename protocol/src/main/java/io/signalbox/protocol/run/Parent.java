@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The run that a run belongs to, because a task of it is {@code run: workflow}.
+ * The run whose {@code run: workflow} task started this run.
  *
  * @param run the parent's id, in the same tenant
- * @param task the pointer of the parent's task
- * @param key under which the parent waits for the end, unique within it
- * @param awaited whether the parent wants to be told the end, and ends this run with itself
- * @param depth how many runs stand above this one, from 1
- * @param namespaces of the runs above, the nearest first; absent in old journals
- * @param root the topmost run above; absent in old journals
+ * @param task the JSON pointer of the parent's task
+ * @param key the key under which the parent waits for the result, unique within the parent
+ * @param awaited whether the parent waits for the result and cancels this run when it ends
+ * @param depth the number of ancestors, at least 1
+ * @param namespaces the namespaces of the ancestors, nearest first; absent in old journals
+ * @param root the topmost ancestor; absent in old journals
  */
 public record Parent(
     String run,
@@ -28,7 +28,7 @@ public record Parent(
     namespaces = namespaces.map(List::copyOf);
   }
 
-  /** A parent whose namespace does not matter. */
+  /** Creates a parent without namespaces and root. */
   public Parent(String run, String task, String key, boolean awaited, int depth) {
     this(run, task, key, awaited, depth, Optional.empty(), Optional.empty());
   }

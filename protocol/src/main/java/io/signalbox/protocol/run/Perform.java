@@ -12,19 +12,20 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Order to whoever reaches outside: carry out this call, or look whether it already happened. The
- * answer is {@link RunCommand.Performed} with the same key and attempt, sent to the run's entity.
+ * Asks an executor to make a call, or to probe whether it already took effect. The executor answers
+ * the run's entity with {@link RunCommand.Performed}, using the same key and attempt.
  *
- * @param key the same for every attempt of one call whose outcome is unknown; markers carry it
- * @param attempt counts from 1; an answer to an earlier attempt may still settle the call
- * @param arguments evaluated; for HTTP calls method, endpoint, headers, query, body, output
+ * @param key the same for every attempt of a call whose outcome is unknown; markers carry it
+ * @param attempt counted from 1; an answer to an earlier attempt may still settle the call
+ * @param arguments the evaluated arguments; for HTTP calls method, endpoint, headers, query, body
+ *     and output
  * @param tool present for tool calls
- * @param leaseUntil nothing may be sent after this moment
- * @param bill what it draws, where somebody counts that
- * @param guards what looks at the arguments and at the result, if anything
+ * @param leaseUntil the time after which nothing may be sent
+ * @param bill the call's maximum consumption, if a budget counts it
+ * @param guards the guardrails that check the arguments and the result, if any
  * @param doubted whether an earlier attempt of the same call may have taken effect
- * @param sentUntil of a probe: when the last attempt can no longer have been on its way
- * @param trace the span below which the call is told
+ * @param sentUntil for a probe, the latest time at which the last attempt may have been in transit
+ * @param trace the parent span of the call
  */
 public record Perform(
     RunId run,
@@ -41,7 +42,7 @@ public record Perform(
     Optional<Instant> sentUntil,
     Optional<SpanId> trace)
     implements Sent {
-  /** A call that nobody counts and nothing looks at. */
+  /** Creates a request without a bill or guardrails. */
   public Perform(
       RunId run,
       String key,
@@ -67,7 +68,7 @@ public record Perform(
         Optional.empty());
   }
 
-  /** The same call on this bill. */
+  /** Returns a copy with the given bill. */
   public Perform billed(Optional<Bill> whose) {
     return new Perform(
         run,
@@ -85,7 +86,7 @@ public record Perform(
         trace);
   }
 
-  /** The same call, looked at by these. */
+  /** Returns a copy with the given guardrails. */
   public Perform guarded(Optional<Guards> by) {
     return new Perform(
         run,
@@ -103,7 +104,7 @@ public record Perform(
         trace);
   }
 
-  /** The same call, of which an earlier attempt may have taken effect, or not. */
+  /** Returns a copy that states whether an earlier attempt may have taken effect. */
   public Perform doubted(boolean whether) {
     return new Perform(
         run,
@@ -121,7 +122,7 @@ public record Perform(
         trace);
   }
 
-  /** The same call, the last attempt of which may have been on its way until then. */
+  /** Returns a copy whose last attempt may have been in transit until the given time. */
   public Perform sentUntil(Optional<Instant> then) {
     return new Perform(
         run,
@@ -139,7 +140,7 @@ public record Perform(
         trace);
   }
 
-  /** The same call, told below this span. */
+  /** Returns a copy with the given parent span. */
   public Perform below(SpanId span) {
     return new Perform(
         run,
@@ -157,7 +158,7 @@ public record Perform(
         Optional.of(span));
   }
 
-  /** The same call with other arguments. */
+  /** Returns a copy with other arguments. */
   public Perform with(JsonNode others) {
     return new Perform(
         run,
@@ -175,7 +176,7 @@ public record Perform(
         trace);
   }
 
-  /** The same call as whoever carries it out sees it: its tool is called from there. */
+  /** Returns the request as its executor sees it, with a tool that is called locally. */
   public Perform here() {
     return new Perform(
         run,
@@ -193,7 +194,7 @@ public record Perform(
         trace);
   }
 
-  /** Whether to act or only to look. */
+  /** Whether to make the call or only to probe for its effect. */
   public enum Mode {
     SEND,
     PROBE

@@ -1,11 +1,11 @@
 package io.signalbox.protocol.run;
 
 /**
- * An earlier message of a conversation, as the model is reminded of it.
+ * An earlier message of a conversation, as it is shown to the model again.
  *
- * @param said the part of it that somebody trusted wrote
- * @param rest the part that came from elsewhere
- * @param reply the agent's words on it, which may repeat anything it read
- * @param sensitive whether it may hold what is nobody's business outside
+ * @param said the part that has a trusted author
+ * @param rest the untrusted part
+ * @param reply the agent's reply, which may repeat anything that it read
+ * @param sensitive whether it may contain sensitive data
  */
 public record Recalled(String said, String rest, String reply, boolean sensitive) {}

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** What a run's entity can be told. Its entity id is {@code tenant|run}. */
+/** The commands of a run's entity. The entity id is {@code tenant|run}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "start", value = RunCommand.Start.class),
@@ -45,30 +45,35 @@ public interface RunCommand extends Sent {
   EntityTypeKey<RunCommand> KEY = EntityTypeKey.create(RunCommand.class, "run");
 
   /**
-   * Begins the run; refused with Conflict when the id was used before.
+   * Starts the run. It is refused with Conflict if the id was used before.
    *
-   * @param settled whether to answer, as {@link Await} does, only once the run has ended or waits
-   *     on something outside
+   * @param settled whether to reply, like {@link Await}, only once the run has ended or waits for
+   *     something external
    */
   record Start(StartRun order, boolean settled, ActorRef<RunReply> replyTo) implements RunCommand {
-    /** Answered once the run has begun. */
+    /** Creates a command that is answered as soon as the run has started. */
     public Start(StartRun order, ActorRef<RunReply> replyTo) {
       this(order, false, replyTo);
     }
   }
 
-  /** Tells how much of a conversation of this name the run has from where it was forked. */
+  /**
+   * Asks how much of the named conversation the run shares with the run that it was forked from.
+   */
   record Shares(String conversation, ActorRef<Share> replyTo) implements RunCommand {}
 
-  /** Tells the run as it is now. */
+  /** Requests the current view of the run. */
   record Get(ActorRef<RunReply> replyTo) implements RunCommand {}
 
-  /** Tells the run once it has ended or waits on something outside; never after it is gone. */
+  /**
+   * Requests the run's view once it has ended or waits for something external. No reply is sent
+   * after the entity has stopped.
+   */
   record Await(ActorRef<RunReply> replyTo) implements RunCommand {}
 
   /**
-   * Suspend, resume, cancel, retry, or delete an ended run, which is answered Done. {@code task}
-   * narrows a retry, if given.
+   * Suspends, resumes, cancels or retries a run, or deletes an ended one, which is answered with
+   * Done. {@code task}, if given, restricts a retry.
    */
   record Control(
       Verb verb,
@@ -78,7 +83,7 @@ public interface RunCommand extends Sent {
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** The ways to steer a run from outside. */
+  /** The control operations on a run. */
   enum Verb {
     SUSPEND,
     RESUME,
@@ -91,8 +96,8 @@ public interface RunCommand extends Sent {
   /**
    * Settles a call whose outcome is unknown.
    *
-   * @param call the key of the call that the person looked for; needed only where several calls of
-   *     the task are in question
+   * @param call the key of the call that the person checked; only needed if the task has several
+   *     such calls
    * @param outcome {@code succeeded}, {@code failed} or {@code retry}
    */
   record Resolve(
@@ -105,16 +110,16 @@ public interface RunCommand extends Sent {
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** Tells one of the run's approvals. */
+  /** Requests one of the run's approvals. */
   record GetApproval(String approvalId, ActorRef<RunReply> replyTo) implements RunCommand {}
 
   /**
-   * A person's decision; {@code decision} is {@code approve} or {@code reject}.
+   * A person's decision, {@code approve} or {@code reject}.
    *
-   * @param arguments those that the call is to have instead, if they are to be changed
-   * @param argumentsHash of the arguments that the person has seen; a decision about others is
-   *     refused
-   * @param via the channel through which it came, where it was not the API
+   * @param arguments the edited arguments, if any
+   * @param argumentsHash the hash of the arguments that the person saw; the decision is refused if
+   *     they have changed
+   * @param via the channel that delivered the decision, unless it was the API
    */
   record Decide(
       String approvalId,
@@ -127,7 +132,7 @@ public interface RunCommand extends Sent {
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** An approver takes a question on, lets it go, or hands it {@code to} somebody. */
+  /** An approver claims or releases an approval, or delegates it to the principal {@code to}. */
   record Handle(
       String approvalId,
       Handling how,
@@ -137,36 +142,39 @@ public interface RunCommand extends Sent {
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** What an approver can do with a question besides deciding it. */
+  /** The actions on an approval other than deciding it. */
   enum Handling {
     CLAIM,
     RELEASE,
     DELEGATE
   }
 
-  /** An event that matched a subscription of this run; answered Done once journalled or dropped. */
+  /**
+   * Delivers an event that matched a subscription of this run. It is answered with Done once the
+   * event is journalled or dropped.
+   */
   record Deliver(String subscription, CloudEvent event, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
   /** The answer to a {@link Perform}, or an agent's reply. */
   record Performed(String key, int attempt, Outcome outcome, Optional<Guarded> guarded)
       implements RunCommand {
-    /** Of a call in which no guardrail found anything. */
+    /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
       this(key, attempt, outcome, Optional.empty());
     }
   }
 
-  /** What guardrails found in a message that went on all the same. */
+  /** Reports guardrail findings in a message that was allowed to continue. */
   record Noticed(String key, Guarded guarded) implements RunCommand {}
 
   /**
-   * An agent asks its run for a tool call. The run judges, records and carries it out, and answers
-   * the session with {@code ToolSettled}. Asking again with the same call id is harmless.
+   * An agent requests a tool call from its run. The run checks, records and executes the call, and
+   * answers the session with {@code ToolSettled}. Repeating a call id is harmless.
    *
-   * @param agentKey the key of the agent call this belongs to
+   * @param agentKey the key of the agent call that this request belongs to
    * @param callId the model's id of the tool call, unique within the agent call
-   * @param memory what the agent was reminded of; absent where there is nothing
+   * @param memory the earlier messages that the model saw; absent if there are none
    */
   record RequestTool(
       SessionId session,
@@ -180,7 +188,7 @@ public interface RunCommand extends Sent {
       memory = memory.map(List::copyOf);
     }
 
-    /** Of a conversation that has just begun. */
+    /** Creates a request without earlier messages. */
     public RequestTool(
         SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
       this(session, agentKey, callId, tool, arguments, Optional.empty());
@@ -188,22 +196,24 @@ public interface RunCommand extends Sent {
   }
 
   /**
-   * Goes on with another version of the workflow, if the run's history fits it; else Conflict with
-   * the first difference.
+   * Switches the run to another version of its workflow. If the history is incompatible, the reply
+   * is Conflict with the first difference.
    *
-   * @param dryRun only says whether it fits
+   * @param dryRun whether to check compatibility only
    */
   record Migrate(
       WorkflowRef workflow, String digest, boolean dryRun, String by, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** Begins this run as a copy of another; refused with Conflict when the id was used before. */
+  /**
+   * Starts this run as a copy of another. It is refused with Conflict if the id was used before.
+   */
   record Fork(ForkRun order, ActorRef<RunReply> replyTo) implements RunCommand {}
 
   /**
-   * From the run itself, whose node is leaving: go on wherever this finds you.
+   * Sent by a run to itself when its node leaves the cluster, so that it continues on its new node.
    *
-   * @param underWay keys of the calls that the node still carries out, and answers
+   * @param underWay the keys of the calls that the leaving node still executes and answers
    */
   record GoOn(Set<String> underWay) implements RunCommand {
     public GoOn {
@@ -211,33 +221,34 @@ public interface RunCommand extends Sent {
     }
   }
 
-  /** Have a look at yourself; nothing happens if the run has moved past {@code seenAt}. */
+  /** Makes the run check for due work. It is ignored if the run has moved past {@code seenAt}. */
   record Wake(long seenAt) implements RunCommand {}
 
   /**
-   * A request at a job's door; answered {@code IsCall} once it is journalled, or with the run where
-   * it ends the job.
+   * A request to a job. It is answered with {@code IsCall} once it is journalled, or with the run's
+   * view if it ends the job.
    *
-   * @param by the principal, who must be the one that opened the job
-   * @param ticket that no other request has
+   * @param by the principal, which must be the one that opened the job
+   * @param ticket a unique id of the request
    */
   record Drive(
       JobWish wish, String by, Optional<String> process, String ticket, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
   /**
-   * Answered {@code IsCall} once the call has ended, waits for something outside, or its model has
-   * said more.
+   * Waits for a call. It is answered with {@code IsCall} once the call has ended, waits for
+   * something external, or has more model output.
    *
-   * @param call its number in a job; 0 for the run as a whole
-   * @param heard how many characters of the model the asker has
-   * @param patient whether the asker knows already that it waits, and is not to be told again
+   * @param call the call's number in a job; 0 for the whole run
+   * @param heard the number of characters of model output that the caller already has
+   * @param patient whether the caller already knows that the call waits, and needs no reply for
+   *     that
    */
   record Follow(long call, int heard, boolean patient, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
   /**
-   * Words of a model as they come, beginning at this character of its reply. They are not
+   * Streamed model output that starts at character {@code at} of the response. It is not
    * journalled.
    */
   record Said(String key, int at, String words) implements RunCommand {}

@@ -5,8 +5,8 @@ import io.signalbox.protocol.Sent;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * Word for a run by way of another node, from one that is leaving and has no shards any more. Who
- * listens under the key passes it on.
+ * A command that a leaving node, which hosts no shards any more, sends to a run through another
+ * node. The actor registered under the service key forwards it.
  */
 public record RunMail(RunId run, RunCommand command) implements Sent {
   public static final ServiceKey<RunMail> KEY = ServiceKey.create(RunMail.class, "run-mail");

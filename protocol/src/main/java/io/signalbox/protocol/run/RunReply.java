@@ -6,7 +6,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
 import java.util.Optional;
 
-/** A run's answer to a command. */
+/** A run's reply to a command. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "reply")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "run", value = RunReply.Is.class),
@@ -25,10 +25,10 @@ public sealed interface RunReply extends Sent {
   record Refused(Refusal refusal) implements RunReply {}
 
   /**
-   * How a call stands.
+   * The status of a call.
    *
-   * @param recalled whether the job had it before this request
-   * @param words of its model that the asker has not heard
+   * @param recalled whether the job already had the call before this request
+   * @param words the model output that the caller has not received yet
    */
   record IsCall(
       long call,

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** The DSL's status phases of a run. */
+/** The status phases of a run, as the DSL defines them. */
 public enum RunStatus {
   PENDING,
   RUNNING,
@@ -14,7 +14,7 @@ public enum RunStatus {
   FAULTED,
   COMPLETED;
 
-  /** Nothing more will happen by itself; a faulted run may still be retried. */
+  /** Returns whether the run has ended. A faulted run may still be retried. */
   public boolean ended() {
     return this == CANCELLED || this == FAULTED || this == COMPLETED;
   }

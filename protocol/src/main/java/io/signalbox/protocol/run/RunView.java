@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A run as its owner sees it; always told by the run's own entity. */
+/** A run as its owner sees it. The view always comes from the run's own entity. */
 public record RunView(
     String id,
     WorkflowRef workflow,
@@ -33,7 +33,7 @@ public record RunView(
     currentTasks = List.copyOf(currentTasks);
   }
 
-  /** A run that stands by itself. */
+  /** Creates the view of a run without a parent, fork source or compensation. */
   public RunView(
       String id,
       WorkflowRef workflow,
@@ -67,7 +67,7 @@ public record RunView(
         Optional.empty());
   }
 
-  /** The same, waiting for these alone. */
+  /** Returns a copy that waits only for the given items. */
   public RunView waitingFor(List<WaitingFor> other) {
     return new RunView(
         id,
@@ -88,16 +88,16 @@ public record RunView(
         compensation);
   }
 
-  /** The run whose history this one shares, and up to which number. */
+  /** The source run of a fork, and the last history number that both share. */
   public record ForkedFrom(String run, long atSeq) {}
 
   /**
-   * How far a run has undone what it did.
+   * The progress of a run's compensation.
    *
-   * @param cause absent while only a part of the run is undone, {@code fault} or {@code cancel}
-   * @param open compensations still to be carried out
-   * @param completed compensations that are done
-   * @param failed those that failed for good: somebody has to look after what they leave behind
+   * @param cause {@code fault} or {@code cancel}; absent while only part of the run is compensated
+   * @param open the number of compensations still to run
+   * @param completed the number of completed compensations
+   * @param failed the compensations that failed permanently and need manual cleanup
    */
   public record Compensation(
       Optional<String> cause, int open, int completed, List<FailedCompensation> failed) {
@@ -106,16 +106,16 @@ public record RunView(
     }
   }
 
-  /** A compensation that failed; {@code task} is its list of tasks. */
+  /** A failed compensation. {@code task} is its task list. */
   public record FailedCompensation(String task, WorkflowError error) {}
 
   /**
-   * Something outside that must happen before the run goes on.
+   * An external condition that the run waits for.
    *
    * @param kind {@code approval}, {@code event}, {@code timer}, {@code outcome}, {@code run},
-   *     {@code quota}, {@code freeze} or, where it was suspended for a reason, {@code resume}
-   * @param id of the approval, the subscription, the child run or the rule; for an outcome the key
-   *     that the call bears outside
+   *     {@code quota}, {@code freeze} or, if it was suspended with a reason, {@code resume}
+   * @param id the id of the approval, subscription, child run or rule; for an outcome, the call's
+   *     key in the external system
    */
   public record WaitingFor(
       String kind, String task, Optional<String> id, Optional<Instant> until, String what) {}

@@ -5,29 +5,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What stands for a secret's value in expressions, journal, history and logs. Only characters that
- * no encoding of an address touches, so that a marker is still found within one.
+ * The placeholder for a secret's value in expressions, the journal, the history and logs. It only
+ * uses characters that URL encoding leaves unchanged, so it can still be found inside a URL.
  *
  * @param secret the name under {@code use.secrets}, or {@link #AUTHORIZATION}
- * @param field one value of a secret that has several, such as {@code password}
- * @param tag the run's own, which nobody outside the run can guess: a text from outside that only
- *     looks like a marker stays a text
+ * @param field one field of a structured secret, such as {@code password}
+ * @param tag the run's unguessable tag, which prevents external text from imitating a marker
  */
 public record SecretMarker(String secret, Optional<String> field, String tag) {
-  /** Stands for the credentials that a task's authentication leads to; no secret is named so. */
+  /** The reserved name for the credentials that a task's authentication resolves to. */
   public static final String AUTHORIZATION = "authorization";
 
-  /** With what every marker begins. */
+  /** The prefix of every marker. */
   public static final String BEGIN = "__secret.";
 
-  /** What names of secrets and of their fields look like. */
+  /** The pattern for the names of secrets and their fields. */
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9_-]{0,62})");
 
   private static final String PART = "[A-Za-z0-9][A-Za-z0-9_-]{0,62}";
   private static final Pattern MARKER =
       Pattern.compile("__secret\\.(" + PART + ")(?:\\.(" + PART + "))?\\.([0-9a-f]{16})__");
 
-  /** Reads {@code NAME} or {@code NAME.FIELD}. */
+  /** Parses {@code NAME} or {@code NAME.FIELD}. */
   public static SecretMarker of(String reference, String tag) {
     int dot = reference.indexOf('.');
     return dot < 0
@@ -41,7 +40,7 @@ public record SecretMarker(String secret, Optional<String> field, String tag) {
     return MARKER.matcher(text);
   }
 
-  /** The marker that a matcher of {@link #in} stands at. */
+  /** Returns the marker that a matcher from {@link #in} has just found. */
   public static SecretMarker found(Matcher at) {
     return new SecretMarker(at.group(1), Optional.ofNullable(at.group(2)), at.group(3));
   }
@@ -51,7 +50,7 @@ public record SecretMarker(String secret, Optional<String> field, String tag) {
     return secret + field.map(it -> "." + it).orElse("");
   }
 
-  /** As it stands in a text. */
+  /** Returns the marker as it appears in text. */
   public String text() {
     return BEGIN + reference() + "." + tag + "__";
   }

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything a run needs to begin; the definition is pinned by its digest.
+ * The parameters for starting a run. The digest pins the definition.
  *
- * @param startedBy the principal's id, which is also the requester of the run's approvals
- * @param hidden left out of lists unless asked for (implicit one-task workflows)
- * @param caller whose credential began it, and with what roles
- * @param parent the run whose task this run carries out, if it is one's ({@code run: workflow})
- * @param catalog the tenant's tools and rules are read anew by a node that has older ones
- * @param trace the span below which the run is told; without one it has a trace of its own
+ * @param startedBy the id of the principal, who is also the requester of the run's approvals
+ * @param hidden whether lists omit the run by default, as for implicit one-task workflows
+ * @param caller the credential that started the run, with its roles
+ * @param parent the run whose {@code run: workflow} task this run executes, if any
+ * @param catalog the minimum catalog version; a node with older tools and rules reloads them
+ * @param trace the parent span; without one the run has its own trace
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -32,7 +32,7 @@ public record StartRun(
     labels = Map.copyOf(labels);
   }
 
-  /** The same, with no older tools and rules than these. */
+  /** Returns a copy that requires at least this version of the tools and rules. */
   public StartRun seeing(long number) {
     return new StartRun(
         workflow,
@@ -47,13 +47,16 @@ public record StartRun(
         trace);
   }
 
-  /** The same, told below this span. */
+  /** Returns a copy with the given parent span. */
   public StartRun below(Optional<SpanId> span) {
     return new StartRun(
         workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span);
   }
 
-  /** A run that takes the tools and rules that its node has, at most about a second old. */
+  /**
+   * Creates a run that uses its node's cached tools and rules, which are at most about a second
+   * old.
+   */
   public StartRun(
       WorkflowRef workflow,
       String digest,
@@ -76,7 +79,7 @@ public record StartRun(
         Optional.empty());
   }
 
-  /** A run that nobody's credential began. */
+  /** Creates a run without a caller's credential. */
   public StartRun(
       WorkflowRef workflow,
       String digest,
@@ -88,7 +91,7 @@ public record StartRun(
     this(workflow, digest, input, labels, startedBy, hidden, parent, Optional.empty());
   }
 
-  /** A run that nobody's task has asked for. */
+  /** Creates a run without a parent. */
   public StartRun(
       WorkflowRef workflow,
       String digest,

@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One journal row of a run: everything that one decision brought about.
+ * One journal row of a run, holding all events of one decision.
  *
- * @param firstSeq history number of the first fact; facts count on by their width
- * @param at when it was decided
- * @param previous hex SHA-256 of the stored bytes of the turn before; empty text for the first
- * @param status of the run after this turn
- * @param due when the run wants to be looked at again though nothing arrives; absent when it waits
- *     purely on the outside or has ended
- * @param claims digests of the large values that the facts refer to (decision 11); absent where
- *     they refer to none
- * @param copiedFrom the run this turn was copied from when it was forked; its approvals, events and
- *     calls are that run's
+ * @param firstSeq the history number of the first event; each event advances the number by {@link
+ *     Fact#width}
+ * @param at the time of the decision
+ * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
+ * @param status the run's status after this batch
+ * @param due the time at which the run must be woken; absent if it only waits for external input or
+ *     has ended
+ * @param claims digests of the blobs that the events refer to (decision 11); absent if there are
+ *     none
+ * @param copiedFrom the run from which a fork copied this batch; its approvals, events and calls
+ *     belong to that run
  */
 public record Turn(
     long firstSeq,
@@ -36,7 +37,7 @@ public record Turn(
     claims = claims.map(List::copyOf);
   }
 
-  /** A run's own turn. */
+  /** Creates a batch that was not copied from another run. */
   public Turn(
       long firstSeq,
       Instant at,
@@ -48,7 +49,7 @@ public record Turn(
     this(firstSeq, at, previous, facts, status, due, claims, Optional.empty());
   }
 
-  /** The same, and its facts hold all their values themselves. */
+  /** Creates an uncopied batch whose events hold all their values inline. */
   public Turn(
       long firstSeq,
       Instant at,

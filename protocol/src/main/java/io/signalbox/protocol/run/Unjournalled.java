@@ -13,11 +13,11 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * What this node knows of its runs' calls that their journals do not have yet. Sharding throws away
- * what comes for a shard that is about to move, and a run that is restarted after its journal
- * failed has forgotten what it was about to write: an outcome would then be unknown though it was
- * known. A run's next self is told once more what is noted here, and which calls are still under
- * way.
+ * Remembers the call outcomes that this node knows but that are not yet in their runs' journals.
+ * Sharding drops messages for a shard that is about to move, and a run that restarts after a
+ * journal failure loses its pending write. A known outcome would then become unknown. The run's
+ * next incarnation therefore receives these outcomes again, along with the calls that are still in
+ * flight.
  */
 public final class Unjournalled implements Extension {
   private static final ExtensionId<Unjournalled> ID =
@@ -36,7 +36,9 @@ public final class Unjournalled implements Extension {
     return ID.get(system);
   }
 
-  /** A run lives here from now on, perhaps again: it then knows what it knew. */
+  /**
+   * Registers a run on this node. A restarted run inherits the entries of its previous incarnation.
+   */
   public News open(RunId run) {
     News news = new News(run);
     runs.compute(
@@ -50,7 +52,7 @@ public final class Unjournalled implements Extension {
     return news;
   }
 
-  /** A run is being told this; noted if it lives here. */
+  /** Records an outcome that is being sent to a run, if the run is hosted on this node. */
   public void note(RunId run, RunCommand.Performed told) {
     runs.computeIfPresent(
         run,
@@ -60,7 +62,7 @@ public final class Unjournalled implements Extension {
         });
   }
 
-  /** One run's. */
+  /** The unjournalled calls of one run. */
   public final class News {
     private final RunId run;
     private final Map<String, RunCommand.Performed> told = new LinkedHashMap<>();
@@ -74,17 +76,17 @@ public final class Unjournalled implements Extension {
       told.put(news.key(), news);
     }
 
-    /** A call has been sent, or another node still makes it. */
+    /** Records that a call was sent, or that another node still executes it. */
     public synchronized void sent(String key) {
       sent.add(key);
     }
 
-    /** In the order in which it came. */
+    /** Returns the recorded outcomes in order of arrival. */
     public synchronized List<RunCommand.Performed> known() {
       return List.copyOf(told.values());
     }
 
-    /** Keys of calls whose answers are known or will still come. */
+    /** Returns the keys of the calls whose answers are known or still expected. */
     public synchronized Set<String> underWay() {
       return Set.copyOf(sent);
     }
@@ -94,13 +96,13 @@ public final class Unjournalled implements Extension {
       sent.addAll(before.underWay());
     }
 
-    /** The journal has what followed from this try of the call, if anything did. */
+    /** Forgets an attempt whose consequences, if any, are now in the journal. */
     public synchronized void journalled(String key, int attempt) {
       told.computeIfPresent(key, (_, news) -> news.attempt() == attempt ? null : news);
       sent.remove(key);
     }
 
-    /** The run lives here no longer: what it has not journalled, in the order in which it came. */
+    /** Unregisters the run and returns its unjournalled outcomes in order of arrival. */
     public List<RunCommand.Performed> close() {
       runs.remove(run, this);
       synchronized (this) {

@@ -1,7 +1,8 @@
 package io.signalbox.protocol.run;
 
 /**
- * What a call or a run drew: calls made, model tokens in and out, cost in millionths of a dollar.
+ * The consumption of a call or a run: calls made, input and output tokens, and cost in millionths
+ * of a dollar.
  */
 public record Usage(long calls, long inputTokens, long outputTokens, long costMicros) {
   public static final Usage NONE = new Usage(0, 0, 0, 0);

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * An error as the DSL defines it (problem details with the failing task's JSON pointer).
+ * An error as the DSL defines it: problem details with the JSON pointer of the failing task.
  *
  * @param instance the JSON pointer of the task that failed
- * @param retryAfter when it is worth trying again, where somebody said so
- * @param rule that refused, where one did
+ * @param retryAfter the suggested delay before a retry, if any
+ * @param rule the rule that refused the call, if any
  */
 public record WorkflowError(
     String type,
@@ -26,7 +26,7 @@ public record WorkflowError(
   @JsonCreator
   public WorkflowError {}
 
-  /** An error of which nobody said when to try again, and that no rule is behind. */
+  /** Creates an error without a retry delay or rule. */
   public WorkflowError(
       String type, int status, String title, Optional<String> detail, String instance) {
     this(
@@ -40,7 +40,7 @@ public record WorkflowError(
         Optional.empty());
   }
 
-  /** The same, worth trying again after this time. */
+  /** Returns a copy with the given retry delay. */
   public WorkflowError after(Optional<Duration> pause) {
     return new WorkflowError(type, status, title, detail, instance, pause, rule, code);
   }
@@ -63,7 +63,7 @@ public record WorkflowError(
 
   private static final String BASE = "https://serverlessworkflow.io/spec/1.0.0/errors/";
 
-  /** A refusal, and the rule that led to it. */
+  /** Returns a copy that names the refusing rule. */
   public WorkflowError by(String because) {
     return new WorkflowError(
         type,

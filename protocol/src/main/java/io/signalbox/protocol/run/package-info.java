@@ -1,4 +1,4 @@
-/** The durable run: its commands, the facts it journals, and its calls to the outside. */
+/** The protocol of a durable run: its commands, its journal events and its external calls. */
 @NullMarked
 package io.signalbox.protocol.run;
 

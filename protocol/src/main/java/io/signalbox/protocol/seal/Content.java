@@ -9,8 +9,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A text that says what somebody said or was told. Like every JSON value it is stored closed, and
- * can be erased; all other texts of a fact stay readable for good.
+ * Marks a string that contains user or model content. Like every JSON value, it is stored encrypted
+ * and can be erased. All other strings of an event stay readable permanently.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER})
@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
 @JsonSerialize(using = ContentText.Writing.class)
 @JsonDeserialize(using = ContentText.Reading.class)
 public @interface Content {
-  /** The same for the texts that an {@code Optional} or a {@code Map} holds. */
+  /** Marks the strings inside an {@code Optional} or {@code Map} as content. */
   @Retention(RetentionPolicy.RUNTIME)
   @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER})
   @JacksonAnnotationsInside

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import java.io.IOException;
 import java.util.Optional;
 
-/** How texts marked as {@link Content} are written and read. */
+/** Serializes and deserializes strings that are marked as {@link Content}. */
 final class ContentText {
   private ContentText() {}
 

@@ -8,9 +8,9 @@ import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Content on its way back into a row that is being read; once erased, a word in its place. */
+/** Puts content back into a row that is being read. Erased content becomes a placeholder. */
 public final class Given {
-  /** What is read where content was erased. */
+  /** The placeholder for erased content. */
   public static final JsonNode ERASED = TextNode.valueOf("[erased]");
 
   private final Optional<JsonNode> values;
@@ -19,7 +19,10 @@ public final class Given {
     this.values = values;
   }
 
-  /** Whether it stands for erased content; a text that somebody wrote like it does not. */
+  /**
+   * Returns whether the value is the placeholder itself. User text that looks the same does not
+   * count.
+   */
   public static boolean isErased(JsonNode value) {
     return value == ERASED;
   }
@@ -27,25 +30,29 @@ public final class Given {
   /**
    * Reads a row that was written without its content.
    *
-   * @param content what {@link Taken} took out of it; absent once erased
+   * @param content the content that {@link Taken} extracted; absent if it was erased
    */
   public static <T> T into(ObjectMapper mapper, byte[] row, Optional<byte[]> content, Class<T> type)
       throws IOException {
     Optional<JsonNode> values = Optional.empty();
     if (content.isPresent()) {
-      values = Optional.of(Json.MAPPER.readTree(content.get())); // claims are read in their places
+      values =
+          Optional.of(
+              Json.MAPPER.readTree(
+                  content
+                      .get())); // Blob references are decoded later, at their positions in the row.
     }
     return mapper.readerFor(type).withAttribute(Given.class, new Given(values)).readValue(row);
   }
 
-  /** What gives the row being read its content, where that was taken out. */
+  /** Returns the restorer for the row being read, if its content was extracted. */
   public static Optional<Given> of(DeserializationContext context) {
     return context.getAttribute(Given.class) instanceof Given given
         ? Optional.of(given)
         : Optional.empty();
   }
 
-  /** The value with this number. */
+  /** Returns the value with this index. */
   public JsonNode at(int number) {
     return values.map(it -> it.path(number)).orElse(ERASED);
   }

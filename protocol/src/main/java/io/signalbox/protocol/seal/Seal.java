@@ -12,7 +12,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key that closes content with AES-256-GCM; what it has closed is gone for good once the key is.
+ * Encrypts content with one AES-256-GCM key. Destroying the key makes that content permanently
+ * unreadable.
  */
 public final class Seal {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -23,8 +24,8 @@ public final class Seal {
   private static final int TAG = 16;
 
   /**
-   * Finding a cipher takes longer than a row does; not by thread, since most threads here are
-   * virtual.
+   * Creating a cipher takes longer than encrypting a row. The pool is not thread-local because most
+   * threads are virtual.
    */
   private static final Queue<Cipher> IDLE = new ArrayBlockingQueue<>(16);
 
@@ -32,7 +33,8 @@ public final class Seal {
 
   private Seal(byte[] key) {
     if (key.length != KEY) {
-      throw new IllegalArgumentException("a key has " + KEY + " bytes, not " + key.length);
+      throw new IllegalArgumentException(
+          "A key must have " + KEY + " bytes, not " + key.length + ".");
     }
     this.key = new SecretKeySpec(key, "AES");
   }
@@ -49,7 +51,7 @@ public final class Seal {
     return key.getEncoded();
   }
 
-  /** The nonce, then the ciphertext with its tag. */
+  /** Returns the nonce followed by the ciphertext and its tag. */
   public byte[] close(byte[] plain) {
     byte[] closed = new byte[NONCE + plain.length + TAG];
     byte[] nonce = random(NONCE);
@@ -59,15 +61,18 @@ public final class Seal {
       cipher.doFinal(plain, 0, plain.length, closed, NONCE);
       IDLE.offer(cipher);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + CIPHER, e);
+      throw new IllegalStateException(CIPHER + " is not available in this Java runtime.", e);
     }
     return closed;
   }
 
-  /** Throws {@link IllegalArgumentException} where another key closed it, or it was changed. */
+  /**
+   * Decrypts the bytes. Throws {@link IllegalArgumentException} if they were modified or encrypted
+   * with another key.
+   */
   public byte[] open(byte[] closed) {
     if (closed.length < NONCE + TAG) {
-      throw new IllegalArgumentException("nothing that was closed is this short");
+      throw new IllegalArgumentException("The ciphertext is too short.");
     }
     try {
       byte[] nonce = Arrays.copyOf(closed, NONCE);
@@ -76,18 +81,19 @@ public final class Seal {
       IDLE.offer(cipher);
       return plain;
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("this key does not open it", e);
+      throw new IllegalArgumentException(
+          "The ciphertext was modified or encrypted with another key.", e);
     }
   }
 
-  /** The same for the same text, and telling nothing of it to whoever has not the key. */
+  /** Returns a deterministic keyed hash, which reveals nothing about the text without the key. */
   public byte[] mark(String text) {
     try {
       Mac mac = Mac.getInstance(MARK);
       mac.init(new SecretKeySpec(key.getEncoded(), MARK));
       return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + MARK, e);
+      throw new IllegalStateException(MARK + " is not available in this Java runtime.", e);
     }
   }
 

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The content of a row, taken out while the row is written: in its places stand the numbers that it
- * has here.
+ * Extracts the content from a row while the row is written. Each value is replaced with its index
+ * in the extracted list.
  */
 public final class Taken {
   private static final JsonFactory JSON = new JsonFactory();
@@ -25,8 +25,9 @@ public final class Taken {
     out.writeStartArray();
   }
 
-  /** A row and what was taken out of it; nothing where there was no content. */
-  @SuppressWarnings("ArrayRecordComponent") // made for one reader, which changes nothing
+  /** A row and its extracted content, which is absent if the row had none. */
+  @SuppressWarnings(
+      "ArrayRecordComponent") // The arrays have one reader, which does not modify them.
   public record Split(byte[] row, Optional<byte[]> content) {}
 
   /** Writes the row without its content. */
@@ -41,14 +42,14 @@ public final class Taken {
     return new Split(rest, Optional.of(taken.bytes.toByteArray()));
   }
 
-  /** What takes content out of the row being written, if anything does. */
+  /** Returns the extractor for the row being written, if there is one. */
   public static Optional<Taken> of(SerializerProvider provider) {
     return provider.getAttribute(Taken.class) instanceof Taken taken
         ? Optional.of(taken)
         : Optional.empty();
   }
 
-  /** Takes a value; its number is written in its place. */
+  /** Extracts a value and returns the index to write in its place. */
   public int add(JsonNode value, SerializerProvider provider) throws IOException {
     value.serialize(out, provider);
     return count++;

@@ -1,6 +1,6 @@
 /**
- * Content that can be erased: it is stored closed, under a key of its entity's own, beside what
- * stays readable.
+ * Encryption at rest for erasable content. Content is encrypted with a per-entity key and stored
+ * next to the readable metadata.
  */
 @NullMarked
 package io.signalbox.protocol.seal;

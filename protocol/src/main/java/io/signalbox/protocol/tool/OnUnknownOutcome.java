@@ -4,15 +4,15 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What to do with a call that was sent and of which nobody knows whether it took effect. */
+/** How to handle a call that was sent but may or may not have taken effect. */
 public enum OnUnknownOutcome {
-  /** Send again under the same key; the other side acts once. */
+  /** Resends the call with the same idempotency key, so that the receiver acts once. */
   IDEMPOTENT,
-  /** Ask the other side whether our marker is there, then decide. */
+  /** Searches the remote system for the call's marker and then decides. */
   PROBE,
-  /** A person settles it. */
+  /** Asks a person to resolve the outcome. */
   ASK,
-  /** The task faults. */
+  /** Faults the task. */
   FAIL;
 
   @JsonValue

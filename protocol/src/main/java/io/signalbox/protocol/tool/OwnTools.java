@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tools that never leave the gateway: messages, conversations, memory and crews. A tenant's tool of
- * the same name comes first.
+ * Tools that execute inside the gateway: messages, conversations, memory and crews. A tenant's tool
+ * with the same name takes precedence.
  */
 public final class OwnTools {
   public static final String ASK = "message.ask";
@@ -29,7 +29,7 @@ public final class OwnTools {
   public static final String SAY = "conversation.say";
   public static final String READ = "conversation.read";
 
-  /** Before the name of a crew. */
+  /** The prefix of a crew's tool name. */
   public static final String CREW = "crew.";
 
   /** The namespace of the workflows that crews compile to. */
@@ -50,7 +50,7 @@ public final class OwnTools {
     return tool.kind().equals("builtin") && named(tool.name()).isPresent();
   }
 
-  /** Whether it carries a message to another agent. */
+  /** Returns whether the tool sends a message to another agent. */
   public static boolean carries(ToolDefinition tool) {
     return isMessage(tool.name()) && is(tool);
   }
@@ -59,7 +59,7 @@ public final class OwnTools {
     return name.startsWith("message.") && ALL.containsKey(name);
   }
 
-  /** As a model is offered it: with the values that one argument may have. */
+  /** Returns the tool as offered to a model, with one argument restricted to the given values. */
   public static ToolDefinition among(ToolDefinition tool, String argument, List<String> values) {
     JsonNode parameters = tool.parameters().deepCopy();
     if (parameters.path("properties").path(argument) instanceof ObjectNode it) {
@@ -68,7 +68,7 @@ public final class OwnTools {
     return taking(tool, parameters);
   }
 
-  /** The same with other parameters. */
+  /** Returns a copy with different parameters. */
   public static ToolDefinition taking(ToolDefinition tool, JsonNode parameters) {
     return tool(tool.name(), tool.description(), parameters, tool.risk());
   }

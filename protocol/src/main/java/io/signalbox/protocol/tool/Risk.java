@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What a tool may do to the world. */
+/** The kind of effect that a tool can have. */
 public enum Risk {
   READ,
   WRITE,

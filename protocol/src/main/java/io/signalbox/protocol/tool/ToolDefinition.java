@@ -8,19 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A tool as agents and workflows see it, and how it is reached.
+ * A tool's interface for agents and workflows, and its connection settings.
  *
- * @param name unique in its tenant, such as {@code jira.create-issue}
+ * @param name unique within the tenant, such as {@code jira.create-issue}
  * @param kind {@code http}, {@code sql} or {@code builtin}
- * @param parameters JSON Schema 2020-12 of the arguments
- * @param result JSON Schema of the result, if declared
- * @param approvers when not empty, every call is held until one of them approves; entries are
- *     {@code role:NAME} or {@code user:ID}
- * @param config what the kind needs: an endpoint, a query, ...
- * @param approval how they are asked
- * @param taint what is declared of the trust in its results and of its arguments
- * @param fuse when it is left alone, and how often it is called at once; as configured if absent
- * @param connector who carries its calls out, inside a private network; the gateway if absent
+ * @param parameters the JSON Schema 2020-12 of the arguments
+ * @param result the JSON Schema of the result, if declared
+ * @param approvers if not empty, every call waits until one of them approves; entries are {@code
+ *     role:NAME} or {@code user:ID}
+ * @param config the settings of the tool's kind, such as an endpoint or a query
+ * @param approval how approval is requested
+ * @param taint the declared trust of its results and roles of its arguments
+ * @param fuse its circuit breaker and concurrency limit; the configured defaults if absent
+ * @param connector the connector that executes its calls in a private network; the gateway executes
+ *     them if absent
  */
 public record ToolDefinition(
     String name,
@@ -42,7 +43,10 @@ public record ToolDefinition(
     approvers = List.copyOf(approvers);
   }
 
-  /** One that declares nothing of approval, trust, fuse and connector. */
+  /**
+   * Creates a tool without approval policy, taint declaration, circuit breaker settings or
+   * connector.
+   */
   public ToolDefinition(
       String name,
       String kind,
@@ -71,7 +75,7 @@ public record ToolDefinition(
         Optional.empty());
   }
 
-  /** The same, its approvers asked in this way. */
+  /** Returns a copy with the given approval policy. */
   public ToolDefinition withApproval(Optional<ApprovalPolicy> other) {
     return new ToolDefinition(
         name,
@@ -90,7 +94,7 @@ public record ToolDefinition(
         connector);
   }
 
-  /** The same, with this declared of trust. */
+  /** Returns a copy with the given taint declaration. */
   public ToolDefinition withTaint(Optional<ToolTaint> other) {
     return new ToolDefinition(
         name,
@@ -109,7 +113,7 @@ public record ToolDefinition(
         connector);
   }
 
-  /** The same without a connector. */
+  /** Returns a copy without a connector. */
   public ToolDefinition here() {
     return new ToolDefinition(
         name,
@@ -128,7 +132,7 @@ public record ToolDefinition(
         Optional.empty());
   }
 
-  /** What is declared of trust, or that nothing is. */
+  /** Returns the taint declaration, or the empty one if there is none. */
   public ToolTaint trust() {
     return taint.orElse(ToolTaint.NONE);
   }

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What protects a tool, and the gateway from it, on each node; what is absent is as configured.
+ * The circuit breaker and bulkhead of a tool on each node. Absent values use the configured
+ * defaults.
  *
- * @param failures in a row that open its circuit; 0 for never
- * @param resetAfter so long nothing is sent while it is open; then one call tries
- * @param calls of it at the same time
- * @param patience so long a further call waits for its place
+ * @param failures the number of consecutive failures that open the circuit; 0 disables it
+ * @param resetAfter how long the circuit stays open before one trial call
+ * @param calls the maximum number of concurrent calls
+ * @param patience how long a further call waits for a permit
  */
 public record ToolFuse(
     Optional<Integer> failures,

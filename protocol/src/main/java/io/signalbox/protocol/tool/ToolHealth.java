@@ -3,14 +3,17 @@ package io.signalbox.protocol.tool;
 import java.util.Optional;
 
 /**
- * How a tool fares on one node.
+ * The health of a tool on one node.
  *
  * @param circuit {@code closed}, {@code open} or {@code half-open}
- * @param failures in a row
- * @param underWay calls under way
+ * @param failures the number of consecutive failures
+ * @param underWay the number of calls in progress
  */
 public record ToolHealth(String circuit, int failures, int underWay) {
-  /** Tells how a tool fares on this node; empty where it was not called yet. */
+  /**
+   * Reports the health of a tool on this node. The result is empty if the tool has not been called
+   * yet.
+   */
   @FunctionalInterface
   public interface Board {
     Optional<ToolHealth> of(String tenant, String tool);

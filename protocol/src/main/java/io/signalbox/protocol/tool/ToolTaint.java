@@ -5,16 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a tool's administrator says of what comes out of it and what its arguments do.
+ * An administrator's declaration of how far a tool's results are trusted and what its arguments
+ * control.
  *
- * @param trusted whether its results may decide where effects go
- * @param trustedFields names of fields of its results that may, though the rest may not
- * @param sensitive whether its results are nobody's business outside
- * @param outside whether a call tells the outside something, though it counts as a read
- * @param arguments what arguments are, by name: {@code destination}, {@code object}, {@code power},
- *     {@code address}, {@code detail} or {@code payload}; the rest is seen from name and value
- * @param onTainted {@code ask}, {@code block} or {@code allow} when what was read steers a call;
- *     the tenant's policy decides where it is absent
+ * @param trusted whether its results may determine the destination of effects
+ * @param trustedFields the result fields that are trusted even if the rest is not
+ * @param sensitive whether its results must not be disclosed externally
+ * @param outside whether a call discloses data externally although it counts as a read
+ * @param arguments the role of each argument: {@code destination}, {@code object}, {@code power},
+ *     {@code address}, {@code detail} or {@code payload}; other roles are inferred from name and
+ *     value
+ * @param onTainted {@code ask}, {@code block} or {@code allow} when untrusted content steers a
+ *     call; the tenant's policy applies if absent
  */
 public record ToolTaint(
     boolean trusted,
@@ -23,7 +25,7 @@ public record ToolTaint(
     boolean outside,
     Map<String, String> arguments,
     Optional<String> onTainted) {
-  /** Nothing declared: nothing is trusted. */
+  /** The empty declaration, which trusts nothing. */
   public static final ToolTaint NONE =
       new ToolTaint(false, List.of(), false, false, Map.of(), Optional.empty());
 

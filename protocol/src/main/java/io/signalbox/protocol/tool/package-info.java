@@ -1,4 +1,4 @@
-/** Tools: what they take, what they risk and how they settle when nobody knows. */
+/** Tool definitions: their parameters, their risk and their handling of unknown outcomes. */
 @NullMarked
 package io.signalbox.protocol.tool;
 

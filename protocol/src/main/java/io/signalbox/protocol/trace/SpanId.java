@@ -5,14 +5,15 @@ import java.util.HexFormat;
 import java.util.UUID;
 
 /**
- * A span within its trace (W3C Trace Context, section 3.2.2).
+ * Identifies a span within its trace (W3C Trace Context, section 3.2.2).
  *
  * @param trace 32 hexadecimal digits
- * @param span 16 of them
+ * @param span 16 hexadecimal digits
  */
 public record SpanId(String trace, String span) {
   /**
-   * The span of this name in that trace: every node comes to the same id, however long it lasts.
+   * Derives a span id from a name, so that all nodes compute the same id however long the span
+   * lasts.
    */
   public static SpanId named(String trace, String name) {
     long bits =

@@ -10,22 +10,23 @@ import kamon.trace.Trace;
 import kamon.trace.Trace$SamplingDecision$Sample$;
 import kamon.trace.Trace$SamplingDecision$Unknown$;
 
-/** Puts Kamon's spans into traces that outlive a process. Nothing here waits. */
+/** Attaches Kamon spans to traces that outlive a process. No method blocks. */
 public final class Traces {
   /**
-   * The tag that says under which id a span is sent. Kamon draws ids by chance, but what lasts for
-   * days is told at its end, long after spans on other nodes have named it as their parent.
+   * The tag that holds the id under which a span is exported. Kamon generates random ids, but a
+   * span that lasts for days is reported at its end, long after spans on other nodes have named it
+   * as their parent.
    */
   public static final String ID = "signalbox.span.id";
 
   private static final String CONTENT = "signalbox.telemetry.content";
 
-  /** Characters of content in one attribute. */
+  /** The maximum number of content characters in one attribute. */
   private static final int LONGEST = 16_384;
 
   private Traces() {}
 
-  /** What to make a span the child of; this node decides for itself whether it is sent. */
+  /** Returns a remote span to use as a parent. This node makes its own sampling decision. */
   public static Span parent(SpanId id) {
     Identifier.Scheme ids = Kamon.identifierScheme();
     return new Span.Remote(
@@ -35,7 +36,7 @@ public final class Traces {
             ids.traceIdFactory().from(id.trace()), Trace$SamplingDecision$Unknown$.MODULE$));
   }
 
-  /** The id of a span that is sent to a collector; empty for all others. */
+  /** Returns the span's id if it is exported to a collector. */
   public static Optional<SpanId> sent(Span span) {
     return span.trace().samplingDecision() == Trace$SamplingDecision$Sample$.MODULE$
         ? Optional.of(new SpanId(span.trace().id().string(), span.id().string()))
@@ -43,8 +44,8 @@ public final class Traces {
   }
 
   /**
-   * Adds what was said or sent, as JSON and cut where it is long, only where the operator has asked
-   * for that.
+   * Adds content to the span as JSON, truncated if long, but only if the operator has enabled
+   * content capture.
    */
   public static void content(Span span, String attribute, Supplier<JsonNode> content) {
     if (sent(span).isPresent()

@@ -1,4 +1,4 @@
-/** Where spans hang in a trace, in a form that messages carry and the journal keeps. */
+/** Trace positions in a form that messages can carry and the journal can store. */
 @NullMarked
 package io.signalbox.protocol.trace;
 

@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Why a run is as it is, and what to do about it.
+ * Explains the state of a run and suggests the next step.
  *
- * @param causes the likeliest first; none where all is well
- * @param chain from the first cause to where the run stands now
- * @param differs what is otherwise than in the last good run of the same workflow
+ * @param causes the causes, most likely first; empty if the run is healthy
+ * @param chain the events from the first cause to the run's current position
+ * @param differs the differences from the last successful run of the same workflow
  * @param alike other runs of the workflow that failed in the same way
  */
 public record Diagnosis(
@@ -26,7 +26,7 @@ public record Diagnosis(
     differs = List.copyOf(differs);
   }
 
-  /** The same with more that differs. */
+  /** Returns a copy with additional differences. */
   public Diagnosis and(List<Difference> others) {
     return new Diagnosis(
         state,
@@ -37,12 +37,12 @@ public record Diagnosis(
         next);
   }
 
-  /** How a run fares. */
+  /** The condition of a run. */
   public enum State {
     FAILED,
-    /** It goes on by itself once something outside happens. */
+    /** The run continues by itself after an external event. */
     WAITING,
-    /** It goes on only once somebody does something about it. */
+    /** The run continues only after a person intervenes. */
     STUCK,
     WELL;
 
@@ -52,7 +52,7 @@ public record Diagnosis(
     }
   }
 
-  /** What went wrong, or what is waited for. */
+  /** The kind of failure or wait. */
   public enum Kind {
     TOOL_ERROR,
     TIMEOUT,
@@ -92,20 +92,20 @@ public record Diagnosis(
   }
 
   /**
-   * One reason.
+   * One cause.
    *
-   * @param task pointer of the step; empty for the run as a whole
-   * @param seq history number of the event that shows it
+   * @param task the JSON pointer of the task; empty for the whole run
+   * @param seq the history number of the event that shows the cause
    */
   public record Cause(String task, long seq, Kind kind, String why) {}
 
-  /** One event on the way. */
+  /** One event in the causal chain. */
   public record Link(long seq, String task, String why) {}
 
-  /** Something that was one way {@code then}, in the good run, and is another way now. */
+  /** A value that differs between the successful run ({@code then}) and this run ({@code now}). */
   public record Difference(String what, String then, String now) {}
 
-  /** How many there are, and the newest of them. */
+  /** The number of similar runs and the most recent of them. */
   public record Alike(long count, List<String> runs) {
     public static final Alike NONE = new Alike(0, List.of());
 

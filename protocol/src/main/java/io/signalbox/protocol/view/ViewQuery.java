@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the node's views can be asked; read from the journal, a moment behind it. */
+/**
+ * The queries of the node's views. Views are derived from the journal and lag slightly behind it.
+ */
 public sealed interface ViewQuery {
   /**
-   * Runs, newest first; every given condition must hold. {@code label} is {@code key=value}, {@code
-   * waitingFor} a kind of what runs wait for.
+   * Lists the runs that match all given conditions, newest first. The {@code label} has the form
+   * {@code key=value}, and {@code waitingFor} is a kind of wait.
    */
   record ListRuns(
       String tenant,
@@ -35,7 +37,7 @@ public sealed interface ViewQuery {
       ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** Approvals, newest first. */
+  /** Lists approvals, newest first. */
   record ListApprovals(
       String tenant,
       Optional<String> status,
@@ -44,44 +46,44 @@ public sealed interface ViewQuery {
       ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** The open approvals that somebody can decide at this moment, the first to end first. */
+  /** Lists the open approvals that a principal can decide now, earliest expiry first. */
   record ListDecidable(
       Principal by, Instant now, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** What somebody finds when they come in; answered {@code Summary}. */
+  /** Requests a principal's overview. The reply is {@link Reply.Summary}. */
   record Summarize(Principal by, Instant now, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** One approval, open or settled; answered with a page of it or an empty one. */
+  /** Gets one open or closed approval. The reply is a page with at most one item. */
   record GetApproval(String tenant, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /**
-   * History events of one run with numbers above {@code after}, in order, straight from its
+   * Reads a run's history events with numbers above {@code after}, in order, directly from its
    * journal.
    */
   record History(RunId run, long after, int limit, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Why the run is as it is at this moment; answered {@code Diagnosed}. */
+  /** Diagnoses the run's current state. The reply is {@link Reply.Diagnosed}. */
   record Diagnose(RunId run, Instant now, ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /**
-   * What has changed since a place in the stream of changes, or just where it is now; answered
-   * {@code Changed}.
+   * Lists the changes since a position in the change stream, or only returns the current position.
+   * The reply is {@link Reply.Changed}.
    */
   record ListChanges(String tenant, Optional<String> after, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** The run's spans as one tree. */
+  /** Gets the run's spans as one tree. */
   record Trace(RunId run, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Workflows started by time, the last deployed first. */
+  /** Lists scheduled workflows, most recently deployed first. */
   record ListSchedules(String tenant, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
   /**
-   * An agent's conversations, the one spoken in last first.
+   * Lists an agent's sessions, most recently active first.
    *
-   * @param ending what the names of somebody's private ones end with; empty for those of everybody
+   * @param ending the suffix of a principal's private session names; empty for shared sessions
    */
   record ListSessions(
       String tenant,
@@ -92,26 +94,26 @@ public sealed interface ViewQuery {
       ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** The searches that somebody has saved; answered {@code Searches}. */
+  /** Lists a principal's saved searches. The reply is {@link Reply.Searches}. */
   record ListSearches(Principal by, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Saves one, in the place of that with its id; answered {@code Searches}. */
+  /** Saves a search, replacing the one with the same id. The reply is {@link Reply.Searches}. */
   record SaveSearch(Principal by, Search search, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Forgets one, if it is there; answered {@code Searches}. */
+  /** Deletes a saved search if it exists. The reply is {@link Reply.Searches}. */
   record ForgetSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** In which namespace each of these runs lies; those that are not known are left out. */
+  /** Finds the namespace of each run. Unknown runs are omitted. */
   record Places(String tenant, List<String> runs, ActorRef<Reply> replyTo) implements ViewQuery {
     public Places {
       runs = List.copyOf(runs);
     }
   }
 
-  /** How far the views are behind, for readiness. */
+  /** Requests the lag of the views, for the readiness check. */
   record Lag(ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** The views' answers. */
+  /** The replies of the views. */
   sealed interface Reply {
     record Runs(List<RunRow> items, Optional<String> nextCursor) implements Reply {
       public Runs {
@@ -126,12 +128,12 @@ public sealed interface ViewQuery {
     }
 
     /**
-     * Counts of what is under way and what needs somebody.
+     * Counts of the work that is in progress or needs attention.
      *
-     * @param approvals that the asker can decide; counting stops where a page is full
-     * @param runs by status and namespace; {@code faulted} of the last day, and {@code
-     *     unknownOutcomes} for those that wait for somebody to settle one
-     * @param spent today
+     * @param approvals the number that the caller can decide, up to one page
+     * @param runs counts by status and namespace; {@code faulted} covers the last day, and {@code
+     *     unknownOutcomes} counts runs that wait for a person to resolve an outcome
+     * @param spent today's usage
      */
     record Summary(int approvals, Map<String, Map<String, Long>> runs, List<Spent> spent)
         implements Reply {
@@ -141,14 +143,14 @@ public sealed interface ViewQuery {
       }
     }
 
-    /** A page of conversations. */
+    /** A page of sessions. */
     record Sessions(List<SessionRow> items, Optional<String> nextCursor) implements Reply {
       public Sessions {
         items = List.copyOf(items);
       }
     }
 
-    /** All that the asker has saved, by title. */
+    /** The caller's saved searches, ordered by title. */
     record Searches(List<Search> items) implements Reply {
       public Searches {
         items = List.copyOf(items);
@@ -158,9 +160,9 @@ public sealed interface ViewQuery {
     record Diagnosed(Diagnosis diagnosis) implements Reply {}
 
     /**
-     * Each thing once, as it is now.
+     * The current state of each changed item, listed once.
      *
-     * @param position the place to go on from
+     * @param position the position from which to continue
      */
     record Changed(List<Change> items, String position) implements Reply {
       public Changed {
@@ -168,7 +170,7 @@ public sealed interface ViewQuery {
       }
     }
 
-    /** Namespaces by run. */
+    /** Maps run ids to namespaces. */
     record Placed(Map<String, String> namespaces) implements Reply {
       public Placed {
         namespaces = Map.copyOf(namespaces);
@@ -178,8 +180,8 @@ public sealed interface ViewQuery {
     /**
      * A page of a run's history.
      *
-     * @param more whether others follow that are there already: a page is bounded in bytes too
-     * @param ended whether the run has ended and these are the last events
+     * @param more whether further events already exist; a page is also limited in bytes
+     * @param ended whether the run has ended and these are its last events
      */
     record Events(List<HistoryEvent> items, boolean more, boolean ended) implements Reply {
       public Events {
@@ -193,14 +195,14 @@ public sealed interface ViewQuery {
       }
     }
 
-    /** The root of the span tree, as served. */
+    /** The root of the span tree, in the API's format. */
     record Spans(JsonNode root) implements Reply {}
 
     /**
-     * What is not done yet, of all tenants.
+     * The backlog across all tenants.
      *
-     * @param rows of the journal that are not in the views
-     * @param unsettled runs that wait for somebody to settle a call of unknown outcome
+     * @param rows the journal rows that the views have not processed
+     * @param unsettled the runs that wait for a person to resolve an unknown outcome
      */
     record Behind(long rows, long unsettled) implements Reply {}
 
@@ -208,27 +210,27 @@ public sealed interface ViewQuery {
   }
 
   /**
-   * Something that changed.
+   * A changed item.
    *
    * @param kind {@code run}, {@code approval} or {@code agent}
-   * @param namespace in which it lies, if in any
+   * @param namespace its namespace, if it has one
    */
   record Change(String kind, String id, String status, Optional<String> namespace) {}
 
-  /** What an agent's models drew. */
+  /** The model usage of an agent. */
   record Spent(String agent, Usage usage) {}
 
-  /** A conversation, and when something happened in it last. */
+  /** A session and the time of its last activity. */
   record SessionRow(String session, Instant lastAt) {}
 
-  /** A search for runs under a title; {@code query} has the parameters of their list. */
+  /** A saved search for runs. The {@code query} holds the parameters of the run list. */
   record Search(String id, String title, Map<String, String> query) {
     public Search {
       query = Map.copyOf(query);
     }
   }
 
-  /** A line of the list of runs. */
+  /** A row in the list of runs. */
   record RunRow(
       String id,
       String namespace,
@@ -246,12 +248,12 @@ public sealed interface ViewQuery {
   }
 
   /**
-   * A workflow that is started by time.
+   * A scheduled workflow.
    *
    * @param kind {@code cron}, {@code every} or {@code after}
-   * @param expression the cron expression, or the duration in ISO 8601
-   * @param nextAt absent while the run before has not ended ({@code after})
-   * @param lastAt for which moment it was started last, and {@code lastRun} the run
+   * @param expression the cron expression or ISO 8601 duration
+   * @param nextAt absent for {@code after} while the previous run is active
+   * @param lastAt the scheduled time of the last start, whose run is {@code lastRun}
    */
   record ScheduleRow(
       WorkflowRef workflow,

@@ -1,4 +1,4 @@
-/** Lists and search, read from the journal. */
+/** Queries for lists and searches that are derived from the journal. */
 @NullMarked
 package io.signalbox.protocol.view;
 

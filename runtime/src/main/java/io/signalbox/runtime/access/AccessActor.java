@@ -38,10 +38,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.pubsub.Topic;
 
 /**
- * The node's keeper of keys and of answers to requests that must act once.
+ * The node's service for API keys, authentication and idempotent responses.
  *
- * <p>Longer than 300 lines because who somebody is, and what becomes of a request with a key, is
- * answered from one mailbox that bounds both.
+ * <p>This class is longer than 300 lines because authentication and idempotency requests are
+ * answered from one mailbox, which bounds both.
  */
 public final class AccessActor {
   private static final Duration FORGET_EVERY = Duration.ofHours(1);
@@ -65,10 +65,10 @@ public final class AccessActor {
   }
 
   /**
-   * The key that may do everything.
+   * The admin key, which has all permissions.
    *
-   * @param hash hex SHA-256 of it
-   * @param local made by the gateway itself for the one person at this machine
+   * @param hash the hexadecimal SHA-256 of the key
+   * @param local whether the gateway generated it for the single local user
    */
   public record Administrator(String hash, boolean local) {
     Principal principal() {
@@ -110,7 +110,9 @@ public final class AccessActor {
     this.clock = clock;
   }
 
-  /** One that knows the built-in roles alone; the administrator's key is the local one. */
+  /**
+   * Creates an actor that knows only the built-in roles and treats the admin key as the local one.
+   */
   public static Behavior<AccessCommand> create(
       Database database,
       String node,
@@ -130,13 +132,13 @@ public final class AccessActor {
   }
 
   /**
-   * The behaviour.
+   * Creates the actor.
    *
-   * @param node as it is entered among those that work on the database; empty if it is not
-   * @param rulebooks what the tenants' roles mean
-   * @param tokens of issuers that are accepted
-   * @param elsewhere whether a tenant is at home in another cluster
-   * @param sessions how long people stay signed in
+   * @param node this node's id in the database's node registry; empty if it is not registered
+   * @param rulebooks the tenants' role definitions
+   * @param tokens verifies tokens of accepted issuers
+   * @param elsewhere tests whether a tenant's home is another cluster
+   * @param sessions the lifetime of console sessions
    */
   public static Behavior<AccessCommand> create(
       Database database,
@@ -276,7 +278,7 @@ public final class AccessActor {
     if (known.isPresent()) {
       tell(it.replyTo(), known.get());
     } else if (bearers.waiting() >= MOST_AT_ONCE) {
-      it.replyTo().tell(busy("too many keys are being looked up"));
+      it.replyTo().tell(busy("Too many keys are being looked up. Retry later."));
     } else if (bearers.ask(hash, it.replyTo())) {
       long epoch = bearers.epoch();
       context.pipeToSelf(
@@ -286,7 +288,7 @@ public final class AccessActor {
     }
   }
 
-  /** Tells who it is, with what its roles mean just now. */
+  /** Replies with the principal and the current permissions of its roles. */
   private void tell(ActorRef<Reply> replyTo, Reply reply) {
     if (!(reply instanceof Reply.Known(Principal principal)) || rulebooks.isEmpty()) {
       replyTo.tell(reply);
@@ -341,7 +343,7 @@ public final class AccessActor {
           if (old.get().roles().contains(Role.OPERATOR) && !it.operator()) {
             return new Reply.Refused(
                 new Refusal.NotAllowed(
-                        "the key of who runs the gateway is replaced by them alone", Role.OPERATOR)
+                        "Only a gateway operator can rotate an operator's key.", Role.OPERATOR)
                     .withCode(ErrorCode.PERMISSION_DENIED));
           }
           AccessCommand.Key key =
@@ -408,10 +410,10 @@ public final class AccessActor {
         (reply, failure) -> new Resolved(it.replyTo(), failure == null ? reply : away(failure)));
   }
 
-  /** One after the other: each reads much of the journal. */
+  /** Runs one replay at a time, because each reads a large part of the journal. */
   private void replay(AccessCommand.ReplayPolicies it) {
     if (rulebooks.isEmpty() || replaying) {
-      it.replyTo().tell(busy("past calls are being judged for somebody else just now"));
+      it.replyTo().tell(busy("Another policy replay is in progress. Retry later."));
       return;
     }
     replaying = true;
@@ -461,7 +463,10 @@ public final class AccessActor {
     }
   }
 
-  /** Only a token that holds here can be ended: anything else is nobody's. */
+  /**
+   * Revokes a token. Only a token that is valid here can be revoked, because no other has a known
+   * holder.
+   */
   private void revoke(AccessCommand.RevokeToken it) {
     CompletionStage<Reply> holder =
         tokens.isPresent() && tokens.get().looksLikeOne(it.token())
@@ -481,7 +486,7 @@ public final class AccessActor {
     } else if (holder instanceof Reply.Refused) {
       it.replyTo().tell(holder);
     } else {
-      invalid("/token", "is not accepted here anyway").ifPresent(it.replyTo()::tell);
+      invalid("/token", "is not a token that this gateway accepts").ifPresent(it.replyTo()::tell);
     }
   }
 
@@ -504,7 +509,7 @@ public final class AccessActor {
   }
 
   private static Reply missing(String id) {
-    return new Reply.Refused(new Refusal.NotFound("there is no key '" + id + "'"));
+    return new Reply.Refused(new Refusal.NotFound("There is no key '" + id + "'."));
   }
 
   private void claim(AccessCommand.Claim it) {
@@ -527,7 +532,7 @@ public final class AccessActor {
   private void work(
       ActorRef<Reply> replyTo, Supplier<CompletionStage<Reply>> work, boolean revokes) {
     if (underWay >= MOST_AT_ONCE) {
-      replyTo.tell(busy("too many requests are under way"));
+      replyTo.tell(busy("Too many requests are in progress. Retry later."));
       return;
     }
     underWay++;
@@ -546,7 +551,9 @@ public final class AccessActor {
                     + ConsoleSessions.forget(c)),
         (_, failure) -> {
           if (failure != null) {
-            context.getLog().warn("old idempotent answers stay for now: {}", failure.toString());
+            context
+                .getLog()
+                .warn("Could not delete expired idempotent responses: {}", failure.toString());
           }
           return new Forgotten();
         });
@@ -554,8 +561,8 @@ public final class AccessActor {
   }
 
   private Reply away(Throwable failure) {
-    context.getLog().warn("keys and claims are out of reach", failure);
-    return busy("the database does not answer now");
+    context.getLog().warn("Could not read API keys or idempotency keys.", failure);
+    return busy("The database does not answer. Retry later.");
   }
 
   private static Reply busy(String why) {
@@ -565,6 +572,6 @@ public final class AccessActor {
   private static Optional<Reply> invalid(String pointer, String message) {
     return Optional.of(
         new Reply.Refused(
-            new Refusal.Invalid("the request is invalid", List.of(new Fault(pointer, message)))));
+            new Refusal.Invalid("The request is invalid.", List.of(new Fault(pointer, message)))));
   }
 }

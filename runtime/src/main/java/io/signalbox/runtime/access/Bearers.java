@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Remembers for a second who holds which key, so that not every request asks the database; only the
- * actor that owns it uses it.
+ * Caches the holder of each credential for about a second, so that not every request queries the
+ * database. Only the owning actor uses it.
  */
 final class Bearers {
   private static final Duration FRESH = Duration.ofMillis(900);
@@ -32,7 +32,10 @@ final class Bearers {
         .map(Remembered::reply);
   }
 
-  /** Notes who waits for this key; true when nobody has asked the database for it yet. */
+  /**
+   * Registers a waiter for the key. Returns true if it is the first, in which case the caller must
+   * start the lookup.
+   */
   boolean ask(String hash, ActorRef<Reply> replyTo) {
     List<ActorRef<Reply>> waiting = asked.get(hash);
     if (waiting != null) {
@@ -43,7 +46,10 @@ final class Bearers {
     return true;
   }
 
-  /** Counts revocations: what was looked up before one must not be remembered after it. */
+  /**
+   * Returns the number of revocations so far. A lookup that started before a revocation must not be
+   * cached after it.
+   */
   long epoch() {
     return epoch;
   }
@@ -53,9 +59,9 @@ final class Bearers {
   }
 
   /**
-   * All who wait for the key, to be answered.
+   * Completes a lookup and returns the waiters to answer.
    *
-   * @param since when the database was asked
+   * @param since the time at which the database was queried
    */
   List<ActorRef<Reply>> answer(String hash, Reply reply, long at, Instant since) {
     if (at == epoch && !(reply instanceof Reply.Refused)) {

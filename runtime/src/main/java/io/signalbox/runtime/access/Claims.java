@@ -14,11 +14,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Requests with an Idempotency-Key, and the answers they got. */
+/** Stores requests that have an Idempotency-Key, together with their responses. */
 final class Claims {
   /**
-   * Whether nobody works on a claim any more: its node is gone, or was without the database when it
-   * should have given it up. Nodes of before do not sign their claims.
+   * Matches abandoned claims: the owning node is gone, or it had no database when it should have
+   * released the claim. Nodes of earlier versions do not record an owner.
    */
   private static final String STALE =
       "(i.lapses_at < now() or (i.owner <> '' and not node_lives(i.owner)))";
@@ -27,7 +27,7 @@ final class Claims {
 
   private Claims() {}
 
-  /** Claims a key for a request, which this node then works on. */
+  /** Claims a key for a request that this node is about to process. */
   static Reply claim(Connection c, String node, AccessCommand.Claim it) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -51,7 +51,7 @@ final class Claims {
     }
   }
 
-  /** Keeps the answer, unless another node has taken the claim over meanwhile. */
+  /** Stores the response, unless another node has taken over the claim. */
   static void keep(Connection c, String node, String tenant, String key, int status, JsonNode body)
       throws SQLException {
     try (PreparedStatement s =
@@ -67,7 +67,7 @@ final class Claims {
     }
   }
 
-  /** Gives up this node's claim. */
+  /** Releases this node's claim. */
   static void release(Connection c, String node, String tenant, String key) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -80,7 +80,7 @@ final class Claims {
     }
   }
 
-  /** Drops answers whose time is over, some at a time. */
+  /** Deletes one batch of expired responses. */
   static int forget(Connection c) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -101,13 +101,13 @@ final class Claims {
       s.setString(2, key);
       try (ResultSet row = s.executeQuery()) {
         if (!row.next()) {
-          return underWay(); // released just now
+          return underWay(); // The claim was released just now.
         }
         if (!row.getString(1).equals(hash)) {
           String message = "was used for another request; use a new key for each request";
           return new Reply.Refused(
               new Refusal.Invalid(
-                      "the Idempotency-Key " + message,
+                      "The Idempotency-Key " + message + ".",
                       List.of(new Fault("/headers/Idempotency-Key", message)))
                   .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID));
         }
@@ -119,7 +119,7 @@ final class Claims {
 
   private static Reply underWay() {
     return new Reply.Refused(
-        new Refusal.Conflict("a request with this Idempotency-Key is under way; ask again later")
+        new Refusal.Conflict("A request with this Idempotency-Key is in progress. Retry later.")
             .withCode(ErrorCode.REQUEST_IN_PROGRESS));
   }
 
@@ -127,7 +127,7 @@ final class Claims {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new SQLException("a kept answer is not JSON", e);
+      throw new SQLException("A stored response is not valid JSON.", e);
     }
   }
 }

@@ -12,22 +12,28 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions in the database, where every node finds them; each is there only as its hash. */
+/**
+ * Stores console sessions in the database, where every node can find them. Only the hash of a
+ * session's secret is stored.
+ */
 final class ConsoleSessions {
-  /** Nobody has more browsers; a script that signs in again and again keeps its last ones. */
+  /**
+   * This is more than any person needs. A script that signs in repeatedly keeps its latest
+   * sessions.
+   */
   private static final int MOST = 50;
 
-  /** Use moves the end on, though not with every request. */
+  /** Using a session extends it, but at most once per interval. */
   private static final Duration STEP = Duration.ofMinutes(1);
 
   private ConsoleSessions() {}
 
-  /** What a session began with. */
+  /** The credential with which a session started. */
   sealed interface Origin {
-    /** It lasts as long as this key. */
+    /** An API key. The session lasts no longer than the key. */
     record Key(String hash) implements Origin {}
 
-    /** What an issuer said of somebody, who is judged anew each time. */
+    /** The claims of an issuer, which are evaluated again on each use. */
     record Claims(JsonNode claims, Instant since) implements Origin {}
   }
 
@@ -61,7 +67,7 @@ final class ConsoleSessions {
     }
   }
 
-  /** What this session is worth, unless it has ended; asking uses it. */
+  /** Returns the origin of an active session, and counts the lookup as use of the session. */
   static Optional<Origin> use(Connection c, String hash, SessionSettings settings)
       throws SQLException {
     try (PreparedStatement s =
@@ -91,7 +97,7 @@ final class ConsoleSessions {
     try {
       return new Origin.Claims(Json.MAPPER.readTree(claims), since);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("what the database has as JSON is none", e);
+      throw new IllegalStateException("The stored claims of a session are not valid JSON.", e);
     }
   }
 
@@ -115,7 +121,7 @@ final class ConsoleSessions {
     }
   }
 
-  /** Those that have ended by themselves. */
+  /** Deletes expired sessions. */
   static int forget(Connection c) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(

@@ -25,10 +25,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Who comes with a bearer credential: a key, a token of an issuer, or a session that began with
- * one. Remembers nothing.
+ * Identifies the holder of a bearer credential: an API key, an issuer's token, or a session that
+ * started with either. It caches nothing.
  *
- * @param elsewhere whether a tenant is at home in another cluster
+ * @param elsewhere tests whether a tenant's home is another cluster
  */
 record Credentials(
     Database database,
@@ -39,7 +39,7 @@ record Credentials(
     SecureRandom random) {
   private static final String SESSION = "sbs_";
 
-  /** The holder of the key that needs no database. */
+  /** Returns the holder of the admin key, which needs no database lookup. */
   Optional<Principal> administrator(String hash) {
     return administrator
         .filter(it -> same(it.hash(), hash))
@@ -78,12 +78,15 @@ record Credentials(
     };
   }
 
-  /** Judged anew each time: what the claims mean may have changed, or all may be revoked. */
+  /**
+   * Evaluates the claims on every use, because their mapping may have changed or the principal's
+   * tokens may be revoked.
+   */
   private Reply claimed(Connection c, JsonNode claims, Instant since) throws SQLException {
     Reply reply = tokens.map(it -> it.holder(claims)).orElseGet(Reply.Unknown::new);
     if (reply instanceof Reply.Known(Principal who)
         && Revocations.hold(c, who, new Issued("", Optional.of(since), Optional.empty()))) {
-      return new Reply.Rejected("token:revoked", "the session has been revoked");
+      return new Reply.Rejected("token:revoked", "The session has been revoked.");
     }
     return placed(reply);
   }
@@ -92,7 +95,7 @@ record Credentials(
     return new Reply.Ways(tokens.map(Tokens::ways).orElse(Map.of()));
   }
 
-  /** What has to be known when somebody comes back goes along with them, so any node takes it. */
+  /** Starts a sign-in. The browser carries all of its state, so any node can complete it. */
   CompletionStage<Reply> lead(String issuer, String back) {
     String state = secret();
     String nonce = secret();
@@ -108,7 +111,9 @@ record Credentials(
                 .encodeToString(issuer.getBytes(StandardCharsets.UTF_8)));
     return tokens
         .map(it -> it.lead(issuer, back, state, nonce, verifier))
-        .orElseGet(() -> CompletableFuture.failedStage(new IOException("there are no issuers")))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(new IOException("There are no issuers configured.")))
         .<Reply>thenApply(there -> new Reply.Led(there.toString(), kept))
         .exceptionally(Tokens::refusal);
   }
@@ -118,7 +123,9 @@ record Credentials(
     Optional<String> issuer = kept.length == 4 ? decoded(kept[3]) : Optional.empty();
     if (issuer.isEmpty() || tokens.isEmpty() || !same(kept[0], it.state())) {
       return CompletableFuture.completedStage(
-          new Reply.Rejected("session:state", "this browser did not begin to sign in here"));
+          new Reply.Rejected(
+              "session:state",
+              "This browser did not begin to sign in here. Start the sign-in again."));
     }
     return tokens
         .get()
@@ -147,7 +154,10 @@ record Credentials(
     return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
   }
 
-  /** A key that has a successor is good for programs that do not know it yet, not for people. */
+  /**
+   * A rotated key remains valid for programs that do not have its successor yet, but not for
+   * console sessions.
+   */
   private Reply current(Connection c, String key) throws SQLException {
     Optional<Principal> first = administrator(key);
     if (first.isPresent()) {
@@ -156,7 +166,10 @@ record Credentials(
     return Keys.replaced(c, key) ? new Reply.Unknown() : keyed(c, key);
   }
 
-  /** Nobody from elsewhere is known here, so that nothing can be done here in their name. */
+  /**
+   * Principals of tenants from another home cluster are not authenticated here, so that nothing can
+   * be done here in their name.
+   */
   private Reply placed(Reply reply) {
     return reply instanceof Reply.Known(Principal who) && elsewhere.test(who.tenant())
         ? new Reply.Elsewhere(who.tenant())
@@ -164,9 +177,9 @@ record Credentials(
   }
 
   /**
-   * Whether what holds has been ended.
+   * Rejects an otherwise valid token if it has been revoked.
    *
-   * @param token asked for only where it holds: a text that was refused may be none
+   * @param token evaluated only for a valid token, because rejected text may not be parseable
    */
   private CompletionStage<Reply> unlessRevoked(Supplier<Issued> token, Reply reply) {
     return reply instanceof Reply.Known(Principal who)
@@ -174,12 +187,12 @@ record Credentials(
             c ->
                 Revocations.hold(c, who, token.get())
                     ? new Reply.Rejected(
-                        "token:revoked", "the token is not accepted: it has been revoked")
+                        "token:revoked", "The token is not accepted: it has been revoked.")
                     : reply)
         : CompletableFuture.completedStage(reply);
   }
 
-  /** A session for who holds this key, or the reason why there is none. */
+  /** Starts a session for the holder of the key, or returns the reason for the refusal. */
   CompletionStage<Reply> signIn(String key) {
     String hash = Digests.sha256(key);
     return database.call(

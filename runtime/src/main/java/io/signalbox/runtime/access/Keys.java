@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** API keys in the database; a secret is there only as its hash. */
+/** Stores API keys in the database. Only the hash of a secret is stored. */
 final class Keys {
   private static final int MOST_LISTED = 500;
 
   private Keys() {}
 
-  /** Who holds the key with this hash, unless it has expired or been revoked. */
+  /** Returns the holder of the key with this hash, unless the key is expired or revoked. */
   static Optional<Principal> holder(Connection c, String hash) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -44,7 +44,7 @@ final class Keys {
     }
   }
 
-  /** Whether another key has been made in place of this one. */
+  /** Returns whether the key has been rotated. */
   static boolean replaced(Connection c, String hash) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -75,7 +75,7 @@ final class Keys {
     }
   }
 
-  /** The key as it is, unless it has expired or been revoked. */
+  /** Returns and locks the key, unless it is expired or revoked. */
   static Optional<AccessCommand.Key> one(Connection c, String tenant, String id)
       throws SQLException {
     try (PreparedStatement s =
@@ -91,7 +91,7 @@ final class Keys {
     }
   }
 
-  /** From then on the key is no good; never later than it would have been anyway. */
+  /** Records the key's successor and sets its expiry, which is never moved to a later time. */
   static void replace(Connection c, String tenant, String id, String by, Instant ends)
       throws SQLException {
     try (PreparedStatement s =
@@ -106,7 +106,7 @@ final class Keys {
     }
   }
 
-  /** All roles that the keys of a principal give it. */
+  /** Returns all roles that a principal has through its keys. */
   static Set<String> rolesOf(Connection c, String tenant, String principal) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -134,7 +134,7 @@ final class Keys {
         Scopes.read(row.getString(6)));
   }
 
-  /** Newest first; revoked ones are gone. */
+  /** Lists the keys that are not revoked, newest first. */
   static List<AccessCommand.Key> list(Connection c, String tenant) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -163,7 +163,10 @@ final class Keys {
     }
   }
 
-  /** Times as the database keeps them, so that what is answered now is what is read later. */
+  /**
+   * Truncates a time to the database's precision, so that the value returned now equals the value
+   * read later.
+   */
   static Instant whole(Instant time) {
     return time.truncatedTo(java.time.temporal.ChronoUnit.MICROS);
   }

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** A key just drawn; its secret is told once and kept as its hash only. */
+/** A newly generated API key. Its secret is returned once and stored only as a hash. */
 record NewKey(String id, String secret) {
   static NewKey draw(SecureRandom random) {
     byte[] id = new byte[9];

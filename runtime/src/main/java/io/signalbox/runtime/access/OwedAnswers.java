@@ -8,7 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Runs whose callers were told to come back for the answer. */
+/** Tracks the runs whose callers were asked to come back for the result. */
 final class OwedAnswers {
   private static final String KEPT = "interval '30 days'";
 
@@ -36,7 +36,7 @@ final class OwedAnswers {
     }
   }
 
-  /** Of several who ask at once one gets it. */
+  /** Marks the result as delivered. Only one of several concurrent callers receives the run. */
   static Reply pay(Connection c, AccessCommand.PayOwed it) throws SQLException {
     int paid =
         change(c, "delete from owed_answer where tenant = ? and run = ?", it.tenant(), it.run());

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tokens of issuers that were revoked here: one of them, or all that somebody had until then. */
+/**
+ * Stores revocations of issuers' tokens. A revocation covers one token, or all tokens issued to a
+ * principal before it.
+ */
 final class Revocations {
   private static final int MOST_LISTED = 500;
 
@@ -27,7 +30,7 @@ final class Revocations {
       s.setString(1, who.tenant());
       s.setString(2, token.subject());
       s.setString(3, who.id());
-      // a token that does not say when it was issued counts as an old one
+      // A token without an issue time counts as issued before any revocation.
       s.setTimestamp(4, Timestamp.from(token.at().orElse(Instant.EPOCH)));
       try (ResultSet row = s.executeQuery()) {
         return row.next() && row.getBoolean(1);
@@ -39,10 +42,10 @@ final class Revocations {
       throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
-            "insert into token_revocation (tenant, subject, revoked_at, revoked_by, reason, ends_at)"
-                + " values (?, ?, ?, ?, ?, ?) on conflict (tenant, subject) do update"
-                + " set revoked_at = excluded.revoked_at, revoked_by = excluded.revoked_by,"
-                + " reason = excluded.reason")) {
+            "insert into token_revocation (tenant, subject, revoked_at, revoked_by, reason,"
+                + " ends_at) values (?, ?, ?, ?, ?, ?) on conflict (tenant, subject) do update set"
+                + " revoked_at = excluded.revoked_at, revoked_by = excluded.revoked_by, reason ="
+                + " excluded.reason")) {
       s.setString(1, tenant);
       s.setString(2, it.id());
       s.setTimestamp(3, Timestamp.from(it.revokedAt()));
@@ -53,7 +56,7 @@ final class Revocations {
     }
   }
 
-  /** Newest first. */
+  /** Lists revocations, newest first. */
   static List<Revocation> list(Connection c, String tenant) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(
@@ -76,7 +79,7 @@ final class Revocations {
     }
   }
 
-  /** Of tokens that have expired by now, whatever the clocks say. */
+  /** Deletes the revocations of expired tokens, with a day's margin for clock differences. */
   static int forget(Connection c) throws SQLException {
     try (PreparedStatement s =
         c.prepareStatement(

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a key is narrowed to, as the database keeps it. */
+/** Converts the scopes of an API key to and from their stored form. */
 final class Scopes {
   private Scopes() {}
 
@@ -22,7 +22,7 @@ final class Scopes {
     try {
       return Optional.of(Set.of(Json.MAPPER.readValue(text, Grant[].class)));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("the scopes of a key cannot be read", e);
+      throw new IllegalStateException("The stored scopes of a key cannot be read.", e);
     }
   }
 }

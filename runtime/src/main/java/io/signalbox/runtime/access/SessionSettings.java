@@ -4,10 +4,10 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How long somebody stays signed in at the console.
+ * The lifetime of console sessions.
  *
- * @param idle without doing anything
- * @param longest in any case
+ * @param idle the time without activity after which a session ends
+ * @param longest the maximum lifetime
  */
 public record SessionSettings(Duration idle, Duration longest) {
   private static final Duration LEAST = Duration.ofMinutes(1);
@@ -19,7 +19,7 @@ public record SessionSettings(Duration idle, Duration longest) {
     }
   }
 
-  /** From {@code signalbox.runtime.sessions}. */
+  /** Reads {@code signalbox.runtime.sessions}. */
   public static SessionSettings from(Config c) {
     return new SessionSettings(c.getDuration("idle"), c.getDuration("longest"));
   }

@@ -8,11 +8,14 @@ import io.signalbox.runtime.catalog.Rulebook;
 import java.util.Optional;
 import java.util.Set;
 
-/** What somebody's roles mean in its tenant just now. Pure. */
+/** Resolves a principal's roles to its current permissions in its tenant. All methods are pure. */
 final class Standing {
   private Standing() {}
 
-  /** The principal with all its roles and rights; what its key is narrowed to still holds. */
+  /**
+   * Returns the principal with all its roles and permissions, still limited by the scopes of its
+   * key.
+   */
   static Principal of(Principal raw, Rulebook rules) {
     RoleBook book = rules.authority().roles();
     Set<String> roles = book.rolesOf(raw.id(), raw.roles());
@@ -26,7 +29,10 @@ final class Standing {
         raw.onBehalfOf());
   }
 
-  /** The same acting for somebody else: no more than both may do, and nobody's administrator. */
+  /**
+   * Returns the principal acting on behalf of another. It has only the permissions that both have,
+   * and is never the local administrator.
+   */
   static Principal behalf(Principal by, String other, Set<String> given, Rulebook rules) {
     RoleBook book = rules.authority().roles();
     Set<String> roles = book.rolesOf(other, given);

@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the judge would say of a call that nobody makes, and every rule that has a say. Pure. */
+/**
+ * Evaluates policies for a hypothetical call and reports every rule that was considered. It has no
+ * side effects.
+ */
 final class Trial {
   private Trial() {}
 
@@ -37,7 +40,7 @@ final class Trial {
     List<Fault> faults = new ArrayList<>();
     Rulebook tried = with(rules, call.policies(), faults);
     if (!faults.isEmpty()) {
-      return new Reply.Refused(new Refusal.Invalid("a policy cannot be compiled", faults));
+      return new Reply.Refused(new Refusal.Invalid("A policy cannot be compiled.", faults));
     }
     Question question = question(tried, call, now);
     Verdict verdict = Judge.judge(question);
@@ -61,7 +64,7 @@ final class Trial {
     return new Reply.Told(told);
   }
 
-  /** Past calls under other policies. */
+  /** Evaluates past calls against candidate policies. */
   static Reply replay(
       OpenRows open, Connection c, String tenant, PolicyReplay wanted, Rulebook rules)
       throws SQLException {
@@ -69,7 +72,7 @@ final class Trial {
     Rulebook tried = with(rules, wanted.policies(), faults);
     return faults.isEmpty()
         ? new Reply.Told(PolicyTrial.of(open, c, tenant, wanted, tried))
-        : new Reply.Refused(new Refusal.Invalid("a policy cannot be compiled", faults));
+        : new Reply.Refused(new Refusal.Invalid("A policy cannot be compiled.", faults));
   }
 
   private static String word(Verdict verdict) {
@@ -101,7 +104,7 @@ final class Trial {
         call.at().orElse(now));
   }
 
-  /** The same rules with other policies, each as if it were enforced. */
+  /** Returns the rules with the candidate policies added, each in enforce mode. */
   private static Rulebook with(Rulebook rules, List<Policy> candidates, List<Fault> faults) {
     Policies policies = rules.authority().policies();
     for (int i = 0; i < candidates.size(); i++) {

@@ -1,4 +1,4 @@
-/** Keys, who holds them, and requests that must act once. */
+/** API keys, authentication, console sessions and idempotent requests. */
 @NullMarked
 package io.signalbox.runtime.access;
 

@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** How the audit trail is kept; reference.conf says what each key means. */
+/** The settings of the audit trail. Each key is described in reference.conf. */
 public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
-  /** How gates take notes. */
+  /** The settings of the audit log entities. */
   public record Gates(
       Duration repeats, int refusalsPerMinute, int held, Duration idle, int snapshotEvery) {
     public Gates {
@@ -18,7 +18,7 @@ public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
     }
   }
 
-  /** How checkpoints are kept and read. */
+  /** The settings for storing and reading checkpoints. */
   public record Ledger(Duration statementTimeout, Duration keepCheckpoints) {
     public Ledger {
       positive("ledger.statement-timeout", statementTimeout);
@@ -26,7 +26,7 @@ public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
     }
   }
 
-  /** From {@code signalbox.runtime.audit}. */
+  /** Reads {@code signalbox.runtime.audit}. */
   public static AuditSettings from(Config audit) {
     Config gates = audit.getConfig("gates");
     Config ledger = audit.getConfig("ledger");
@@ -44,7 +44,7 @@ public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
 
   static void positive(String key, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw wrong(key, value, "must be longer than nothing");
+      throw wrong(key, value, "must be positive");
     }
   }
 

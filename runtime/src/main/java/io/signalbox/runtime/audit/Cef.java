@@ -2,7 +2,7 @@ package io.signalbox.runtime.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** An entry as a line of ArcSight's Common Event Format, version 0. */
+/** Formats an audit entry as a line of ArcSight's Common Event Format, version 0. */
 final class Cef {
   private Cef() {}
 

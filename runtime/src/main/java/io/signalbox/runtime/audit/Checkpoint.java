@@ -7,12 +7,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * What is signed: that at this time these were the heads of all entities.
+ * A statement of the chain heads of all entities at one time, which the gateway signs.
  *
- * @param previous hash of the statement before; empty text for the first
- * @param entities how many leaves the tree has
- * @param root of the tree
- * @param xid with {@code ordering}: how far the journal had been read
+ * @param previous the hash of the previous statement; empty for the first
+ * @param entities the number of leaves in the Merkle tree
+ * @param root the root of the tree
+ * @param xid together with {@code ordering}, the journal position that had been read
  */
 public record Checkpoint(
     long number,
@@ -28,7 +28,7 @@ public record Checkpoint(
     at = at.truncatedTo(ChronoUnit.MICROS);
   }
 
-  /** The very text that is signed: a line for each value. */
+  /** Returns the exact text that is signed, with one value per line. */
   public String statement() {
     return String.join(
         "\n",
@@ -46,7 +46,7 @@ public record Checkpoint(
   static Checkpoint parse(String statement) {
     String[] lines = statement.split("\n", -1);
     if (lines.length != 9 || !lines[0].equals(KIND)) {
-      throw new IllegalArgumentException("this is no statement of a checkpoint");
+      throw new IllegalArgumentException("The text is not a checkpoint statement.");
     }
     return new Checkpoint(
         Long.parseLong(lines[1]),
@@ -58,7 +58,7 @@ public record Checkpoint(
         Long.parseLong(lines[7]));
   }
 
-  /** The signed statement as it is exported. */
+  /** A signed checkpoint in its exported form. */
   record Signed(Checkpoint checkpoint, String keyId, String publicKey, String signature) {
     ObjectNode json() {
       ObjectNode json = Json.object();

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares the search view with what the journal makes of it: of each entity how many entries there
- * are, and the sum of their hashes.
+ * Compares the audit search view with the entries derived from the journal. For each entity it
+ * compares the number of entries and the sum of their hashes.
  */
 final class Comparison {
   private static final String AHEAD =
@@ -37,8 +37,8 @@ final class Comparison {
   private record Place(String id, long seq) {}
 
   /**
-   * Of a tenant, up to these heads. Rows behind them count where the view has them already, as it
-   * may while a batch is read or after one has failed.
+   * Compares a tenant's entries up to the given heads. Later rows count if the view already has
+   * them, which can happen during a batch or after a failed one.
    */
   Comparison(Connection connection, String tenant, Map<String, Head> heads) throws SQLException {
     this.heads = heads;
@@ -56,12 +56,12 @@ final class Comparison {
             ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
             : ahead.contains(new Place(row.id(), row.seq()));
     if (read && link.deletes()) {
-      sums.remove(row.id()); // the view forgot the rest with the run
+      sums.remove(row.id()); // The view dropped the earlier entries when the run was deleted.
     }
     if (shown) {
       entries(row, link).forEach(entry -> add(row.id(), text(entry), 1));
     } else if (row.seq() == 1) {
-      entries(row, link); // it names who acts in the later rows
+      entries(row, link); // The first row names the actor of the later rows.
     }
   }
 
@@ -76,7 +76,7 @@ final class Comparison {
       }
       return Entries.ofRun(row.id(), row.seq(), turn, starters.getOrDefault(row.id(), ""));
     } catch (UncheckedIOException unreadable) {
-      return List.of(); // that it is not what was written is told by its chain
+      return List.of(); // The chain verification reports the damaged row.
     }
   }
 
@@ -88,7 +88,7 @@ final class Comparison {
     sum[2] += sign * Long.parseUnsignedLong(hash.substring(16, 32), 16);
   }
 
-  /** Entities whose entries in the view are not those of the journal. */
+  /** Returns the entities whose entries in the view differ from those in the journal. */
   List<Fault> differences(Connection connection, String tenant) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(

@@ -15,17 +15,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads from a journal row what an auditor looks for: pure, so that the search view can be compared
- * with the journal at any time.
+ * Derives audit entries from journal rows. It is pure, so the search view can be compared with the
+ * journal at any time.
  */
 final class Entries {
   private static final int LONGEST = 300;
 
-  /** Facts that are told though they name nobody. */
+  /** Events that are audited although they name no actor. */
   private static final Set<String> BY_THE_RUN =
       Set.of("callUnknown", "approvalRequested", "approvalExpired", "runFaulted");
 
-  /** Facts that are never told, and are most of a journal. */
+  /** Events that are never audited. They make up most of a journal. */
   static final Set<Class<? extends Fact>> QUIET =
       Set.of(
           Fact.TaskStarted.class,
@@ -40,10 +40,10 @@ final class Entries {
   private Entries() {}
 
   /**
-   * What a run's row says.
+   * Returns the entries of a run's row.
    *
-   * @param id persistence id: kind, tenant and the rest
-   * @param startedBy who started the run
+   * @param id the persistence id, which consists of the kind, the tenant and the rest
+   * @param startedBy the principal that started the run
    */
   static List<Entry> ofRun(String id, long seq, Turn turn, String startedBy) {
     if (turn.copiedFrom().isPresent()) {
@@ -60,8 +60,8 @@ final class Entries {
   }
 
   /**
-   * What a row of another kind says: facts of gates, and of whatever else names who did what. Of
-   * sessions that is what people do to them; what they ask for is in their run's journal.
+   * Returns the entries of any other row: audit log events and all other events that name an actor.
+   * For sessions these are people's actions on them. A session's requests are in its run's journal.
    */
   static List<Entry> ofOther(String id, long seq, JsonNode turn) {
     String[] parts = id.split("\\|", 3);
@@ -110,7 +110,7 @@ final class Entries {
     }
   }
 
-  /** Most facts of a run are told, or not told, without a look at their JSON. */
+  /** Decides most run events by type, without converting them to JSON. */
   private static Optional<Entry> ofRun(Place at, String run, Fact fact, String startedBy) {
     if (QUIET.contains(fact.getClass())
         || (fact instanceof Fact.CallSettled settled
@@ -129,12 +129,13 @@ final class Entries {
   }
 
   /**
-   * By the fact's JSON, so that a new kind of fact that names a person or a rule is found as well.
+   * Decides by the event's JSON, so that new event types that name a person or rule are audited
+   * too.
    */
   private static Optional<Entry> told(Place at, String run, JsonNode fact, String startedBy) {
     String name = fact.path("fact").asText();
     String session = fact.path("session").asText();
-    // the calls of a job have a session without an agent
+    // The calls of a job have a session without an agent.
     String actor = session.replace("|", "").isEmpty() ? startedBy : agent(session);
     String rule = fact.path("rule").asText();
     String tool = fact.path("tool").asText();
@@ -188,7 +189,7 @@ final class Entries {
     return name.endsWith("Refused") ? "refused" : name.endsWith("Faulted") ? "failed" : "done";
   }
 
-  /** {@code runCancelled} is told as {@code run.cancelled}. */
+  /** Converts a name such as {@code runCancelled} to {@code run.cancelled}. */
   private static String dotted(String name) {
     return name.replaceFirst("(?<=[a-z])(?=[A-Z])", ".").toLowerCase(java.util.Locale.ROOT);
   }
@@ -198,7 +199,9 @@ final class Entries {
     return parts.length == 3 ? "agent:" + parts[1] : session;
   }
 
-  /** The small plain values of a fact; arguments and results stay in the journal alone. */
+  /**
+   * Returns the small scalar values of an event. Arguments and results stay only in the journal.
+   */
   static ObjectNode detail(JsonNode fact) {
     ObjectNode detail = Json.object();
     fact.properties()
@@ -230,7 +233,7 @@ final class Entries {
     }
   }
 
-  /** As PostgreSQL keeps it. */
+  /** Truncates a time to PostgreSQL's precision. */
   private static Instant stored(Instant at) {
     return at.truncatedTo(ChronoUnit.MICROS);
   }

@@ -5,12 +5,12 @@ import io.signalbox.protocol.Json;
 import java.time.Instant;
 
 /**
- * One line of the search view: who did what to what, and how it ended.
+ * One row of the audit search view: the actor, action, target and result.
  *
- * @param source persistence id
- * @param seq row of the entity's journal, and {@code place} of the fact within the row
- * @param about the run that another entity's row is about; empty text elsewhere, as {@code rule}
- *     where none decided
+ * @param source the persistence id
+ * @param seq the row number in the entity's journal; {@code place} is the event's index in that row
+ * @param about the run that another entity's row concerns; empty otherwise, as is {@code rule} if
+ *     no rule decided
  */
 record Entry(
     String tenant,
@@ -26,17 +26,17 @@ record Entry(
     String rule) {
   private static final String RUN = "run|";
 
-  /** Sorts as the journal does. */
+  /** Returns an id that sorts in journal order. */
   String id() {
     return "%s#%010d#%04d".formatted(source, seq, place);
   }
 
-  /** The run that it belongs to; empty text where it is about none. */
+  /** Returns the related run, or an empty string if there is none. */
   String run() {
     return source.startsWith(RUN) ? source.substring(source.indexOf('|', RUN.length()) + 1) : about;
   }
 
-  /** As it is answered, without its detail. */
+  /** Returns the entry in the API's format, without its details. */
   ObjectNode json() {
     ObjectNode json =
         Json.object()

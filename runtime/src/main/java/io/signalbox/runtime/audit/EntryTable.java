@@ -10,40 +10,46 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The table that is searched, filled with what a batch of the journal's rows says. It holds what
- * can be asked for; the details stay in the rows themselves.
+ * Writes the audit entries of one batch of journal rows to the search table. The table holds only
+ * the searchable fields, and the details stay in the journal.
  */
 public final class EntryTable {
-  /** The two numbers of an advisory lock. */
+  /** The two keys of an advisory lock. */
   private static final String FORGETTING = "7421, 0";
 
   private final List<Entry> entries = new ArrayList<>();
   private final Columns gone = new Columns(2);
   private boolean forgets;
 
-  /** A run's row. */
+  /** Adds the entries of a run's row. */
   public void run(String id, long seq, Turn turn, String startedBy) {
     entries.addAll(Entries.ofRun(id, seq, turn, startedBy));
   }
 
-  /** A row of any other kind. */
+  /** Adds the entries of any other row. */
   public void other(String id, long seq, JsonNode turn) {
     entries.addAll(Entries.ofOther(id, seq, turn));
   }
 
-  /** What a run did before the row that deletes it is no longer in the journal, nor here. */
+  /**
+   * Marks a deleted run. Its entries before the deleting row are removed, as they are from the
+   * journal.
+   */
   public void forget(String id, long seq) {
     gone.add(id, Long.toString(seq));
     forgets = true;
     entries.removeIf(entry -> entry.source().equals(id));
   }
 
-  /** Until this transaction ends, no other one begins to drop entries, and none is at it. */
+  /** Ensures that no other transaction deletes entries until this one ends. */
   public static void holdOffForgetting(Connection connection) throws SQLException {
     Sql.all(connection, "select pg_advisory_xact_lock_shared(" + FORGETTING + ")", _ -> true);
   }
 
-  /** Drops what was stored of the deleted runs, once all who hold that off have ended. */
+  /**
+   * Deletes the stored entries of deleted runs, after all transactions that block deletions have
+   * ended.
+   */
   public void dropForgotten(Connection connection) throws SQLException {
     if (forgets) {
       Sql.all(connection, "select pg_advisory_xact_lock(" + FORGETTING + ")", _ -> true);
@@ -54,7 +60,7 @@ public final class EntryTable {
     }
   }
 
-  /** Writes the entries, in the caller's transaction; those that are there stay as they are. */
+  /** Writes the entries in the caller's transaction. Existing entries are left unchanged. */
   public void store(Connection connection) throws SQLException {
     Columns rows = new Columns(11);
     for (Entry it : entries) {

@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An exported checkpoint: JSON Lines, first the signed statement, then the heads it stands for,
- * then the rows where they are wanted, then a line that says that this is all.
+ * Writes and reads an exported checkpoint in JSON Lines. It consists of the signed statement, the
+ * heads that it covers, optionally the rows, and an end marker.
  */
 final class Evidence {
   private Evidence() {}
 
-  /** Writes the newest checkpoint; all of it is of one moment. */
+  /** Writes the latest checkpoint from one consistent database snapshot. */
   static void write(Connection connection, boolean withRows, OutputStream out)
       throws SQLException, IOException {
     JournalRows journal = new JournalRows(connection);
     journal.atOneMoment();
     Optional<Checkpoint.Signed> newest = journal.newest();
     if (newest.isEmpty()) {
-      throw new IOException("no checkpoint has been made yet");
+      throw new IOException("No checkpoint has been made yet.");
     }
     line(out, newest.get().json());
     long[] count = {0, 0};
@@ -76,13 +76,13 @@ final class Evidence {
   }
 
   /**
-   * What an exported file says before its rows.
+   * The contents of an export before its rows.
    *
-   * @param heads absent where only the signed statement was exported
+   * @param heads absent if only the signed statement was exported
    */
   record Claimed(Checkpoint.Signed signed, Optional<Map<String, Head>> heads, String root) {}
 
-  /** Takes each line of an exported file apart. */
+  /** Parses an export and passes each row to the consumer. */
   static Claimed read(BufferedReader in, JournalRows.Take<Row, IOException> rows)
       throws IOException {
     Optional<Checkpoint.Signed> signed = Optional.empty();
@@ -122,10 +122,10 @@ final class Evidence {
       }
     }
     if (signed.isEmpty()) {
-      throw new IOException("the file holds no checkpoint");
+      throw new IOException("The file holds no checkpoint.");
     }
     if (any && !complete) {
-      throw new IOException("the file ends before its end: export it again");
+      throw new IOException("The file is truncated. Export it again.");
     }
     return new Claimed(
         signed.get(),

@@ -35,8 +35,8 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * Writes down what happens outside of runs, chained like a run's rows. What arrives while a row is
- * being written makes up the next one.
+ * Records actions outside runs in a hash chain like that of a run. Entries that arrive while a row
+ * is being written form the next row.
  */
 public final class GateEntity
     extends EventSourcedBehaviorWithEnforcedReplies<GateCommand, JournalRow<GateTurn>, GateState> {
@@ -49,7 +49,7 @@ public final class GateEntity
   private final AuditSettings.Gates settings;
   private final GateId id;
   private final Repeats repeats;
-  // both outlive a restart after a failed write
+  // Both collections survive a restart after a failed write.
   private final Map<String, Arrived> writing = new HashMap<>();
   private List<Arrived> arrived = new ArrayList<>();
   private boolean stopping;
@@ -57,14 +57,14 @@ public final class GateEntity
   private record Arrived(GateFact.Noted fact, Optional<ActorRef<GateReply>> replyTo) {}
 
   private enum Own implements GateCommand {
-    /** Comes after all that was waiting when it was sent, which is how a row is gathered. */
+    /** Arrives after all messages that were already in the mailbox, so that they form one row. */
     WRITE,
     COUNT,
     IDLE,
     STOP
   }
 
-  /** The behaviour of the gate with this id. */
+  /** Creates the behavior of the audit log entity with this id. */
   public static Behavior<GateCommand> create(
       GateId id, InstantSource clock, AuditSettings.Gates settings, ActorRef<ShardCommand> shard) {
     return Behaviors.setup(
@@ -92,7 +92,7 @@ public final class GateEntity
     this.repeats = new Repeats(settings.repeats(), settings.refusalsPerMinute());
   }
 
-  /** Tells a gate to leave memory once everything is written. */
+  /** Returns the message that stops the entity once everything is written. */
   public static GateCommand stop() {
     return Own.STOP;
   }
@@ -123,7 +123,12 @@ public final class GateEntity
     Instant now = clock.instant();
     if (arrived.size() >= settings.held() || !repeats.isNew(it.note(), now)) {
       if (arrived.size() >= settings.held()) {
-        context.getLog().error("gate {} holds too many notes; not written: {}", id, it.note());
+        context
+            .getLog()
+            .error(
+                "Audit log {} has too many pending entries. This entry was not written: {}",
+                id,
+                it.note());
       }
       it.replyTo().ifPresent(to -> to.tell(new GateReply.Counted()));
       if (!timers.isTimerActive(Own.COUNT)) {
@@ -189,7 +194,7 @@ public final class GateEntity
     return Effect().noReply();
   }
 
-  /** What is counted is written first, whatever its time. */
+  /** Writes all repetition counts, whether or not they are due, and then stops. */
   private ReplyEffect<JournalRow<GateTurn>, GateState> leave() {
     stopping = true;
     count(true);
@@ -209,7 +214,7 @@ public final class GateEntity
         .build();
   }
 
-  /** After a failed write: what is not in the last row after all is written again. */
+  /** After a failed write, queues again the entries that are not in the last stored row. */
   private void recovered(GateState state) {
     context.setReceiveTimeout(settings.idle(), Own.IDLE);
     arrived =

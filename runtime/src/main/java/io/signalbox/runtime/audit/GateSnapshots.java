@@ -3,7 +3,7 @@ package io.signalbox.runtime.audit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.journal.JsonSnapshots;
 
-/** Stores a gate's snapshot as JSON under a logical name. */
+/** Stores the snapshot of an audit log entity as JSON under a logical name. */
 public final class GateSnapshots extends JsonSnapshots {
 
   public GateSnapshots() {

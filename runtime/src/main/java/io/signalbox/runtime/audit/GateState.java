@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All that a gate remembers of its journal.
+ * The state of an audit log entity.
  *
- * @param digest of the last row; empty text before the first
- * @param last ids of the notes in the last row, so that a write whose outcome was not learnt is not
- *     made twice
+ * @param digest the digest of the last row; empty before the first
+ * @param last the ids of the entries in the last row, so that a write with an unknown outcome is
+ *     not repeated
  */
 public record GateState(String digest, Set<String> last) {
   static final GateState EMPTY = new GateState("", Set.of());

@@ -1,9 +1,10 @@
 package io.signalbox.runtime.audit;
 
 /**
- * The last row of an entity that a checkpoint knows.
+ * The last row of an entity that a checkpoint covers.
  *
- * @param ordinal its place in the tree: entities are numbered from 0 as they appear
+ * @param ordinal its position in the Merkle tree; entities are numbered from 0 in order of
+ *     appearance
  * @param id the persistence id
  * @param digest see {@link Link}
  */

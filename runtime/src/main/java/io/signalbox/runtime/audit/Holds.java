@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.Optional;
 
-/** Legal holds: what must not be deleted, whatever its retention. */
+/** Stores legal holds, which prevent deletion regardless of retention settings. */
 public final class Holds {
   private Holds() {}
 
@@ -80,7 +80,7 @@ public final class Holds {
     }
   }
 
-  /** The name of a hold that keeps this run. */
+  /** Returns the name of a hold that covers the run. */
   public static Optional<String> on(Connection connection, String tenant, String run)
       throws SQLException {
     try (PreparedStatement statement =

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the journal and the ledger's tables as they lie there, a few rows in memory at a time. */
+/**
+ * Streams the stored rows of the journal and the checkpoint tables, holding few rows in memory at a
+ * time.
+ */
 final class JournalRows {
-  /** Few, since each may be some MiB large. */
+  /** The fetch size is small because a row can be several MiB. */
   private static final int FETCH = 20;
 
   private static final String ROWS =
@@ -31,13 +34,13 @@ final class JournalRows {
     this.connection = connection;
   }
 
-  /** Does something with a row, and may fail. */
+  /** A consumer that may throw a checked exception. */
   @FunctionalInterface
   interface Take<T, E extends Exception> {
     void one(T value) throws E;
   }
 
-  /** All that is read from here on is of one moment. */
+  /** Makes all further reads in this transaction see one consistent snapshot. */
   void atOneMoment() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("set transaction isolation level repeatable read, read only");
@@ -68,7 +71,7 @@ final class JournalRows {
     }
   }
 
-  /** In their order in the tree. */
+  /** Passes all chain heads to the consumer in tree order. */
   <E extends Exception> void heads(Take<Head, E> take) throws SQLException, E {
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -82,7 +85,7 @@ final class JournalRows {
     }
   }
 
-  /** The first row in the search view, of those entities that are older than the view. */
+  /** Returns the first row in the search view for each entity that is older than the view. */
   Map<String, Long> searchedFrom() throws SQLException {
     Map<String, Long> from = new HashMap<>();
     try (Statement statement = connection.createStatement();
@@ -113,7 +116,7 @@ final class JournalRows {
     }
   }
 
-  /** All heads with their root; those of one tenant by id. */
+  /** The root over all heads, and the heads of one tenant by id. */
   record Heads(String root, Map<String, Head> ofTenant) {}
 
   Heads heads(Optional<String> tenant) throws SQLException {

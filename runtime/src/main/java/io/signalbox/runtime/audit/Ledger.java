@@ -15,9 +15,9 @@ import java.time.ZoneOffset;
 import java.util.Collection;
 
 /**
- * Signs what the journal holds: a checkpoint stands for the heads of all entities at one place of
- * the journal. The journal's reader makes one in the transaction in which it moves the heads on, so
- * the heads in the database are always those of the newest checkpoint.
+ * Creates signed checkpoints, each of which covers the heads of all entities at one journal
+ * position. The journal reader creates one in the same transaction that advances the heads, so the
+ * stored heads always match the latest checkpoint.
  */
 public final class Ledger {
   private static final String THIN =
@@ -37,25 +37,25 @@ public final class Ledger {
     this.clock = clock;
   }
 
-  /** Says what is wrong with the file of the signing key, which is made where there is none. */
+  /** Validates the signing key file, and creates it if it does not exist. */
   public static void check(Path keyFile) throws IOException {
     try {
       SigningKey key = SigningKey.of(keyFile);
       if (!Signatures.verify(key.publicKey(), "a text", key.sign("a text"))) {
-        throw new IOException("the two keys in " + keyFile + " do not belong together");
+        throw new IOException("The two keys in " + keyFile + " do not belong together.");
       }
     } catch (FileSystemException e) {
       throw new IOException(
-          "the audit key " + keyFile + " can be neither read nor made: " + e.getMessage(), e);
+          "The audit key " + keyFile + " can be neither read nor created: " + e.getMessage(), e);
     }
   }
 
   /**
-   * A new checkpoint, in the caller's transaction.
+   * Creates a checkpoint in the caller's transaction.
    *
-   * @param changed the places in the tree of the heads that were moved
-   * @param entities how many there are in all
-   * @param xid with {@code ordering}: the last row that was read
+   * @param changed the tree positions of the heads that changed
+   * @param entities the total number of entities
+   * @param xid together with {@code ordering}, the last row that was read
    */
   public void seal(
       Connection connection, Collection<Long> changed, long entities, String xid, long ordering)
@@ -69,7 +69,9 @@ public final class Ledger {
         key());
   }
 
-  /** Read each time, which is how a rotation on one node reaches those that share the file. */
+  /**
+   * Reads the key every time, so that a rotation on one node reaches the nodes that share the file.
+   */
   private SigningKey key() {
     try {
       return SigningKey.of(settings.keyFile());
@@ -78,7 +80,7 @@ public final class Ledger {
     }
   }
 
-  /** The newest statement's number and hash; number 0 before the first. */
+  /** The number and hash of the latest statement. The number is 0 before the first. */
   private record Newest(long number, String hash) {}
 
   private static Newest newest(Connection connection) throws SQLException {
@@ -113,7 +115,10 @@ public final class Ledger {
     }
   }
 
-  /** Thins out what is over an hour old to the last of each minute, later of each hour. */
+  /**
+   * Prunes checkpoints older than an hour to the last of each minute, and later to the last of each
+   * hour.
+   */
   public int thin(Connection connection) throws SQLException {
     return thin(connection, "minute", HOUR)
         + thin(connection, "hour", settings.ledger().keepCheckpoints().toMillis());

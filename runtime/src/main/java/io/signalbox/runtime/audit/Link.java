@@ -9,14 +9,14 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * One row as a link of its entity's chain.
+ * One row as a link in its entity's hash chain.
  *
- * @param digest hash of the stored bytes, which the next row must carry
- * @param previous what the row claims that the digest before it is; absent where it is no turn
- * @param turn the row as JSON; missing where it is none
+ * @param digest the hash of the stored bytes, which the next row must carry
+ * @param previous the previous digest that the row records; absent if the row is not an event batch
+ * @param turn the row as JSON; a missing node if it is not JSON
  */
 public record Link(String digest, Optional<String> previous, JsonNode turn) {
-  /** Reads the stored bytes. */
+  /** Parses the stored bytes. */
   public static Link of(byte[] payload) {
     JsonNode turn = tree(payload);
     JsonNode claimed = turn.path("previous");
@@ -30,12 +30,12 @@ public record Link(String digest, Optional<String> previous, JsonNode turn) {
     return previous.filter(before::equals).isPresent();
   }
 
-  /** Whether the row says that its run was deleted, and the rows before it with it. */
+  /** Returns whether the row records that its run and all earlier rows were deleted. */
   boolean deletes() {
     return turn.at("/facts/0/fact").asText().equals("runDeleted");
   }
 
-  /** Whether the row says that the content of its run or session was erased. */
+  /** Returns whether the row records that the content of its run or session was erased. */
   boolean erases() {
     String fact = turn.at("/facts/0/fact").asText();
     return fact.equals("runErased")

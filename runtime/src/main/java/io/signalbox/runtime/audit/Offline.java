@@ -14,16 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Holds a journal against an exported checkpoint, with no gateway and nobody's word for anything.
- */
+/** Verifies a journal against an exported checkpoint, without running or trusting a gateway. */
 public final class Offline {
   private Offline() {}
 
   /**
-   * Checks the rows in a database.
+   * Verifies the rows in a database.
    *
-   * @param key the public key that must have signed; absent: whatever key the export names
+   * @param key the public key that must have signed; if absent, the key in the export is accepted
    */
   public static ObjectNode database(Path export, Optional<String> key, Connection connection)
       throws IOException, SQLException {
@@ -32,7 +30,7 @@ public final class Offline {
     return seen(export, key, connection);
   }
 
-  /** Checks the rows as the connection's open transaction sees them. */
+  /** Verifies the rows that the connection's open transaction sees. */
   public static ObjectNode seen(Path export, Optional<String> key, Connection connection)
       throws IOException, SQLException {
     Evidence.Claimed claimed = claimed(export, _ -> {});
@@ -47,7 +45,7 @@ public final class Offline {
     return told(check, claimed);
   }
 
-  /** Checks the rows in the exported file itself. */
+  /** Verifies the rows in the export itself. */
   public static ObjectNode file(Path export, Optional<String> key) throws IOException {
     Evidence.Claimed claimed = claimed(export, _ -> {});
     Verification check = new Verification(claimed.heads().orElse(Map.of()), (_, _) -> {});
@@ -57,7 +55,7 @@ public final class Offline {
     return told(check, claimed);
   }
 
-  /** Whether the file brings the rows along. */
+  /** Returns whether the export includes the rows. */
   public static boolean holdsRows(Path export) throws IOException {
     try (var lines = Files.lines(export)) {
       return lines.anyMatch(line -> line.startsWith("{\"row\""));
@@ -75,18 +73,21 @@ public final class Offline {
     List<Fault> faults = new ArrayList<>();
     Checkpoint.Signed signed = claimed.signed();
     if (!signed.isGenuine()) {
-      faults.add(new Fault("checkpoint", 0, "the signature does not fit the statement"));
+      faults.add(new Fault("checkpoint", 0, "the signature does not match the statement"));
     }
     if (key.filter(it -> !it.equals(signed.publicKey())).isPresent()) {
       faults.add(new Fault("checkpoint", 0, "it was signed with another key: " + signed.keyId()));
     }
     if (claimed.heads().isPresent() && !claimed.root().equals(signed.checkpoint().root())) {
-      faults.add(new Fault("checkpoint", 0, "the exported heads do not make up the signed root"));
+      faults.add(new Fault("checkpoint", 0, "the exported heads do not produce the signed root"));
     }
     return faults;
   }
 
-  /** Without exported heads: those that the rows make up must have the signed root. */
+  /**
+   * Checks that the heads derived from the rows produce the signed root. This applies if no heads
+   * were exported.
+   */
   private static void derived(JournalRows journal, Checkpoint checkpoint, Verification check)
       throws SQLException {
     Map<Long, String> leaves = new HashMap<>();
@@ -111,8 +112,8 @@ public final class Offline {
           new Fault(
               "checkpoint",
               0,
-              "the rows up to the checkpoint do not make up its root; where runs were deleted"
-                  + " since, export the checkpoint with its heads"));
+              "the rows up to the checkpoint do not produce its root; if runs were deleted"
+                  + " since then, export the checkpoint with its heads"));
     }
   }
 

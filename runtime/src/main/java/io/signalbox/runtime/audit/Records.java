@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The audit trail as it lies in the database. */
+/** The audit archive, implemented on the gateway's database. */
 public record Records(
     Database database,
     AuditSettings settings,
@@ -67,7 +67,7 @@ public record Records(
     writing(connection -> Evidence.write(connection, rows, out));
   }
 
-  /** Writes somewhere while reading from the database. */
+  /** Writes output while it reads from the database. */
   @FunctionalInterface
   private interface Writing {
     void with(Connection connection) throws SQLException, IOException;
@@ -77,14 +77,14 @@ public record Records(
     try (Connection connection = database.pool().getConnection()) {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
-        // whoever reads what is written may pause for longer than a transaction usually may
+        // The reader of the output may pause for longer than a transaction may normally be idle.
         statement.execute("set local idle_in_transaction_session_timeout = '60s'");
         work.with(connection);
       } finally {
         connection.rollback();
       }
     } catch (SQLException e) {
-      throw new IOException("the audit trail cannot be read", e);
+      throw new IOException("The audit trail cannot be read.", e);
     }
   }
 
@@ -103,10 +103,10 @@ public record Records(
     newest.ifPresent(
         signed -> {
           if (!signed.isGenuine()) {
-            check.fault(new Fault("checkpoint", 0, "the signature does not fit the statement"));
+            check.fault(new Fault("checkpoint", 0, "the signature does not match the statement"));
           }
           if (!signed.checkpoint().root().equals(heads.root())) {
-            check.fault(new Fault("checkpoint", 0, "the heads do not make up the signed root"));
+            check.fault(new Fault("checkpoint", 0, "the heads do not produce the signed root"));
           }
         });
     Checkpoint upTo =
@@ -181,7 +181,9 @@ public record Records(
 
   private JsonNode rotated(Connection connection) throws SQLException {
     try (Statement lock = connection.createStatement()) {
-      lock.execute("select 1 from view_offset for update"); // no checkpoint in between
+      lock.execute(
+          "select 1 from view_offset for update"); // The lock prevents a checkpoint during the
+                                                   // rotation.
     }
     try {
       SigningKey old = SigningKey.of(settings.keyFile());

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps refusals and failures from filling the disk: the first of a kind is written, those like it
- * are counted and written as one when the time is up. Where too many kinds come, they are counted
- * together by action. Lives in memory: a crash may lose counts, never a first refusal.
+ * Prevents refusals and failures from filling the disk. The first entry of a kind is written, and
+ * similar ones are counted and written as one entry when the window ends. If there are too many
+ * kinds, they are counted together per action. Counts are held in memory, so a crash can lose
+ * counts but never a first refusal.
  */
 final class Repeats {
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -24,7 +25,10 @@ final class Repeats {
   private Instant minute = Instant.EPOCH;
   private int written;
 
-  /** What makes notes alike; the same try by another way is another try. */
+  /**
+   * The fields that make entries similar. The same attempt through another channel is a different
+   * kind.
+   */
   private record Kind(
       String actor,
       String action,
@@ -45,7 +49,7 @@ final class Repeats {
     }
   }
 
-  /** So many notes like this one since then. */
+  /** The number of entries similar to this one since the given time. */
   record Counted(AuditNote note, long count, Instant since) {}
 
   Repeats(Duration window, int perMinute) {
@@ -53,7 +57,7 @@ final class Repeats {
     this.perMinute = perMinute;
   }
 
-  /** Whether the note is to be written by itself; else it has been counted. */
+  /** Returns whether the entry must be written by itself. Otherwise it has been counted. */
   boolean isNew(AuditNote note, Instant now) {
     if (note.result() == Result.DONE) {
       return true;
@@ -73,7 +77,9 @@ final class Repeats {
     return false;
   }
 
-  /** What has been counted for long enough; all of it when {@code all}. */
+  /**
+   * Removes and returns the counts whose window has ended, or all counts if {@code all} is true.
+   */
   List<Counted> due(Instant now, boolean all) {
     List<Counted> due = new ArrayList<>();
     counts
@@ -111,7 +117,9 @@ final class Repeats {
         Optional.ofNullable(note.detail().get("via")));
   }
 
-  /** Of too many kinds only the action is told: there are few of these. */
+  /**
+   * Reduces an entry to its action, of which there are few, for use when there are too many kinds.
+   */
   private static AuditNote together(AuditNote note) {
     return new AuditNote(
         note.tenant(),

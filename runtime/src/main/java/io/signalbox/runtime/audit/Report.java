@@ -13,7 +13,7 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What happened in a period, in numbers, as somebody reports it to an auditor. */
+/** Computes the statistics of a period for an auditor. */
 final class Report {
   private static final String OF_PERIOD =
       " from audit_entry where tenant = ? and at >= ? and at < ? ";
@@ -37,12 +37,14 @@ final class Report {
         "refusals",
         "select rule, action, count(*) as count"
             + OF_PERIOD
-            + "and result = 'refused' group by rule, action order by count(*) desc, rule limit 500");
+            + "and result = 'refused' group by rule, action order by count(*) desc, rule limit"
+            + " 500");
     parts.put(
         "approvals",
         "select actor, action, count(*) as count"
             + OF_PERIOD
-            + "and action like 'approval.%' group by actor, action order by actor, action limit 500");
+            + "and action like 'approval.%' group by actor, action order by actor, action limit"
+            + " 500");
     parts.put(
         "administration",
         "select at, actor, action, target"

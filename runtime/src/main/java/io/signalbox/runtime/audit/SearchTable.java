@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds entries. */
+/** Searches the audit entries. */
 final class SearchTable {
   static final String COLUMNS =
       "e.at, e.persistence_id, e.seq_nr, e.place, e.tenant, e.about, e.actor, e.action, e.target,"
           + " e.result, e.rule";
 
-  /** Few, since each may be some MiB large. */
+  /** The fetch size is small because a row can be several MiB. */
   private static final int FETCH = 20;
 
   private final Connection connection;
@@ -42,7 +42,7 @@ final class SearchTable {
     this.open = open;
   }
 
-  /** What one of these tenants has that fits a condition with its values. */
+  /** The tenants to search and an SQL condition with its parameters. */
   private record Condition(List<String> tenants, String text, List<Object> values) {}
 
   ObjectNode page(Search search) throws SQLException {
@@ -65,7 +65,7 @@ final class SearchTable {
     return page;
   }
 
-  /** All found, oldest first. */
+  /** Passes all matches to the consumer, oldest first. */
   <E extends Exception> void all(Search search, JournalRows.Take<ObjectNode, E> take)
       throws SQLException, E {
     each(where(search), "asc", Integer.MAX_VALUE, take);
@@ -77,7 +77,7 @@ final class SearchTable {
     String ordered =
         " order by e.at %1$s, e.persistence_id %1$s, e.seq_nr %1$s, e.place %1$s limit ?"
             .formatted(order);
-    // the index has each tenant's in order, not those of two
+    // The index is ordered within one tenant, so each tenant is queried separately.
     String one =
         "(select * from audit_entry e where e.tenant = ?%s%s)".formatted(where.text(), ordered);
     try (PreparedStatement statement =
@@ -123,7 +123,7 @@ final class SearchTable {
         row.getString(11));
   }
 
-  /** With what its fact says besides, as it lies in the journal. */
+  /** Returns the entry with the details of its event from the journal. */
   private ObjectNode shown(ResultSet row) throws SQLException {
     Entry entry = entry(row);
     byte[] payload = row.getBytes(12);
@@ -190,7 +190,10 @@ final class SearchTable {
         });
   }
 
-  /** Throws {@link IllegalArgumentException} where the cursor is none of ours. */
+  /**
+   * Adds the cursor's condition. Throws {@link IllegalArgumentException} if the cursor is
+   * malformed.
+   */
   private static void behind(String cursor, List<String> texts, List<Object> values) {
     String plain = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
     int space = plain.indexOf(' ');

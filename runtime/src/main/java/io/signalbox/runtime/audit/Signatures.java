@@ -10,7 +10,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 
-/** Ed25519 over texts; keys and signatures as base64. */
+/** Signs and verifies text with Ed25519. Keys and signatures are encoded in base64. */
 final class Signatures {
   static final String ALGORITHM = "Ed25519";
 
@@ -23,11 +23,13 @@ final class Signatures {
       signature.update(text.getBytes(StandardCharsets.UTF_8));
       return Base64.getEncoder().encodeToString(signature.sign());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a checkpoint cannot be signed", e);
+      throw new IllegalStateException("Could not sign a checkpoint.", e);
     }
   }
 
-  /** Whether this key signed this text; not where any of them cannot be read. */
+  /**
+   * Returns whether the key signed the text. Returns false if the key or signature is malformed.
+   */
   static boolean verify(String publicKey, String text, String signed) {
     try {
       Signature signature = Signature.getInstance(ALGORITHM);
@@ -53,7 +55,7 @@ final class Signatures {
     return Base64.getEncoder().encodeToString(encoded);
   }
 
-  /** A key's name: the beginning of its hash. */
+  /** Returns a key's id, which is a prefix of its hash. */
   static String id(String publicKey) {
     return Tree.hash(publicKey).substring(0, 16);
   }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The key that checkpoints are signed with: the private key (PKCS #8) and the public one (X.509) in
- * a file of mode 0600, each a line of base64, with or without the frame of PEM. It is made where
- * there is none.
+ * The key that signs checkpoints. Its file has mode 0600 and holds the private key (PKCS #8) and
+ * the public key (X.509), each as one line of base64 with optional PEM markers. The file is created
+ * if it does not exist.
  */
 record SigningKey(PrivateKey key, String publicKey) {
   String id() {
@@ -27,12 +27,12 @@ record SigningKey(PrivateKey key, String publicKey) {
     return Signatures.sign(key, text);
   }
 
-  /** The key in this file; nodes that share the file share the key. */
+  /** Returns the key in the file. Nodes that share the file share the key. */
   static SigningKey of(Path file) throws IOException {
     if (!Files.exists(file)) {
       Path draft = draft(file, fresh());
       try {
-        Files.createLink(file, draft); // whole or not at all, and never over another's
+        Files.createLink(file, draft); // Linking is atomic and never overwrites another node's key.
       } catch (FileAlreadyExistsException another) {
         return read(file);
       } finally {
@@ -42,7 +42,7 @@ record SigningKey(PrivateKey key, String publicKey) {
     return read(file);
   }
 
-  /** A new key takes the file's place; the old one is kept beside it under its name. */
+  /** Replaces the file with a new key, and keeps the old key in a file named after its id. */
   static SigningKey rotate(Path file) throws IOException {
     SigningKey old = of(file);
     Path draft = draft(file, fresh());
@@ -65,7 +65,8 @@ record SigningKey(PrivateKey key, String publicKey) {
       return new SigningKey(Signatures.privateKey(keys.getFirst()), keys.get(1));
     } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
-          "%1$s does not hold an Ed25519 key and its public key; `openssl genpkey -algorithm ed25519 -out %1$s` makes one, and `openssl pkey -in %1$s -pubout >> %1$s` adds the other"
+          "%1$s does not hold an Ed25519 key and its public key. Create the key with `openssl genpkey -algorithm ed25519 -out %1$s`, and append the public key with `openssl pkey -in %1$s -pubout >> %1$s`."
+              .formatted(file)
               .formatted(file),
           e);
     }
@@ -78,7 +79,7 @@ record SigningKey(PrivateKey key, String publicKey) {
           Signatures.text(pair.getPrivate().getEncoded()),
           Signatures.text(pair.getPublic().getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has Ed25519", e);
+      throw new IllegalStateException("Ed25519 is not available in this Java runtime.", e);
     }
   }
 

@@ -8,17 +8,17 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The Merkle tree over all heads: leaves in order of appearance, {@link #WIDTH} of them under a
- * node, and so on up to one node. Leaves, nodes and the root are hashed with different beginnings,
- * so that none passes for another. Entities that change together mostly appeared together, so a
- * change touches few nodes.
+ * The Merkle tree over all chain heads. Leaves are in order of appearance, and each node has up to
+ * {@link #WIDTH} children. Leaves, nodes and the root are hashed with different prefixes, so that
+ * one cannot be passed off as another. Entities that change together usually appeared together, so
+ * a change affects few nodes.
  */
 final class Tree {
   static final int WIDTH = 64;
 
   private Tree() {}
 
-  /** One entity's last row, as a leaf. */
+  /** Returns the leaf hash of an entity's last row. */
   static String leaf(Head head) {
     return hash(
         "leaf\n"
@@ -32,7 +32,7 @@ final class Tree {
             + "\n");
   }
 
-  /** What stands over these, in their order. */
+  /** Returns the hash of the node with these children, in order. */
   static String node(List<String> below) {
     return hash("node\n" + String.join("\n", below) + "\n");
   }
@@ -41,7 +41,7 @@ final class Tree {
     return hash("root\n" + leaves + "\n" + top + "\n");
   }
 
-  /** The root over all leaves at once, as a verifier computes it. */
+  /** Computes the root from all leaves, as a verifier does. */
   static String root(List<String> leaves) {
     List<String> level = leaves;
     while (level.size() > 1) {
@@ -54,7 +54,7 @@ final class Tree {
     return root(leaves.size(), level.isEmpty() ? "" : level.getFirst());
   }
 
-  /** Hex SHA-256. */
+  /** Returns the hexadecimal SHA-256 of the text. */
   static String hash(String text) {
     return digest(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -63,7 +63,7 @@ final class Tree {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 }

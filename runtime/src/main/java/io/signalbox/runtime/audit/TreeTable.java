@@ -13,10 +13,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Keeps the tree's nodes up with changed leaves: only what stands over these is hashed again. */
+/**
+ * Updates the stored nodes of the Merkle tree. Only the ancestors of changed leaves are hashed
+ * again.
+ */
 final class TreeTable {
-  // by the limits the planner sees that few rows are wanted; without them it may read the whole
-  // table for each look
+  // The limits tell the planner that few rows are needed. Without them it may scan the whole table
+  // for each lookup.
   private static final String LEAVES =
       """
       select h.ordinal, h.persistence_id, h.seq_nr, h.digest
@@ -43,19 +46,20 @@ final class TreeTable {
     this.connection = connection;
   }
 
-  /** The root once these leaves have changed. */
+  /** Updates the ancestors of the changed leaves and returns the new root. */
   String update(Collection<Long> changed, long leaves) throws SQLException {
     if (leaves == 0) {
       return Tree.root(List.of());
     }
-    Set<Long> places = above(changed.isEmpty() ? List.of(0L) : changed); // any leads to the root
+    Set<Long> places =
+        above(changed.isEmpty() ? List.of(0L) : changed); // Any leaf leads to the root.
     Map<Long, List<String>> below = leaves(places);
     long width = leaves;
     for (int level = 1; ; level++) {
       Map<Long, String> nodes = new TreeMap<>();
       below.forEach((place, hashes) -> nodes.put(place, Tree.node(hashes)));
       width = (width + Tree.WIDTH - 1) / Tree.WIDTH;
-      if (leaves == 1) { // the one leaf is the top itself
+      if (leaves == 1) { // A single leaf is itself the top node.
         return Tree.root(1, below.values().iterator().next().getFirst());
       }
       store(level, nodes);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Holds stored rows against the heads of a checkpoint: any row up to these that was changed, taken
- * out, put elsewhere or cut off is found, and told with its place. Rows come entity by entity, each
- * in order; needs nothing but the stored bytes.
+ * Verifies stored rows against the heads of a checkpoint. It detects and locates any covered row
+ * that was changed, removed, moved or truncated. Rows must arrive in order, one entity after
+ * another. Only the stored bytes are needed.
  */
 public final class Verification {
   private static final int MOST_FAULTS = 100;
@@ -40,7 +40,10 @@ public final class Verification {
   private long erased;
   private long more;
 
-  /** A row as stored; the array is not to be changed. {@code within}: up to the checkpoint. */
+  /**
+   * A stored row, whose array must not be modified. It is {@code within} if the checkpoint covers
+   * it.
+   */
   @SuppressWarnings("ArrayRecordComponent")
   public record Row(
       String id,
@@ -51,10 +54,10 @@ public final class Verification {
       boolean within,
       byte[] payload) {}
 
-  /** Something that is not as it was written. */
+  /** A deviation from what was originally written. */
   public record Fault(String id, long row, String why) {}
 
-  /** What is known of the entity whose rows come now. */
+  /** The verification state of the current entity. */
   private static final class Entity {
     private final String id;
     private final Optional<Head> head;
@@ -70,10 +73,10 @@ public final class Verification {
   }
 
   /**
-   * Against these heads.
+   * Creates a verifier.
    *
-   * @param heads by persistence id; empty to find out what the heads are
-   * @param reader is shown every row that follows the one before it
+   * @param heads the expected heads by persistence id; empty to derive the heads instead
+   * @param reader receives every row in order
    */
   Verification(Map<String, Head> heads, BiConsumer<Row, Link> reader) {
     this.heads = new HashMap<>(heads);
@@ -94,7 +97,8 @@ public final class Verification {
     Link link = Link.of(row.payload());
     boolean first = entity.last == 0;
     if (first && row.seq() > 1) {
-      entity.beginningIsGone = true; // rightly so where the last row says that the run was deleted
+      entity.beginningIsGone =
+          true; // This is legitimate if the last row records that the run was deleted.
       entity
           .head
           .filter(head -> head.seq() == row.seq() - 1 && !link.follows(head.digest()))
@@ -104,15 +108,17 @@ public final class Verification {
     } else if (!link.follows(entity.digest)) {
       fault(
           row,
-          first ? "it claims a row before it" : "it does not carry the hash of row " + entity.last);
+          first
+              ? "it is the first row but refers to a previous one"
+              : "it does not carry the hash of row " + entity.last);
     }
     if (row.deleted() || !isKind(row)) {
-      fault(row, "it is marked as something else than was written");
+      fault(row, "its manifest, serializer or deletion flag was changed");
     }
     entity
         .head
         .filter(head -> head.seq() == row.seq() && !head.digest().equals(link.digest()))
-        .ifPresent(_ -> fault(row, "it is not the row that the checkpoint knows"));
+        .ifPresent(_ -> fault(row, "it does not match the head in the checkpoint"));
     reader.accept(row, link);
     entity.last = row.seq();
     entity.digest = link.digest();
@@ -136,7 +142,7 @@ public final class Verification {
             deleted++;
           }
           if (entity.beginningIsGone && !entity.ends) {
-            fault(new Fault(entity.id, 1, "the rows from the first on are missing"));
+            fault(new Fault(entity.id, 1, "the first rows are missing"));
           }
           entity
               .head
@@ -164,7 +170,7 @@ public final class Verification {
     }
   }
 
-  /** After the last row: what the checkpoint knows and nothing is left of. */
+  /** Finishes the verification, and reports the checkpoint's entities that have no rows left. */
   void end() {
     finish();
     heads
@@ -175,7 +181,7 @@ public final class Verification {
     heads.clear();
   }
 
-  /** The last row of each entity up to the checkpoint, without its place in the tree. */
+  /** Returns each entity's last row up to the checkpoint, without its tree position. */
   Map<String, Head> found() {
     return Map.copyOf(found);
   }
@@ -184,7 +190,7 @@ public final class Verification {
     return faults.isEmpty();
   }
 
-  /** As it is answered. */
+  /** Returns the result in the API's format. */
   ObjectNode json() {
     ObjectNode json =
         Json.object()

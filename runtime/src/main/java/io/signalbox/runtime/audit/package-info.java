@@ -1,4 +1,7 @@
-/** The audit trail's keepers: gates, checkpoints, the search view and verification. */
+/**
+ * The implementation of the audit trail: audit log entities, checkpoints, the search view and
+ * verification.
+ */
 @NullMarked
 package io.signalbox.runtime.audit;
 

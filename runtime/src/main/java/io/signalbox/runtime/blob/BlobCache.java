@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The values a node used last, up to so many bytes of memory, each for some minutes, since it may
- * be erased meanwhile; safe for any thread.
+ * A thread-safe cache of recently used values, limited by memory size. Entries expire after a few
+ * minutes because a value may be erased in the meantime.
  */
 final class BlobCache {
   private static final Duration LONGEST = Duration.ofMinutes(5);
@@ -19,13 +19,17 @@ final class BlobCache {
 
   private record Key(String tenant, Claim claim) {}
 
-  /** Weighed beforehand: the cache asks while nobody else can write to it. */
+  /**
+   * The weight is computed in advance, because the cache calls its weigher while holding the write
+   * lock.
+   */
   private record Known(JsonNode value, int weight) {}
 
   BlobCache(long most) {
     this.values =
         CacheBuilder.newBuilder()
-            .concurrencyLevel(1) // or each of its parts would take only a part of the bytes
+            .concurrencyLevel(
+                1) // Otherwise each segment could use only a fraction of the capacity.
             .maximumWeight(most)
             .<Key, Known>weigher((_, known) -> known.weight())
             .expireAfterWrite(LONGEST)
@@ -37,7 +41,7 @@ final class BlobCache {
   }
 
   void put(String tenant, Claim claim, JsonNode value) {
-    if (claim.bytes() > 0) { // one without a size is of an old kind
+    if (claim.bytes() > 0) { // A reference without a size is in an old format.
       long weight = Math.max(claim.bytes(), Weight.of(value));
       values.put(
           new Key(tenant, claim), new Known(value, Math.clamp(weight, 0, Integer.MAX_VALUE)));

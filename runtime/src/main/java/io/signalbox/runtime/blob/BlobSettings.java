@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How large values are kept; reference.conf says what each key means.
+ * The settings for storing large values. Each key is described in reference.conf.
  *
- * @param limit bytes of JSON above which a value is kept apart
- * @param cacheBytes of values a node holds in memory
- * @param grace how long a value may lie about before anything refers to it
- * @param collectEvery and {@code batch}: how often the unreferenced are looked for, and how many
- *     are deleted in one transaction
+ * @param limit the size in bytes of JSON above which a value is stored separately
+ * @param cacheBytes the size of each node's cache
+ * @param grace how long a value may exist before anything refers to it
+ * @param collectEvery how often unreferenced values are collected; {@code batch} of them are
+ *     deleted per transaction
  */
 public record BlobSettings(
     int limit, long cacheBytes, Duration grace, Duration collectEvery, int batch) {
@@ -27,7 +27,7 @@ public record BlobSettings(
     }
   }
 
-  /** From {@code signalbox.runtime.blobs}. */
+  /** Reads {@code signalbox.runtime.blobs}. */
   public static BlobSettings from(Config blobs) {
     return new BlobSettings(
         Math.toIntExact(blobs.getBytes("limit")),

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** Large values in the database, those used last also in memory. */
+/** Stores large values in the database and caches recently used ones in memory. */
 public final class BlobStore implements Blobs {
   private final Database database;
   private final int limit;

@@ -25,7 +25,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The table of large values, by tenant and digest; each closed with a key of its own. */
+/**
+ * The table of large values, keyed by tenant and digest. Each value is encrypted with its own key.
+ */
 record BlobTable(ContentKeys keys) {
   private static final long WORTH_ASKING = 64 * 1024;
 
@@ -33,7 +35,8 @@ record BlobTable(ContentKeys keys) {
       "select digest from blob where tenant = ? and digest = any (?) and not erased"
           + " and stored_at >= now() - interval '1 minute'";
 
-  // what is there already gets young again, so that its collection waits for the reference to come
+  // An existing value gets a new timestamp, so that it is not collected before its reference is
+  // written.
   private static final String KEEP =
       """
       insert into blob (tenant, digest, bytes, content, closed) values (?, ?, ?, ?, ?)
@@ -49,7 +52,7 @@ record BlobTable(ContentKeys keys) {
   }
 
   void keep(Connection connection, String tenant, Collection<Blob> blobs) throws SQLException {
-    // always in the same order, or two writers of the same values could wait for each other
+    // Always insert in the same order, or two writers of the same values could deadlock.
     Set<String> there = there(connection, tenant, blobs);
     List<Blob> ordered =
         blobs.stream()
@@ -74,7 +77,10 @@ record BlobTable(ContentKeys keys) {
     }
   }
 
-  /** Which need not be sent, where asking is cheaper than sending. */
+  /**
+   * Returns the digests that need not be sent. It queries only if that is cheaper than sending the
+   * values.
+   */
   private static Set<String> there(Connection connection, String tenant, Collection<Blob> blobs)
       throws SQLException {
     Set<String> there = new HashSet<>();

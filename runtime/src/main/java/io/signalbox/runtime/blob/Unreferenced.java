@@ -5,10 +5,10 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
- * Deletes values that no journal refers to. A value just taken in has no reference yet: it is let
- * alone for the grace period, and nothing is deleted while the views' reader, who notes the
- * references, has not read everything written before that period or had to leave an entity out. A
- * value of content that was erased goes after two minutes, unless somebody took it in again.
+ * Deletes values that no journal refers to. A new value has no reference yet, so it is kept for the
+ * grace period. Nothing is deleted until the journal reader, which records the references, has
+ * processed everything written before that period without skipping an entity. A value of erased
+ * content is deleted after two minutes, unless it has been stored again.
  */
 public final class Unreferenced {
   private static final String COLLECT =
@@ -36,7 +36,7 @@ public final class Unreferenced {
 
   private Unreferenced() {}
 
-  /** Deletes one batch; answers how many there were. */
+  /** Deletes one batch and returns its size. */
   public static int collect(Connection connection, BlobSettings settings) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(COLLECT)) {
       statement.setLong(1, settings.grace().toMillis());

@@ -1,4 +1,4 @@
-/** The blob table: where large values are kept, and collected once nothing refers to them. */
+/** Stores large values and collects them once nothing refers to them. */
 @NullMarked
 package io.signalbox.runtime.blob;
 

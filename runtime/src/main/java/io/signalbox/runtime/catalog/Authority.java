@@ -3,8 +3,8 @@ package io.signalbox.runtime.catalog;
 import io.signalbox.protocol.access.RoleBook;
 import io.signalbox.runtime.policy.Policies;
 
-/** Who may do what in a tenant: its roles and its policies. */
+/** A tenant's access rules: its roles and policies. */
 public record Authority(RoleBook roles, Policies policies) {
-  /** Nothing but what is built in. */
+  /** Contains only the built-in roles and no policies. */
   public static final Authority BUILT_IN = new Authority(RoleBook.BUILT_IN, Policies.NONE);
 }

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Workflows that every tenant has without deploying them, in a namespace of their own. */
+/** The workflows that every tenant has without deploying them. They have their own namespace. */
 record BuiltIn(List<Entry> entries) {
   static final String NAMESPACE = Origin.DIRECT;
   private static final List<String> FILES =
@@ -44,7 +44,8 @@ record BuiltIn(List<Entry> entries) {
   private static Entry entry(DefinitionReader reader, String file) {
     try (InputStream in = BuiltIn.class.getResourceAsStream(file)) {
       if (in == null) {
-        throw new IllegalStateException("missing from the build: " + file);
+        throw new IllegalStateException(
+            "The built-in workflow " + file + " is missing from the build.");
       }
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       return switch (reader.readAgain(Json.MAPPER.readTree(text))) {

@@ -9,17 +9,18 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.Behavior;
 
 /**
- * A node's catalog; start {@code actor} once, it also keeps the other two up to date.
+ * A node's catalog. Start {@code actor} once, because it also keeps the other two components up to
+ * date.
  *
- * @param actor answers questions and takes changes
+ * @param actor handles queries and changes
  */
 public record Catalog(
     Behavior<CatalogCommand> actor, Definitions definitions, Rulebooks rulebooks) {
   /**
-   * The catalog in this database.
+   * Opens the catalog in the given database.
    *
-   * @param builtins tools that are there without being put
-   * @param reader knows what the operator allows
+   * @param builtins the tools that exist without being deployed
+   * @param reader validates definitions against the operator's restrictions
    */
   public static Catalog open(
       Database database, List<ToolDefinition> builtins, DefinitionReader reader, Stage stage) {

@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The node's catalog: takes questions and changes, bounded in number, and looks every second
- * whether another node changed something.
+ * The node's catalog actor. It handles a bounded number of queries and changes at once, and checks
+ * every second for changes made by other nodes.
  */
 final class CatalogActor {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
@@ -65,12 +65,12 @@ final class CatalogActor {
 
   private Behavior<Object> take(CatalogCommand command) {
     if (underWay >= MOST_AT_ONCE) {
-      command.replyTo().tell(busy("the catalog has too much to do"));
+      command.replyTo().tell(busy("The catalog has too many requests in progress. Retry later."));
       return Behaviors.same();
     }
     CompletableFuture<CatalogReply> answer = desk.answer(command).toCompletableFuture();
     if (answer.state() == Future.State.SUCCESS) {
-      command.replyTo().tell(answer.resultNow()); // known by heart
+      command.replyTo().tell(answer.resultNow()); // The reply came from memory.
       return Behaviors.same();
     }
     underWay++;
@@ -80,8 +80,9 @@ final class CatalogActor {
           if (failure == null) {
             return new Answered(command.replyTo(), reply);
           }
-          context.getLog().warn("the catalog cannot answer", failure);
-          return new Answered(command.replyTo(), busy("the database does not answer now"));
+          context.getLog().warn("The catalog could not answer a request.", failure);
+          return new Answered(
+              command.replyTo(), busy("The database does not answer. Retry later."));
         });
     return Behaviors.same();
   }
@@ -100,7 +101,7 @@ final class CatalogActor {
           desk.catalogs().look(),
           (_, failure) -> {
             if (failure != null) {
-              context.getLog().warn("the catalog may be out of date: {}", failure.toString());
+              context.getLog().warn("The catalog may be out of date: {}", failure.toString());
             }
             return Own.LOOKED;
           });
@@ -108,7 +109,7 @@ final class CatalogActor {
     return Behaviors.same();
   }
 
-  /** A moment after the start, so that the first deployment need not wait for the schema. */
+  /** Loads the schema shortly after startup, so that the first deployment does not wait for it. */
   private void warm() {
     if (!warmed) {
       warmed = true;

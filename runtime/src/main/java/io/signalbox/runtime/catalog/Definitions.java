@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Workflow definitions by their digest, compiled once and kept on this node. */
+/** Provides workflow definitions by digest. Each is compiled once and cached on this node. */
 public final class Definitions {
   private static final int KEPT = 1000;
 
@@ -35,8 +35,8 @@ public final class Definitions {
   }
 
   /**
-   * The definition a run is pinned to, also when it has been deleted since. Fails with {@link
-   * NoSuchElementException} when the tenant never had it.
+   * Returns the definition to which a run is pinned, even if it was deleted. Fails with {@link
+   * NoSuchElementException} if the tenant never had it.
    */
   public CompletionStage<Definition> byDigest(String tenant, String digest) {
     Optional<Definition> known =
@@ -54,9 +54,9 @@ public final class Definitions {
   public record Named(WorkflowRef ref, String digest) {}
 
   /**
-   * The version of a workflow that a name means now.
+   * Resolves a workflow name to a deployed version.
    *
-   * @param version {@code latest} for the newest that is deployed
+   * @param version {@code latest} for the newest version
    */
   public CompletionStage<Optional<Named>> named(
       String tenant, String namespace, String name, String version) {
@@ -82,7 +82,7 @@ public final class Definitions {
     return new Named(new WorkflowRef(it.namespace(), it.name(), it.version()), it.digest());
   }
 
-  /** The newest version of each workflow of the tenant that is scheduled on an event. */
+  /** Returns the latest version of each of the tenant's workflows that an event triggers. */
   public CompletionStage<List<Definition>> scheduledOnEvents(String tenant) {
     return catalogs.load(tenant).thenApply(TenantCatalogs.Known::scheduled);
   }
@@ -102,7 +102,7 @@ public final class Definitions {
   private Definition compile(String tenant, String digest, Optional<Resource> found) {
     Resource resource =
         found.orElseThrow(
-            () -> new NoSuchElementException("there is no definition with digest " + digest));
+            () -> new NoSuchElementException("There is no definition with digest " + digest + "."));
     return switch (reader.readAgain(resource.body())) {
       case Reading.Valid(Definition definition) -> {
         keep(new Key(tenant, digest), definition);
@@ -110,13 +110,16 @@ public final class Definitions {
       }
       case Reading.Faulty faulty ->
           throw new IllegalStateException(
-              "definition %s can no longer be read: %s".formatted(digest, faulty.faults()));
+              "The definition %s can no longer be read: %s"
+                  .formatted(digest, faulty.faults())
+                  .formatted(digest, faulty.faults()));
     };
   }
 
   private void keep(Key key, Definition definition) {
     if (kept.size() >= KEPT) {
-      // rather than keeping order on every use: those in use are soon there again
+      // Clearing is cheaper than tracking recency, and the definitions in use are soon cached
+      // again.
       kept.clear();
     }
     kept.put(key, definition);

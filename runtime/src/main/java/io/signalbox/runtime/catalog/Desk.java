@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Answers each question to the catalog, off the actor. */
+/** Executes catalog commands outside the actor. */
 record Desk(
     Database database,
     DefinitionReader reader,
@@ -40,7 +40,10 @@ record Desk(
   private static final String AT_NAMESPACE = "/document/namespace";
   private static final Fault RESERVED =
       new Fault(
-          AT_NAMESPACE, "'" + BuiltIn.NAMESPACE + "' is for built-in workflows; choose another");
+          AT_NAMESPACE,
+          "'"
+              + BuiltIn.NAMESPACE
+              + "' is reserved for built-in workflows; choose another namespace");
 
   Desk {
     builtinTools = Set.copyOf(builtinTools);
@@ -66,7 +69,7 @@ record Desk(
           it.namespace().equals(BuiltIn.NAMESPACE)
               ? done(
                   new Refused(
-                      new Refusal.Conflict("built-in workflows stay")
+                      new Refusal.Conflict("The built-in workflows cannot be deleted.")
                           .withCode(ErrorCode.RESOURCE_IN_USE)))
               : change(
                   it.tenant(),
@@ -128,13 +131,13 @@ record Desk(
           it.kind().equals("tool") && builtinTools.contains(it.name())
               ? done(
                   new Refused(
-                      new Refusal.Conflict("built-in tools stay")
+                      new Refusal.Conflict("The built-in tools cannot be deleted.")
                           .withCode(ErrorCode.RESOURCE_IN_USE)))
               : change(it.tenant(), c -> Shelf.delete(c, it.tenant(), it.kind(), it.name()));
     };
   }
 
-  /** The faults that a deployment would be refused for. */
+  /** Returns the errors for which a deployment would be refused. */
   private CatalogReply checked(CatalogCommand.CheckWorkflow it) {
     return new CatalogReply.Checked(
         switch (reader.read(it.text())) {
@@ -159,7 +162,7 @@ record Desk(
             change(it.tenant(), c -> Shelf.deploy(c, it.tenant(), definition, it.text())));
   }
 
-  /** Goes on with a definition that is sound and that its sender may deploy; refuses all others. */
+  /** Continues with a valid definition that the caller may deploy, and refuses all others. */
   private CompletionStage<CatalogReply> writable(
       String text, Rights rights, Function<Definition, CompletionStage<CatalogReply>> then) {
     return CompletableFuture.supplyAsync(() -> reader.read(text), database.threads())
@@ -167,7 +170,7 @@ record Desk(
             reading ->
                 switch (reading) {
                   case Reading.Faulty(List<Fault> faults) ->
-                      done(invalid("the definition has " + count(faults), faults));
+                      done(invalid("The definition has " + count(faults) + ".", faults));
                   case Reading.Valid(Definition definition) ->
                       definition.ref().namespace().equals(BuiltIn.NAMESPACE)
                           ? done(reserved())
@@ -197,7 +200,7 @@ record Desk(
   private CompletionStage<CatalogReply> get(CatalogCommand.Get it) {
     Optional<Resource> builtin =
         it.kind().equals("tool") ? pages.builtinTool(it.name()) : Optional.empty();
-    String missing = "there is no " + it.kind() + " '" + it.name() + "'";
+    String missing = "There is no " + it.kind() + " '" + it.name() + "'.";
     return builtin.isPresent()
         ? done(found(builtin, missing, it.kind()))
         : database.call(
@@ -221,10 +224,10 @@ record Desk(
       String what, List<Fault> faults, String tenant, Work<CatalogReply> work) {
     return faults.isEmpty()
         ? change(tenant, work)
-        : done(invalid("the " + what + " has " + count(faults), faults));
+        : done(invalid("The " + what + " has " + count(faults) + ".", faults));
   }
 
-  /** Changes the catalog, and has every node know it before the answer is out. */
+  /** Applies a change, and delays the reply until the change is visible on every node. */
   private CompletionStage<CatalogReply> change(String tenant, Work<CatalogReply> work) {
     return database
         .call(work)
@@ -232,7 +235,7 @@ record Desk(
             reply ->
                 reply instanceof Refused
                     ? done(reply)
-                    // if this fails the change stands all the same; the next look finds it
+                    // If this read fails, the change is still stored and the next refresh finds it.
                     : catalogs
                         .read(tenant)
                         .handle((_, _) -> reply)
@@ -248,7 +251,7 @@ record Desk(
     return known
         .resource()
         .<CatalogReply>map(it -> new Found(it, Optional.of(known.version())))
-        .orElseGet(() -> Shelf.missing("there is no workflow " + asked, "workflow"));
+        .orElseGet(() -> Shelf.missing("There is no workflow " + asked + ".", "workflow"));
   }
 
   private static CatalogReply found(
@@ -267,15 +270,15 @@ record Desk(
   }
 
   private static String needed(String namespace) {
-    return "this needs the permission " + WRITE + " in the namespace " + namespace;
+    return "This needs the permission " + WRITE + " in the namespace " + namespace + ".";
   }
 
   private static CatalogReply reserved() {
-    return invalid("the namespace is reserved", List.of(RESERVED));
+    return invalid("The namespace is reserved.", List.of(RESERVED));
   }
 
   private static String count(List<Fault> faults) {
-    return faults.size() == 1 ? "one fault" : faults.size() + " faults";
+    return faults.size() == 1 ? "one error" : faults.size() + " errors";
   }
 
   private static CompletionStage<CatalogReply> done(CatalogReply reply) {

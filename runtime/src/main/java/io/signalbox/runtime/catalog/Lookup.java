@@ -12,16 +12,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Workflows as they are at this moment. The database is asked only for the number of the tenant's
- * catalog, for all that ask at once together; a workflow is read again when that number has grown.
- * Since whoever changes a catalog answers only {@link #FRESH} later, a number is as good as new for
- * so long after it was asked for, on every node.
+ * Looks up the current state of workflows. It queries only the revision of the tenant's catalog,
+ * batched across concurrent callers, and reloads a workflow when the revision has increased. A
+ * catalog change is acknowledged only after {@link #FRESH}, so on every node a revision counts as
+ * current for that long after it was requested.
  */
 final class Lookup {
   private static final Gather.Bounds BOUNDS = new Gather.Bounds(2, 500, 10_000);
   private static final int KEPT = 256;
 
-  /** Between a change and its answer. */
+  /** The delay between a change and its acknowledgement. */
   static final Duration FRESH = Duration.ofMillis(20);
 
   private final Database database;
@@ -34,9 +34,9 @@ final class Lookup {
   private record Key(String tenant, String namespace, String name, Optional<String> version) {}
 
   /**
-   * What there is.
+   * The result of a lookup.
    *
-   * @param version of the tenant's catalog when it was looked for
+   * @param version the revision of the tenant's catalog at the time of the lookup
    */
   record Known(long version, Optional<Resource> resource) {}
 
@@ -53,7 +53,7 @@ final class Lookup {
             });
   }
 
-  /** The number of the tenant's catalog at this moment. */
+  /** Returns the current revision of the tenant's catalog. */
   CompletionStage<Long> version(String tenant) {
     long now = System.nanoTime();
     Seen last = seen.get(tenant);
@@ -70,7 +70,7 @@ final class Lookup {
     return fresh.number();
   }
 
-  /** That version of the workflow, or without one the newest. */
+  /** Returns the given version of the workflow, or the latest if none is given. */
   CompletionStage<Known> workflow(
       String tenant, String namespace, String name, Optional<String> version) {
     Key key = new Key(tenant, namespace, name, version);
@@ -84,7 +84,10 @@ final class Lookup {
             });
   }
 
-  /** What commits after the number was read is read once more at the next look, not missed. */
+  /**
+   * A change that commits after the revision was read is not missed, because the next lookup reads
+   * it again.
+   */
   private CompletionStage<Known> read(Key key, long number) {
     return database
         .call(

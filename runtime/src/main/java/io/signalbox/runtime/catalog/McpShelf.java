@@ -32,8 +32,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers of the Model Context Protocol and the tools they make, each change within the transaction
- * of the connection it is given.
+ * Stores Model Context Protocol servers and the tools derived from them. Each change runs in the
+ * transaction of the given connection.
  */
 final class McpShelf {
   private static final String COLUMNS =
@@ -57,12 +57,14 @@ final class McpShelf {
     return settle(c, tenant, server.name());
   }
 
-  /** News of an offer or of trouble; what was asked of an older definition does not count. */
+  /**
+   * Records an offer or a failure. A result for an outdated definition of the server is refused.
+   */
   static CatalogReply seen(Connection c, CatalogCommand.McpSeen it) throws SQLException {
     lock(c, it.tenant(), it.server());
     Optional<McpStanding> there = one(c, it.tenant(), it.server());
     if (there.isEmpty() || !there.get().digest().equals(it.digest())) {
-      return Shelf.missing("there is no such definition of a server '" + it.server() + "'");
+      return Shelf.missing("There is no such definition of the server '" + it.server() + "'.");
     }
     String health = it.offer().isPresent() ? "up" : "down";
     Rows.change(
@@ -81,7 +83,7 @@ final class McpShelf {
     }
     JsonNode offer = it.offer().get();
     if (!Optional.of(offer).equals(there.get().offered())) {
-      // trust on first use: what it said first is what it is held to
+      // Trust on first use: the server's first offer is pinned.
       JsonNode accepted =
           there.get().accepted().orElseGet(() -> McpPins.accept(Json.object(), offer, List.of()));
       keep(c, it.tenant(), it.server(), offer, accepted);
@@ -99,14 +101,15 @@ final class McpShelf {
     Optional<JsonNode> offer = there.get().offered();
     if (offer.isEmpty()) {
       return new Refused(
-          new Refusal.Conflict("the server '" + server + "' has not offered anything yet"));
+          new Refusal.Conflict("The server '" + server + "' has not offered anything yet."));
     }
     Set<String> open = new HashSet<>();
     there.get().changes().forEach(change -> open.add(change.item()));
     for (String item : items) {
       if (!open.contains(item)) {
         return new Refused(
-            new Refusal.Conflict("'" + item + "' of '" + server + "' has nothing to accept"));
+            new Refusal.Conflict(
+                "The item '" + item + "' of '" + server + "' has nothing to accept."));
       }
     }
     JsonNode before = there.get().accepted().orElseGet(Json::object);
@@ -143,7 +146,7 @@ final class McpShelf {
     return new Mcp(told);
   }
 
-  /** The server's tools that are not among the gateway's, and why. */
+  /** Returns the server's tools that the gateway does not offer, with the reason for each. */
   private static Map<String, String> leftOut(Connection c, McpStanding it) throws SQLException {
     Map<String, String> leftOut = new TreeMap<>();
     Set<String> there = new HashSet<>(tools(c, it.tenant(), it.server().name()));
@@ -166,7 +169,7 @@ final class McpShelf {
     return leftOut;
   }
 
-  /** Has the tools of the registry say what the server's definition and offer make of them. */
+  /** Updates the catalog's tools to match the server's definition and offer. */
   private static CatalogReply settle(Connection c, String tenant, String server)
       throws SQLException {
     McpStanding standing = one(c, tenant, server).orElseThrow();
@@ -269,7 +272,7 @@ final class McpShelf {
               : List.of(),
           Optional.empty());
     } catch (JsonProcessingException e) {
-      throw new SQLException("a stored server cannot be read", e);
+      throw new SQLException("A stored MCP server cannot be read.", e);
     }
   }
 
@@ -278,7 +281,7 @@ final class McpShelf {
   }
 
   private static CatalogReply unknown(String server) {
-    return Shelf.missing("there is no server of the Model Context Protocol '" + server + "'");
+    return Shelf.missing("There is no MCP server '" + server + "'.");
   }
 
   private static void lock(Connection c, String tenant, String server) throws SQLException {

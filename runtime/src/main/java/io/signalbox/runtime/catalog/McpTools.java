@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The gateway's tools that a server's offer makes: one for each tool that was accepted, and two for
- * what else it has. A tool that is offered otherwise than it was accepted stays, and says so.
+ * Derives gateway tools from a server's offer: one for each accepted tool, and one each for
+ * resources and prompts. A tool whose offer differs from the accepted version remains, but is
+ * marked as quarantined.
  */
 final class McpTools {
   private McpTools() {}
@@ -92,7 +93,7 @@ final class McpTools {
         config);
   }
 
-  /** A server's own word counts only where the operator says so. */
+  /** A server's own hints count only if the operator trusts them. */
   private static Risk hinted(McpServer server, JsonNode item) {
     JsonNode hints = item.path("annotations");
     if (!server.trustAnnotations()) {

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What a server of the Model Context Protocol must be before it is kept; every fault at once. */
+/** Validates an MCP server definition before it is stored, and reports all errors at once. */
 final class McpWanted {
-  /** A scheme of URIs may be made of it. */
+  /** The name must be usable in a URI scheme. */
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
   private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,62})?");

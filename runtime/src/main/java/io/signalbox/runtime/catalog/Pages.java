@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists, newest first. A cursor is the ordinal of the last item given; {@code b} and a number stand
- * for a place among the built-in tools, which come after all others.
+ * Lists catalog resources, newest first. A cursor is the ordinal of the last item returned. A
+ * cursor of {@code b} and a number is a position among the built-in tools, which come last.
  */
 final class Pages {
   private static final int MOST = 500;
@@ -44,7 +44,7 @@ final class Pages {
     return builtinTools.stream().filter(it -> it.name().equals(name)).findFirst();
   }
 
-  /** All versions of one workflow, or the newest of each. */
+  /** Lists all versions of one workflow, or the latest version of each workflow. */
   CatalogReply workflows(
       Connection c,
       String tenant,
@@ -73,7 +73,7 @@ final class Pages {
     return page(rows(c, sql, values, limit), size(limit));
   }
 
-  /** The newest of each agent or tool. */
+  /** Lists the latest version of each resource of a kind. */
   CatalogReply named(Connection c, String tenant, String kind, int limit, Optional<String> cursor)
       throws SQLException {
     boolean tools = kind.equals("tool");
@@ -92,7 +92,10 @@ final class Pages {
         : page(rows, size(limit));
   }
 
-  /** All versions of one thing; what was deleted still explains what was decided by it. */
+  /**
+   * Lists all versions of one resource. Deleted versions are included because they explain past
+   * decisions.
+   */
   CatalogReply versions(
       Connection c, String tenant, String kind, String name, int limit, Optional<String> cursor)
       throws SQLException {
@@ -105,7 +108,7 @@ final class Pages {
             .append(" where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.name = ?");
     List<Row> rows = rows(c, sql, List.of(tenant, kind, before.get(), name), limit);
     return rows.isEmpty() && cursor.isEmpty()
-        ? Shelf.missing("there is no " + kind + " '" + name + "'", kind)
+        ? Shelf.missing("There is no " + kind + " '" + name + "'.", kind)
         : page(rows, size(limit));
   }
 
@@ -152,7 +155,7 @@ final class Pages {
   private static CatalogReply wrong(Optional<String> cursor) {
     return new Refused(
         new Refusal.Invalid(
-                "the cursor is not one that a list gave",
+                "The cursor is not valid. Use the nextCursor of the previous page.",
                 List.of(new Fault("/cursor", "unknown cursor '" + cursor.orElse("") + "'")))
             .withCode(ErrorCode.INVALID_CURSOR));
   }

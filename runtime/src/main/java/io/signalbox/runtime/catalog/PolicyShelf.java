@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Policies compiled once per version, by the digest of their text. */
+/** Caches compiled policies by the digest of their text, so that each version is compiled once. */
 final class PolicyShelf {
   private static final int KEPT = 1000;
 
   private final Map<String, CompiledPolicy> compiled = new ConcurrentHashMap<>();
 
-  /** The policy of that digest; nothing where its conditions can no longer be compiled. */
+  /** Returns the compiled policy, or nothing if its conditions no longer compile. */
   Optional<CompiledPolicy> compiled(String digest, Policy policy) {
     CompiledPolicy known = compiled.get(digest);
     if (known != null) {

@@ -12,14 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads resources from rows. */
+/** Runs queries on the resource table and maps their rows. */
 final class Rows {
   static final String COLUMNS =
-      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at ";
+      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at"
+          + " ";
 
   private Rows() {}
 
-  /** A resource and its place in the order of all. */
+  /** A resource and its position in the order of creation. */
   record Row(long ordinal, Resource resource) {}
 
   static List<Row> all(Connection connection, String sql, Object... values) throws SQLException {
@@ -89,7 +90,7 @@ final class Rows {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new SQLException("a stored body is not JSON", e);
+      throw new SQLException("A stored resource body is not valid JSON.", e);
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A tenant's tools, agents, grants, budgets, freezes, roles, policies and guardrails as they are
- * now; what a run judges by.
+ * The current rules by which a tenant's runs are governed: its tools, agents, grants, budgets,
+ * freezes, roles, policies and guardrails.
  */
 public record Rulebook(
     long version,
@@ -33,12 +33,12 @@ public record Rulebook(
     guardrails = Map.copyOf(guardrails);
   }
 
-  /** The same under other roles and policies. */
+  /** Returns a copy with different roles and policies. */
   public Rulebook with(Authority other) {
     return new Rulebook(version, tools, agents, grants, taint, curbs, other, guardrails);
   }
 
-  /** Without guardrails. */
+  /** Creates rules without guardrails. */
   public Rulebook(
       long version,
       Map<String, ToolDefinition> tools,
@@ -51,22 +51,22 @@ public record Rulebook(
   }
 
   /**
-   * Without grants, policies and guardrails, with the built-in roles, the standard policy about
-   * what was read, and nothing to hold calls back.
+   * Creates rules with the built-in roles and the standard taint policy, and without grants,
+   * policies, guardrails or limits.
    */
   public Rulebook(
       long version, Map<String, ToolDefinition> tools, Map<String, AgentDefinition> agents) {
     this(version, tools, agents, Map.of(), TaintPolicy.STANDARD, Curbs.NONE, Authority.BUILT_IN);
   }
 
-  /** The tenant's tool of this name, or else the gateway's own. */
+  /** Returns the tenant's tool with this name, or else the gateway's internal tool. */
   public Optional<ToolDefinition> tool(String name) {
     return Optional.ofNullable(tools.get(name)).or(() -> OwnTools.named(name));
   }
 
   /**
-   * The tools that an agent's definition names, in its order. A pattern stands for the tenant's
-   * tools alone.
+   * Returns the tools that an agent's definition names, in that order. A pattern matches only the
+   * tenant's tools.
    */
   public List<ToolDefinition> toolsOf(AgentDefinition agent) {
     return agent.tools().stream()

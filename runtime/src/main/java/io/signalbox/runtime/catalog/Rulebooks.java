@@ -2,7 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import java.util.concurrent.CompletionStage;
 
-/** The tools and agents of every tenant as this node knows them, at most about a second old. */
+/** This node's copy of every tenant's rules, which is at most about a second old. */
 public final class Rulebooks {
   private final TenantCatalogs catalogs;
 
@@ -11,19 +11,22 @@ public final class Rulebooks {
   }
 
   /**
-   * Never waits. For a tenant that nobody has asked for before it holds the built-in tools alone;
-   * use {@link #load} first.
+   * Returns the cached rules without waiting. A tenant that was never loaded has only the built-in
+   * tools, so call {@link #load} first.
    */
   public Rulebook current(String tenant) {
     return catalogs.current(tenant).rulebook();
   }
 
-  /** Reads the tenant's rulebook if this node has not yet; from then on it is kept up to date. */
+  /**
+   * Loads the tenant's rules if this node has not yet done so, and keeps them up to date from then
+   * on.
+   */
   public CompletionStage<Rulebook> load(String tenant) {
     return load(tenant, 0);
   }
 
-  /** The same, and no older than the catalog of this number, which somebody has already seen. */
+  /** Loads rules that are at least as recent as the given catalog revision. */
   public CompletionStage<Rulebook> load(String tenant, long number) {
     return catalogs.load(tenant, number).thenApply(TenantCatalogs.Known::rulebook);
   }

@@ -18,7 +18,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Changes of the catalog, each within the transaction of the connection it is given. */
+/**
+ * Stores and deletes catalog resources. Each change runs in the transaction of the given
+ * connection.
+ */
 final class Shelf {
   private Shelf() {}
 
@@ -28,7 +31,8 @@ final class Shelf {
     lock(c, tenant, "workflow", ref.namespace(), ref.name());
     Optional<Resource> there = version(c, tenant, ref.namespace(), ref.name(), ref.version());
     if (there.isPresent()) {
-      // the same text is the same definition, though a catalog may give another function by now
+      // Identical text counts as the same definition, even if a function catalog now resolves
+      // differently.
       return there.get().digest().equals(definition.digest()) || there.get().source().equals(source)
           ? new Kept(
               there.get(),
@@ -36,7 +40,8 @@ final class Shelf {
               newest(c, tenant, "workflow", ref.namespace(), ref.name()).map(Resource::version))
           : new Refused(
               new Refusal.Conflict(
-                      "version %s of %s/%s is there with other content; give it a new version"
+                      "Version %s of %s/%s already exists with other content. Give it a new version."
+                          .formatted(ref.version(), ref.namespace(), ref.name())
                           .formatted(ref.version(), ref.namespace(), ref.name()))
                   .withCode(ErrorCode.VERSION_CONFLICT));
     }
@@ -53,7 +58,9 @@ final class Shelf {
     return new Kept(kept, true, Optional.of(kept.version()));
   }
 
-  /** Of all versions of a workflow only the newest is started by time. */
+  /**
+   * Schedules the latest version of the workflow. Older versions are never started by a schedule.
+   */
   private static void schedule(Connection c, String tenant, String namespace, String name)
       throws SQLException {
     Optional<Resource> newest = newest(c, tenant, "workflow", namespace, name);
@@ -65,7 +72,7 @@ final class Shelf {
         newest.map(Resource::body).flatMap(Timetable::of));
   }
 
-  /** An agent or tool: the next version, unless it is the same as the newest. */
+  /** Stores a named resource as its next version, unless it equals the latest version. */
   static CatalogReply put(Connection c, String tenant, String kind, String name, JsonNode body)
       throws SQLException {
     lock(c, tenant, kind, "", name);
@@ -95,12 +102,16 @@ final class Shelf {
     Optional<Resource> there = version(c, tenant, namespace, name, version);
     if (there.isEmpty()) {
       return missing(
-          "there is no version %s of %s/%s".formatted(version, namespace, name), "workflow");
+          "There is no version %s of %s/%s."
+              .formatted(version, namespace, name)
+              .formatted(version, namespace, name),
+          "workflow");
     }
     if (inUse(c, tenant, namespace, name, there.get().digest())) {
       return new Refused(
           new Refusal.Conflict(
-                  "a run of version %s of %s/%s has not ended; wait for it or cancel it"
+                  "A run of version %s of %s/%s has not ended. Wait for it or cancel it."
+                      .formatted(version, namespace, name)
                       .formatted(version, namespace, name))
               .withCode(ErrorCode.RESOURCE_IN_USE));
     }
@@ -129,7 +140,7 @@ final class Shelf {
             kind,
             name);
     if (deleted == 0) {
-      return missing("there is no " + kind + " '" + name + "'", kind);
+      return missing("There is no " + kind + " '" + name + "'.", kind);
     }
     changed(c, tenant);
     return new Gone();
@@ -150,7 +161,7 @@ final class Shelf {
         version);
   }
 
-  /** The one deployed last. */
+  /** Returns the most recently deployed version. */
   static Optional<Resource> newest(
       Connection c, String tenant, String kind, String namespace, String name) throws SQLException {
     return Rows.first(
@@ -217,7 +228,7 @@ final class Shelf {
         digest);
   }
 
-  /** One change of a resource at a time, also across nodes. */
+  /** Serializes changes to one resource across all nodes. */
   private static void lock(Connection c, String tenant, String kind, String namespace, String name)
       throws SQLException {
     Rows.number(

@@ -5,12 +5,15 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.definition.Definition;
 
 /**
- * Where a definition is played through with stand-ins; runs need the catalog, so it cannot know
- * them.
+ * Executes a dry run of a definition with stubs. It is an interface because the run package depends
+ * on the catalog.
  */
 @FunctionalInterface
 public interface Stage {
-  /** Takes the caller's thread for some seconds at most, and changes nothing. */
+  /**
+   * Executes the dry run on the caller's thread. It takes at most a few seconds and changes
+   * nothing.
+   */
   CatalogReply.Rehearsed play(
       CatalogCommand.TryWorkflow order, Definition definition, Rulebook rules);
 }

@@ -37,7 +37,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node knows of each tenant's catalog; read again when the tenant's version grows. */
+/**
+ * Caches each tenant's catalog on this node, and reloads it when the tenant's revision increases.
+ */
 final class TenantCatalogs {
   private static final Logger log = LoggerFactory.getLogger(TenantCatalogs.class);
 
@@ -48,7 +50,7 @@ final class TenantCatalogs {
   private final Map<String, Known> known = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Known>> reading = new ConcurrentHashMap<>();
 
-  /** A tenant's catalog at one version; before it has been read, version -1. */
+  /** A tenant's catalog at one revision. The revision is -1 before the first load. */
   record Known(Rulebook rulebook, List<Definition> scheduled) {
     Known {
       scheduled = List.copyOf(scheduled);
@@ -67,7 +69,10 @@ final class TenantCatalogs {
     this.builtins = Map.copyOf(tools);
   }
 
-  /** Never waits; a tenant not read yet has the built-in tools alone, and is read at next look. */
+  /**
+   * Returns the cached catalog without waiting. A tenant that is not loaded yet has only the
+   * built-in tools and is loaded at the next refresh.
+   */
   Known current(String tenant) {
     return known.computeIfAbsent(
         tenant, _ -> new Known(new Rulebook(-1, builtins, Map.of()), List.of()));
@@ -77,7 +82,7 @@ final class TenantCatalogs {
     return load(tenant, 0);
   }
 
-  /** As it is known here, unless that is older than the number says. */
+  /** Returns the cached catalog, unless it is older than the given revision. */
   CompletionStage<Known> load(String tenant, long number) {
     Known current = current(tenant);
     return current.version() >= Math.max(0, number)
@@ -85,13 +90,13 @@ final class TenantCatalogs {
         : together(tenant)
             .thenCompose(
                 it ->
-                    // that reading may have begun before the change
+                    // That read may have started before the change.
                     it.version() >= number
                         ? CompletableFuture.completedStage(it)
                         : together(tenant));
   }
 
-  /** One reading for all that ask meanwhile. */
+  /** Shares one read among all concurrent callers. */
   private CompletionStage<Known> together(String tenant) {
     CompletableFuture<Known> mine = new CompletableFuture<>();
     CompletableFuture<Known> there = reading.putIfAbsent(tenant, mine);
@@ -111,12 +116,12 @@ final class TenantCatalogs {
     return mine;
   }
 
-  /** Reads the tenant's catalog now. */
+  /** Reads the tenant's catalog from the database. */
   CompletionStage<Known> read(String tenant) {
     return database.call(c -> read(c, tenant)).thenApply(fresh -> keep(tenant, fresh));
   }
 
-  /** Looks whether anything has changed elsewhere. */
+  /** Reloads the catalogs that other nodes have changed. */
   CompletionStage<Void> look() {
     if (known.isEmpty()) {
       return CompletableFuture.completedStage(null);
@@ -152,7 +157,8 @@ final class TenantCatalogs {
   }
 
   private Known read(Connection c, String tenant) throws SQLException {
-    // the version first: what commits in between is then read once more, not missed
+    // Read the revision first, so that a change that commits in between is read again instead of
+    // missed.
     long version = versions(c, List.of(tenant)).getOrDefault(tenant, 0L);
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
@@ -172,7 +178,7 @@ final class TenantCatalogs {
                 + Rows.COLUMNS
                 + "from resource r where r.tenant = ? and r.deleted_at is null"
                 + " and (r.kind <> 'workflow' or r.scheduled)"
-                // a newer version that is not scheduled ends the schedule
+                // A newer version without a schedule ends the schedule.
                 + " and not exists (select 1 from resource n where n.tenant = r.tenant"
                 + " and n.kind = r.kind and n.namespace = r.namespace and n.name = r.name"
                 + " and n.deleted_at is null and n.ordinal > r.ordinal)"
@@ -191,7 +197,7 @@ final class TenantCatalogs {
         case "guardrail" -> value(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
         case "grant" -> value(it, StandingGrant.class).ifPresent(g -> grants.put(g.id(), g));
         case ModelRoute.KIND -> value(it, ModelRoute.class).ifPresent(r -> routes.put(r.name(), r));
-        case "channel" -> {} // read when somebody is told
+        case "channel" -> {} // Channels are read when a notification is sent.
         default -> definition(it).ifPresent(scheduled::add);
       }
     }
@@ -210,30 +216,36 @@ final class TenantCatalogs {
         scheduled);
   }
 
-  /** As with policies: to go on without it might let something through. */
+  /** Fails if the rule is unreadable, because skipping it might allow a call that it forbids. */
   private static TaintRule taint(Resource resource) {
     return value(resource, TaintRule.class)
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "taint rule '" + resource.name() + "' cannot be read; put or delete it"));
+                    "The taint rule '"
+                        + resource.name()
+                        + "' cannot be read. Replace or delete it."));
   }
 
-  /** A policy that cannot be read holds its tenant back: to go on without it might allow. */
+  /**
+   * Fails if the policy is unreadable, which blocks its tenant, because skipping it might allow a
+   * call that it forbids.
+   */
   private CompiledPolicy policy(Resource resource) {
     return value(resource, Policy.class)
         .flatMap(it -> policyShelf.compiled(resource.digest(), it))
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "policy '" + resource.name() + "' cannot be read; put or delete it"));
+                    "The policy '" + resource.name() + "' cannot be read. Replace or delete it."));
   }
 
   private static <T> Optional<T> value(Resource resource, Class<T> type) {
     try {
       return Optional.of(Json.MAPPER.treeToValue(resource.body(), type));
     } catch (JsonProcessingException | IllegalArgumentException e) {
-      log.error("{} '{}' is left out, it cannot be read", resource.kind(), resource.name(), e);
+      log.error(
+          "The {} '{}' is skipped because it cannot be read.", resource.kind(), resource.name(), e);
       return Optional.empty();
     }
   }
@@ -243,7 +255,7 @@ final class TenantCatalogs {
       case Reading.Valid(Definition definition) -> Optional.of(definition);
       case Reading.Faulty faulty -> {
         log.error(
-            "workflow {}/{} is not scheduled: {}",
+            "Workflow {}/{} is not scheduled: {}",
             resource.namespace(),
             resource.name(),
             faulty.faults());

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Tries expressions and workflows for people who write them, as a run would go through them. One at
- * a time, on a thread that carries nothing else; the tenants take turns.
+ * Evaluates expressions and executes dry runs for workflow authors, exactly as a run would. They
+ * execute one at a time on a dedicated thread, and tenants are served round-robin.
  */
 final class Trials {
   private static final int WAITING = 16;
@@ -50,11 +50,11 @@ final class Trials {
         () -> Thread.ofPlatform().daemon().name("trial").start(() -> run(trial, answer));
     switch (places.take(tenant, begin)) {
       case FREE -> begin.run();
-      case IN_LINE -> {} // begun by the one before
+      case IN_LINE -> {} // The previous task starts this one.
       case NONE ->
           answer.complete(
               new CatalogReply.Refused(
-                  new Refusal.TooBusy("too much is being tried", SOON)
+                  new Refusal.TooBusy("Too many dry runs are queued. Retry later.", SOON)
                       .withCode(ErrorCode.OVERLOADED)));
     }
     return answer;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What an agent or a tool must be before it is kept; every fault at once. */
+/** Validates agent and tool definitions before they are stored, and reports all errors at once. */
 final class Wanted {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,127}";
   private static final Duration LONGEST = Duration.ofHours(1);
@@ -29,7 +29,7 @@ final class Wanted {
       faults.add(new Fault("/limits/modelCalls", "must be from 1 to 1000"));
     }
     if (agent.model().startsWith("a2a/") && !agent.has(agent.model().substring("a2a/".length()))) {
-      faults.add(new Fault("/tools", "must have the tool that the model names"));
+      faults.add(new Fault("/tools", "must include the tool that the model names"));
     }
     if (agent.limits().maxOutputTokens() < 1) {
       faults.add(new Fault("/limits/maxOutputTokens", "must be 1 or more"));
@@ -50,7 +50,7 @@ final class Wanted {
       faults.add(
           new Fault(
               "/kind",
-              "must be http, sql or a2a; tools of kind '" + tool.kind() + "' are not built"));
+              "must be http, sql or a2a; tools of kind '" + tool.kind() + "' are not supported"));
     }
     if (!tool.parameters().isObject()) {
       faults.add(new Fault("/parameters", "must be a JSON Schema object"));

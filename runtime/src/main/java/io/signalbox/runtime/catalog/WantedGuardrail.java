@@ -6,7 +6,7 @@ import io.signalbox.protocol.guard.Guardrail;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a guardrail must be before it is kept; every fault at once. */
+/** Validates a guardrail before it is stored, and reports all errors at once. */
 final class WantedGuardrail {
   private static final int MOST_CHECKS = 50;
 

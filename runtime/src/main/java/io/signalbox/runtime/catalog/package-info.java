@@ -1,4 +1,4 @@
-/** Deployed workflows, agents and tools, and the node's current view of them. */
+/** Stores deployed workflows, agents and tools, and caches their current state on each node. */
 @NullMarked
 package io.signalbox.runtime.catalog;
 

@@ -30,23 +30,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** Appends through the entity, and reads from the journal. */
+/** Appends to conversations through their entities, and reads them from the journal. */
 public record ConversationDesk(ClusterSharding sharding, Database database, ContentKeys keys)
     implements Conversations {
-  /** Of a remark as JSON: it travels between nodes in one piece. */
+  /** The size limit of a remark as JSON, which must fit in one message between nodes. */
   private static final int MOST_BYTES = 200_000;
 
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final int TRIES = 6;
   private static final String LAST =
-      "select sequence_number, event_payload from event_journal_live where persistence_id = ? order by sequence_number desc limit 1";
+      "select sequence_number, event_payload from event_journal_live where persistence_id = ? order"
+          + " by sequence_number desc limit 1";
 
   private record Extent(Share share, long end) {}
 
   @Override
   public Placed append(ConversationId id, Remark remark, String grounds) {
     if (Json.tree(remark).toString().getBytes(StandardCharsets.UTF_8).length > MOST_BYTES) {
-      throw Refusing.invalid("a remark in a conversation may have " + MOST_BYTES + " bytes")
+      throw Refusing.invalid(
+              "A remark in a conversation may have " + MOST_BYTES + " bytes at most.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     var said = new ConversationTurn.Said(remark, print(remark, grounds));
@@ -58,7 +60,7 @@ public record ConversationDesk(ClusterSharding sharding, Database database, Cont
     return last.placed().orElseThrow(() -> Refusing.conflict(last.refused().orElseThrow()));
   }
 
-  /** Case, spaces and the marks at the end of a word make nothing new. */
+  /** Returns a digest that ignores case, whitespace and trailing punctuation. */
   static String print(Remark remark, String grounds) {
     String words =
         (remark.text() + " ").toLowerCase(Locale.ROOT).replaceAll("[.,!?]{0,9}\\s+", " ").strip();
@@ -70,7 +72,7 @@ public record ConversationDesk(ClusterSharding sharding, Database database, Cont
         .substring(0, 24);
   }
 
-  /** Harmless to repeat; the views' reader destroys the key. */
+  /** Erases a conversation. This is idempotent; the view projection destroys the key. */
   public void erase(ConversationId id, String by, String reason) {
     ask(id, new ConversationTurn.Erased(by, reason), Optional.empty());
   }
@@ -91,7 +93,7 @@ public record ConversationDesk(ClusterSharding sharding, Database database, Cont
                 .<Share>ask(to -> new RunCommand.Shares(id.name(), to), PATIENCE));
   }
 
-  /** A question is lost with the node that it went to. */
+  /** Retries a request, because it is lost if its target node fails. */
   private static <T> T insisting(Supplier<CompletionStage<T>> question) {
     for (int tries = 1; ; tries++) {
       try {

@@ -23,24 +23,27 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 
-/** Gives each remark its position, once. */
+/** Assigns each remark of a conversation its position, exactly once. */
 public final class ConversationEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
         ConversationEntity.Append, JournalRow<ConversationTurn>, ConversationState> {
   public static final EntityTypeKey<Append> KEY =
       EntityTypeKey.create(Append.class, "conversation");
 
-  /** It has no snapshots, so this bounds what it reads when it wakes up. */
+  /** The entity has no snapshots, so this limit bounds its recovery. */
   private static final int MOST = 10_000;
 
   private final EntitySeal seal;
 
-  /** {@code share} is needed with the first fact, and means nothing later. */
+  /** Appends an event. {@code share} is required with the first event and ignored afterwards. */
   public record Append(
       ConversationTurn.Fact fact, Optional<Share> share, ActorRef<Appended> replyTo)
       implements Sent {}
 
-  /** Neither of the two where the share is wanted, or nothing was said. */
+  /**
+   * The result of an append. Both fields are empty if the share is required, or if the event was
+   * not a remark.
+   */
   public record Appended(Optional<Conversations.Placed> placed, Optional<String> refused)
       implements Sent {}
 
@@ -87,8 +90,8 @@ public final class ConversationEntity
                   Optional.empty(),
                   Optional.of(
                       state.erased()
-                          ? "the conversation was erased"
-                          : "a conversation holds " + MOST + " remarks at most")));
+                          ? "The conversation was erased."
+                          : "A conversation holds " + MOST + " remarks at most.")));
     }
     var turn =
         new ConversationTurn(

@@ -10,10 +10,10 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * What a conversation has to know to append; none of its text.
+ * The state that a conversation needs in order to append. It holds none of the text.
  *
- * @param prints of all that was said
- * @param repeating the prints of what was repeated since anything new was said
+ * @param prints the digests of all remarks
+ * @param repeating the digests of the remarks repeated since the last new one
  */
 record ConversationState(
     String digest,

@@ -1,6 +1,4 @@
-/**
- * Conversations: each an entity that only appends, and read from the journal by whoever follows it.
- */
+/** Conversations. Each is an append-only entity, and readers follow its journal. */
 @NullMarked
 package io.signalbox.runtime.conversation;
 

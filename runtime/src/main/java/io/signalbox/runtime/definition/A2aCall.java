@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads the DSL's {@code call: a2a}. Its one endpoint is the server's, or with {@code card} that of
- * the agent's card.
+ * Reads the DSL's {@code call: a2a}. The resulting endpoint is that of the server or, if {@code
+ * card} is true, that of the agent card.
  */
 final class A2aCall {
   private static final String WHAT = "a call of a2a";
@@ -21,7 +21,7 @@ final class A2aCall {
   static Optional<Task> read(Compilation in, Place task, Names names) {
     Place with = task.at("with");
     if (!with.at("server").present() && !with.at("agentCard").present()) {
-      in.findings.fault(task, WHAT + " needs 'with', and 'agentCard' or 'server' in it");
+      in.findings.fault(task, WHAT + " needs 'with' containing 'agentCard' or 'server'");
       return Optional.empty();
     }
     in.findings.only(with, WHAT, Set.of("method", "agentCard", "server", "parameters"));

@@ -4,18 +4,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the operator allows definitions to use.
+ * The features that the operator allows definitions to use.
  *
- * @param processes kinds of process for {@code run}: {@code shell}, {@code container}, {@code
- *     script:python} and so on; absent when nobody is to be refused any more, because the
- *     definition is stored already
- * @param catalogs where functions may come from
+ * @param processes the process kinds allowed for {@code run}, such as {@code shell}, {@code
+ *     container} or {@code script:python}; absent if the check is skipped because the definition is
+ *     already stored
+ * @param catalogs the locations from which functions may be loaded
  */
 public record Allowed(Optional<Set<String>> processes, CatalogLocations catalogs) {
-  /** Nothing but what needs no permission. */
+  /** Allows only the features that need no permission. */
   public static final Allowed LITTLE = new Allowed(Optional.of(Set.of()), CatalogLocations.NONE);
 
-  /** For definitions that passed every check when they came in. */
+  /** For definitions that passed every check when they were deployed. */
   static final Allowed ALREADY = new Allowed(Optional.empty(), CatalogLocations.NONE);
 
   public Allowed {

@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Whether arguments fit a JSON Schema (2020-12), each schema compiled once. Checking is pure:
- * nothing is fetched, and the same value always gives the same answer. What cannot be checked does
- * not fit.
+ * Validates arguments against a JSON Schema (2020-12) and caches the compiled schemas. Validation
+ * is pure: it fetches nothing and is deterministic. A value that cannot be checked is invalid.
  */
 public final class ArgumentFit {
   private static final int KEPT = 1024;
@@ -23,9 +22,9 @@ public final class ArgumentFit {
   private ArgumentFit() {}
 
   /**
-   * Everything that is wrong with the value.
+   * Returns the validation errors of the value.
    *
-   * @param at the value's own JSON pointer, before each fault's
+   * @param at the value's JSON pointer, which prefixes the pointer of each error
    */
   public static List<Fault> faults(JsonNode schema, JsonNode value, String at) {
     try {
@@ -36,16 +35,17 @@ public final class ArgumentFit {
     } catch (SchemaException | IllegalArgumentException e) {
       return List.of(new Fault(at, "cannot be checked: " + e.getMessage()));
     } catch (StackOverflowError _) {
-      return List.of(new Fault(at, "cannot be checked: the schema refers to itself without end"));
+      return List.of(
+          new Fault(at, "cannot be checked: the schema refers to itself in an endless loop"));
     }
   }
 
-  /** Whether these are exactly the arguments named, each as its schema says. */
+  /** Returns whether the arguments are exactly the named ones and each matches its schema. */
   public static boolean exactly(Map<String, JsonNode> schemas, JsonNode arguments) {
     return faults(closed(schemas), arguments, "").isEmpty();
   }
 
-  /** What keeps these from being used as schemas of arguments. */
+  /** Returns the reason why these cannot be used as argument schemas, if there is one. */
   public static Optional<String> unusable(Map<String, JsonNode> schemas) {
     return DataSchemas.unusable(closed(schemas));
   }
@@ -66,7 +66,7 @@ public final class ArgumentFit {
 
   private static Schema compiled(JsonNode schema) {
     if (COMPILED.size() >= KEPT) {
-      COMPILED.clear(); // those in use are compiled again quickly
+      COMPILED.clear(); // The schemas that are in use are quick to compile again.
     }
     return COMPILED.computeIfAbsent(schema, DataSchemas::compile);
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads authentication policies: basic, bearer, digest, oauth2 and oidc. */
+/** Reads the authentication policies of a definition: basic, bearer, digest, oauth2 and oidc. */
 final class Authentications {
   static final String TOKEN_EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
   private static final String CHOICE = "must have one of basic, bearer, digest, oauth2 and oidc";
@@ -39,7 +39,7 @@ final class Authentications {
     this.in = in;
   }
 
-  /** The policy written out, also where it is named. */
+  /** Returns the policy, resolving it first if it is given by name. */
   Optional<JsonNode> read(Place place, Names names) {
     if (!place.present() || !in.findings.object(place, "'authentication'")) {
       return Optional.empty();
@@ -58,7 +58,9 @@ final class Authentications {
     return policy(policy, names);
   }
 
-  /** An authentication policy, inline or declared under {@code use.authentications}. */
+  /**
+   * Reads an authentication policy that is inline or declared under {@code use.authentications}.
+   */
   Optional<JsonNode> policy(Place policy, Names names) {
     if (!policy.node().isObject() || policy.node().size() != 1) {
       in.findings.fault(policy, CHOICE);
@@ -74,11 +76,12 @@ final class Authentications {
       case "certificate" ->
           in.findings.fault(
               options,
-              "certificate authentication is not built: the DSL does not say how certificates are"
-                  + " given; "
+              "certificate authentication is not supported because the DSL does not specify how to"
+                  + " provide certificates; the policy "
                   + CHOICE);
       default ->
-          in.findings.fault(options, "there is no authentication '" + scheme + "'; it " + CHOICE);
+          in.findings.fault(
+              options, "there is no authentication '" + scheme + "'; the policy " + CHOICE);
     }
     return Optional.of(policy.node());
   }
@@ -92,7 +95,7 @@ final class Authentications {
     in.findings.template(options, names);
   }
 
-  /** {@code use: NAME} takes everything from the fields of a secret. */
+  /** Handles {@code use: NAME}, which takes all options from the fields of a secret. */
   private boolean bySecret(Place options) {
     if (!options.at("use").present()) {
       return false;
@@ -123,7 +126,8 @@ final class Authentications {
     if (grant.equals("authorization_code")) {
       in.findings.fault(
           options.at("grant"),
-          "authorization_code needs a person at a browser, and a workflow has none; use one of "
+          "authorization_code needs a person at a browser, which a workflow does not have; use one"
+              + " of "
               + String.join(", ", GRANTS));
     } else if (!grant.isEmpty() && !GRANTS.contains(grant)) {
       in.findings.fault(options.at("grant"), "must be one of " + String.join(", ", GRANTS));
@@ -133,7 +137,7 @@ final class Authentications {
     in.findings.template(options, names);
   }
 
-  /** What each grant presents. */
+  /** Checks the fields that each grant type requires. */
   private void given(Place options, String grant) {
     switch (grant) {
       case "password" -> {
@@ -144,9 +148,7 @@ final class Authentications {
         if (!options.at("subject").at("token").present()) {
           in.findings.fault(
               options,
-              "the grant '"
-                  + grant
-                  + "' needs 'subject' with the token that is exchanged, and its type");
+              "the grant '" + grant + "' needs 'subject' with the token to exchange and its type");
         }
       }
       default -> {}
@@ -161,7 +163,7 @@ final class Authentications {
       return;
     }
     if (!client.present()) {
-      in.findings.fault(options, "it needs 'client' with its 'id'");
+      in.findings.fault(options, "the policy needs 'client' with its 'id'");
       return;
     }
     if (!in.findings.object(client, "'client'")) {
@@ -173,7 +175,7 @@ final class Authentications {
           in.findings.requiredText(client, "assertion", "a client with private_key_jwt");
       default -> {
         in.findings.requiredText(client, "id", "a client");
-        in.findings.requiredText(client, "secret", "a client that authenticates by its secret");
+        in.findings.requiredText(client, "secret", "a client that authenticates with a secret");
       }
     }
   }

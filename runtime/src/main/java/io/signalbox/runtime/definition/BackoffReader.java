@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads how the delay of a retry policy grows. The DSL leaves the objects under {@code constant},
- * {@code linear} and {@code exponential} open; what they may hold here is our own.
+ * Reads the backoff of a retry policy. The DSL does not specify the objects under {@code constant},
+ * {@code linear} and {@code exponential}, so their options are specific to Signalbox.
  */
 final class BackoffReader {
   private static final Map<String, Set<String>> OPTIONS =
@@ -75,7 +75,7 @@ final class BackoffReader {
     return Optional.of(factor);
   }
 
-  /** Jitter from more to less would be none at all. */
+  /** Rejects a jitter range whose start exceeds its end, because it would produce no jitter. */
   void ordered(Place jitter) {
     List<Optional<Duration>> ends =
         List.of(literal(jitter.at("from").node()), literal(jitter.at("to").node()));

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads what goes beyond the DSL, where the DSL leaves room for it: the functions {@code map} and
- * {@code compensate}, and {@code metadata.signalbox} of any task.
+ * Reads Signalbox's additions at the DSL's extension points: the functions {@code map} and {@code
+ * compensate}, and the {@code metadata.signalbox} of any task.
  */
 final class BeyondReader {
-  /** The variable in which a compensation finds what it undoes. */
+  /** The variable that describes the task that a compensation undoes. */
   static final String COMPENSATED = "compensated";
 
   private static final Set<String> FUNCTIONS = Set.of("map", "compensate");
@@ -31,7 +31,7 @@ final class BeyondReader {
     this.in = in;
   }
 
-  /** Whether a call is of one of these functions. */
+  /** Returns whether the task calls one of these functions. */
   boolean knows(Place task) {
     return FUNCTIONS.contains(task.at("call").text());
   }
@@ -46,7 +46,7 @@ final class BeyondReader {
       in.findings.only(with, "a call of compensate", Set.of());
     }
     if (compensating) {
-      in.findings.fault(task.at("call"), "a compensation cannot begin compensations");
+      in.findings.fault(task.at("call"), "a compensation cannot start other compensations");
     }
     return Optional.of(new Task.Compensate());
   }
@@ -56,7 +56,8 @@ final class BeyondReader {
   private Optional<Task> map(Place task, Surroundings around) {
     Place with = task.at("with");
     if (!with.present() || !in.findings.object(with, "'with'")) {
-      in.findings.fault(task, "a call of map needs 'with': what to go over and what to do");
+      in.findings.fault(
+          task, "a call of map needs 'with' containing the items ('in') and the tasks ('do')");
       return Optional.empty();
     }
     in.findings.only(
@@ -66,7 +67,7 @@ final class BeyondReader {
     String each = in.flow.variable(with.at("each"), "item");
     String at = in.flow.variable(with.at("at"), "index");
     if (each.equals(at)) {
-      in.findings.fault(with.at("at"), "'each' and 'at' must be two variables");
+      in.findings.fault(with.at("at"), "'each' and 'at' must name different variables");
     }
     in.findings.requiredText(with, "in", "a call of map");
     String items = in.findings.expression(with.at("in"), around.names()).orElse("");
@@ -111,9 +112,10 @@ final class BeyondReader {
     boolean share =
         node.isFloatingPointNumber() && node.doubleValue() > 0 && node.doubleValue() < 1;
     if (!count && !share) {
-      in.findings.fault(place, "must be a share between 0 and 1, or a number of items");
+      in.findings.fault(place, "must be a fraction between 0 and 1, or a number of items");
     } else if (policy == OnFailure.FAIL) {
-      in.findings.fault(place, "goes with onFailure: collect or skip; 'fail' tolerates nothing");
+      in.findings.fault(
+          place, "requires onFailure: collect or skip, because 'fail' tolerates no failures");
     }
     return Optional.of(node.doubleValue());
   }
@@ -158,7 +160,7 @@ final class BeyondReader {
                 }
                 if (label.getValue().isContainerNode()) {
                   in.findings.fault(
-                      place.at(label.getKey()), "must be a text, a number or an expression ${ }");
+                      place.at(label.getKey()), "must be a string, a number or an expression ${ }");
                 }
                 labels.put(label.getKey(), label.getValue());
               });

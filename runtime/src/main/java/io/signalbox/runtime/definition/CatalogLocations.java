@@ -18,24 +18,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where functions of catalogs may come from (DSL: catalogs): folders ({@code file:}) and web
- * addresses that the operator has named. A function lies at {@code
- * ENDPOINT/functions/NAME/VERSION/function.yaml}, as the DSL lays catalogs out.
+ * Loads catalog functions (DSL: catalogs) from the directories ({@code file:}) and URLs that the
+ * operator allows. As the DSL specifies, a function is at {@code
+ * ENDPOINT/functions/NAME/VERSION/function.yaml}.
  *
- * @param locations an endpoint must be one of these or lie below one
+ * @param locations the allowed locations; an endpoint must equal one of them or be below one
  * @param standard the endpoint of the catalog named {@code default}
- * @param timeout for one function over the web, over everything
- * @param largest bytes of one function
+ * @param timeout the timeout for downloading one function
+ * @param largest the maximum size of one function in bytes
  */
 public record CatalogLocations(
     List<String> locations, Optional<String> standard, Duration timeout, int largest) {
-  /** No catalog at all. */
+  /** Allows no catalogs. */
   public static final CatalogLocations NONE =
       new CatalogLocations(List.of(), Optional.empty(), Duration.ofSeconds(10), 1 << 18);
 
   private static final Set<String> SCHEMES = Set.of("http", "https", "file");
 
-  /** Why a function could not be taken; its message is for the author of the definition. */
+  /**
+   * Thrown when a function cannot be loaded. The message is addressed to the author of the
+   * definition.
+   */
   public static final class Unavailable extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -49,11 +52,12 @@ public record CatalogLocations(
     locations.forEach(CatalogLocations::check);
     standard.ifPresent(CatalogLocations::check);
     if (!timeout.isPositive() || largest < 1) {
-      throw new IllegalArgumentException("catalogs: timeout and max-bytes must be more than 0");
+      throw new IllegalArgumentException(
+          "The settings catalogs.timeout and catalogs.max-bytes must be more than 0.");
     }
   }
 
-  /** From {@code signalbox.runtime.catalogs}. */
+  /** Reads {@code signalbox.runtime.catalogs}. */
   public static CatalogLocations from(Config catalogs) {
     return new CatalogLocations(
         catalogs.getStringList("locations"),
@@ -66,11 +70,13 @@ public record CatalogLocations(
     Optional<URI> uri = uri(location);
     if (uri.isEmpty() || !SCHEMES.contains(scheme(uri.get()))) {
       throw new IllegalArgumentException(
-          "catalogs: '" + location + "' must be a URI that begins with https:, http: or file:");
+          "The location '"
+              + location
+              + "' in catalogs must be a URI that begins with https:, http: or file:.");
     }
   }
 
-  /** One function's definition, as JSON. May wait for a disk or the web. */
+  /** Returns the definition of a function as JSON. May block on the disk or the network. */
   JsonNode function(String endpoint, String name, String version) throws Unavailable {
     String base = slashed(endpoint);
     if (uri(base).isEmpty() || !allowed(base)) {
@@ -85,7 +91,7 @@ public record CatalogLocations(
     try {
       JsonNode function = SourceText.parse(text, largest, DefinitionLimits.STANDARD.nodes());
       if (!function.isObject()) {
-        throw new Unavailable(place + " holds no task");
+        throw new Unavailable(place + " does not contain a task");
       }
       return function;
     } catch (SourceText.Unreadable e) {
@@ -115,14 +121,14 @@ public record CatalogLocations(
           client.send(request, HttpResponse.BodyHandlers.ofInputStream());
       try (InputStream body = answer.body()) {
         if (answer.statusCode() != 200) {
-          throw new Unavailable(place + " answered " + answer.statusCode());
+          throw new Unavailable(place + " responded with HTTP status " + answer.statusCode());
         }
         return bounded(body, place);
       } finally {
         client.shutdownNow();
       }
     } catch (IOException e) {
-      throw new Unavailable(place + " does not answer: " + e);
+      throw new Unavailable(place + " did not respond: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new Unavailable("interrupted while waiting for " + place);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what a try catches and how it tries again. */
+/** Reads the {@code catch} of a try task, including its retry policy. */
 final class CatchReader {
   private final Compilation in;
   private final BackoffReader backoffs;
@@ -65,7 +65,7 @@ final class CatchReader {
     return retry.present() ? policy(retry, names) : Optional.empty();
   }
 
-  /** A retry policy, inline or declared under {@code use.retries}. */
+  /** Reads a retry policy that is inline or declared under {@code use.retries}. */
   Optional<Retry> policy(Place retry, Names names) {
     if (!in.findings.object(retry, "a retry policy")) {
       return Optional.empty();

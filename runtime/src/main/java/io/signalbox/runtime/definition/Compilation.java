@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** One reading of one definition: what has been found so far, and what its parts share. */
+/**
+ * The state of compiling one definition: the errors found so far and the readers that share them.
+ */
 final class Compilation {
   final Findings findings = new Findings();
   final Map<String, Step> steps = new LinkedHashMap<>();
@@ -33,7 +35,7 @@ final class Compilation {
   final BeyondReader beyond = new BeyondReader(this);
   final RunTasks runs = new RunTasks(this);
 
-  /** Whether it lies in the namespace to which nobody can deploy. */
+  /** Whether the definition is in the built-in namespace, to which users cannot deploy. */
   final boolean builtIn;
 
   int tasks;
@@ -47,7 +49,7 @@ final class Compilation {
     this.use = new Reusables(root.at("use"), findings);
   }
 
-  /** {@code timeout}: inline, or by name from {@code use.timeouts}. */
+  /** Reads a {@code timeout} that is inline or refers to {@code use.timeouts} by name. */
   Optional<JsonNode> timeout(Place place, Names names) {
     if (!place.present()) {
       return Optional.empty();

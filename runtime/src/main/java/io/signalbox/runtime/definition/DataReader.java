@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads {@code input}, {@code output} and {@code export}: a filter, and a schema to check by. */
+/**
+ * Reads {@code input}, {@code output} and {@code export}, each of which has a filter and a schema.
+ */
 final class DataReader {
   private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
 
@@ -14,7 +16,10 @@ final class DataReader {
     this.in = in;
   }
 
-  /** Gives the filter; the schema is found again where it stands, see {@link DataSchemas}. */
+  /**
+   * Returns the filter. The schema is only checked here; {@link DataSchemas} later reads it from
+   * the source.
+   */
   Optional<JsonNode> read(Place owner, String property, String filter, Names names) {
     Place place = owner.at(property);
     if (!place.present() || !in.findings.object(place, "'" + property + "'")) {
@@ -34,7 +39,7 @@ final class DataReader {
     in.findings.only(schema, "'schema'", Set.of("format", "document", "resource"));
     Place format = schema.at("format");
     if (format.present() && !Set.of("json", "json:2020-12").contains(format.text())) {
-      in.findings.fault(format, "must be json (JSON Schema 2020-12); no other format is known");
+      in.findings.fault(format, "must be json (JSON Schema 2020-12); no other format is supported");
     }
     Place document = schema.at("document");
     if (schema.at("resource").present()) {
@@ -43,7 +48,7 @@ final class DataReader {
           document.present()
               ? "a schema has 'document' or 'resource', not both"
               : "this resource is at none of the configured locations"
-                  + " (signalbox.runtime.definitions.schemas); write the schema out under 'document'"
+                  + " (signalbox.runtime.definitions.schemas); inline the schema under 'document'"
                   + " or ask the operator to add its location");
     } else if (!document.present()) {
       in.findings.fault(schema, "a schema needs 'document'");
@@ -59,7 +64,8 @@ final class DataReader {
     }
     String dialect = document.node().path("$schema").asText(DIALECT);
     if (!dialect.replaceFirst("#$", "").equals(DIALECT)) {
-      in.findings.fault(document.at("$schema"), "must be " + DIALECT + "; others are not read");
+      in.findings.fault(
+          document.at("$schema"), "must be " + DIALECT + "; other dialects are not supported");
       return;
     }
     DataSchemas.unusable(document.node())

@@ -17,13 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The JSON Schemas (2020-12) by which a definition checks its data ({@code input.schema}, {@code
- * output.schema}, {@code export.schema} of the workflow and of tasks), compiled once per
- * definition. Checking is pure: nothing is fetched, and the same value always gives the same
- * answer.
+ * Validates data against the JSON Schemas (2020-12) of a definition: {@code input.schema}, {@code
+ * output.schema} and {@code export.schema} of the workflow and its tasks. Schemas are compiled once
+ * per definition. Validation is pure: it fetches nothing and is deterministic.
  */
 public final class DataSchemas {
-  /** Where data can be checked. */
+  /** The sections that can declare a schema. */
   public static final List<String> PLACES = List.of("input", "output", "export");
 
   private static final String DIALECT_HOST = "https://json-schema.org/";
@@ -37,7 +36,9 @@ public final class DataSchemas {
     this.schemas = Map.copyOf(schemas);
   }
 
-  /** The definition's own; a definition without schemas has none and costs nothing. */
+  /**
+   * Returns the validator for a definition. It has no cost if the definition declares no schemas.
+   */
   public static DataSchemas of(Definition definition) {
     DataSchemas known = BY_DIGEST.get(definition.digest());
     if (known != null) {
@@ -48,7 +49,7 @@ public final class DataSchemas {
     definition.steps().values().forEach(step -> add(compiled, step.pointer(), step.source()));
     DataSchemas schemas = new DataSchemas(compiled);
     if (BY_DIGEST.size() >= KEPT) {
-      BY_DIGEST.clear(); // those in use are compiled again quickly
+      BY_DIGEST.clear(); // The schemas that are in use are quick to compile again.
     }
     BY_DIGEST.put(definition.digest(), schemas);
     return schemas;
@@ -64,9 +65,10 @@ public final class DataSchemas {
   }
 
   /**
-   * What is wrong with the value, told for a person; empty when it fits or nothing is asked of it.
+   * Returns a readable description of the violations, or empty if the value is valid or no schema
+   * applies.
    *
-   * @param pointer of the task; empty for the workflow
+   * @param pointer the task's pointer, or empty for the workflow
    * @param place one of {@link #PLACES}
    */
   public Optional<String> fault(String pointer, String place, JsonNode value) {
@@ -79,12 +81,12 @@ public final class DataSchemas {
         : faults(schema, value)
             .map(
                 faults ->
-                    "the %s does not fit %s/%s/schema: %s"
+                    "The %s does not match %s/%s/schema: %s"
                         .formatted(
                             place.equals("export") ? "context" : place, pointer, place, faults));
   }
 
-  /** What keeps this document from being used as a schema. */
+  /** Returns the reason why the document cannot be used as a schema, if there is one. */
   static Optional<String> unusable(JsonNode document) {
     try {
       List<Error> malformed = Meta.SCHEMA.validate(document);
@@ -93,12 +95,12 @@ public final class DataSchemas {
       }
       Schema schema = compile(document);
       schema.initializeValidators();
-      schema.validate(document); // a schema that refers to itself without end shows on any value
+      schema.validate(document); // Validating any value exposes an endless self-reference.
       return Optional.empty();
     } catch (SchemaException | IllegalArgumentException e) {
       return Optional.of(oneLine(String.valueOf(e.getMessage())));
     } catch (StackOverflowError e) {
-      return Optional.of("refers to itself without end");
+      return Optional.of("refers to itself in an endless loop");
     }
   }
 
@@ -109,7 +111,7 @@ public final class DataSchemas {
     } catch (SchemaException | IllegalArgumentException e) {
       return Optional.of("cannot be checked: " + oneLine(String.valueOf(e.getMessage())));
     } catch (StackOverflowError e) {
-      return Optional.of("cannot be checked: the schema refers to itself without end");
+      return Optional.of("cannot be checked: the schema refers to itself in an endless loop");
     }
   }
 
@@ -132,12 +134,15 @@ public final class DataSchemas {
     return text.strip().replaceAll("\\s+", " ");
   }
 
-  /** Each document has a registry of its own: an {@code $id} means nothing to another document. */
+  /**
+   * Compiles a document with its own registry, so that its {@code $id} is not visible to other
+   * documents.
+   */
   static Schema compile(JsonNode document) {
     return registry().getSchema(document);
   }
 
-  /** Nothing is fetched but the dialect itself, which the library brings. */
+  /** Creates a registry that loads only the dialect's meta-schema, which the library bundles. */
   private static SchemaRegistry registry() {
     return SchemaRegistry.withDefaultDialect(
         SpecificationVersion.DRAFT_2020_12,
@@ -151,7 +156,10 @@ public final class DataSchemas {
                     loader -> loader.allow(iri -> iri.toString().startsWith(DIALECT_HOST))));
   }
 
-  /** The dialect's own schema; loaded when the first definition with a schema comes in. */
+  /**
+   * Holds the dialect's meta-schema, which is loaded when the first definition with a schema is
+   * read.
+   */
   private static final class Meta {
     static final Schema SCHEMA =
         registry().getSchema(SchemaLocation.of(SpecificationVersion.DRAFT_2020_12.getDialectId()));

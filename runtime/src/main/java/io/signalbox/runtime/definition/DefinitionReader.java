@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads workflow definitions (Serverless Workflow DSL 1.0, YAML or JSON): gives what the
- * interpreter runs, or every fault at once with its place. What is not built is refused.
+ * Reads a workflow definition (Serverless Workflow DSL 1.0) from YAML or JSON. The result is either
+ * the model that the interpreter runs or all validation errors with their locations. Unsupported
+ * features are errors.
  */
 public final class DefinitionReader {
   private static final Set<String> PARTS =
@@ -32,7 +33,9 @@ public final class DefinitionReader {
   private final Resources resources;
   private final Allowed allowed;
 
-  /** Takes a second or more to load, so only when the first definition comes in. */
+  /**
+   * Loads the DSL schema when the first definition is read, because loading takes a second or more.
+   */
   private static final class Schema {
     static final SchemaCheck CHECK = SchemaCheck.load();
   }
@@ -41,14 +44,14 @@ public final class DefinitionReader {
     this(DefinitionLimits.STANDARD, Resources.NONE, Allowed.LITTLE);
   }
 
-  /** With what the operator allows. */
+  /** Creates a reader with the operator's limits, schemas and permissions. */
   public DefinitionReader(DefinitionLimits limits, Resources resources, Allowed allowed) {
     this.limits = limits;
     this.resources = resources;
     this.allowed = allowed;
   }
 
-  /** Reads a definition as it was sent. */
+  /** Parses and validates the text of a definition. */
   public Reading read(String text) {
     try {
       JsonNode source = SourceText.parse(text, limits.bytes(), limits.nodes());
@@ -59,14 +62,14 @@ public final class DefinitionReader {
   }
 
   /**
-   * Reads again, as JSON, what was found valid when it came in: without asking the DSL's schema
-   * once more.
+   * Reads the JSON of a definition that was valid at deployment, without checking it against the
+   * DSL schema again.
    */
   public Reading readAgain(JsonNode source) {
     return read(source, DefinitionLimits.DEPLOYED, Optional.empty(), Allowed.ALREADY);
   }
 
-  /** Loads what the first reading would otherwise have to wait for. */
+  /** Loads everything that would otherwise delay the first read. */
   public static void warm() {
     new DefinitionReader().read(SAMPLE);
   }
@@ -111,7 +114,7 @@ public final class DefinitionReader {
             extensions));
   }
 
-  /** With what came from catalogs written out, so that no run depends on them. */
+  /** Inlines the functions loaded from catalogs, so that no run depends on a catalog. */
   private static JsonNode pinned(JsonNode source, Map<String, JsonNode> functions) {
     if (functions.isEmpty()) {
       return source;
@@ -122,7 +125,7 @@ public final class DefinitionReader {
     return kept;
   }
 
-  /** The events that start a run of this workflow, if it is scheduled on any. */
+  /** Returns the events that start a run of this workflow, if it has an event schedule. */
   public static Optional<Consumption> scheduledOn(Definition definition) {
     Place root = new Place("", definition.source());
     Compilation in =

@@ -11,29 +11,31 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Digests that name content: the same for the same JSON, whatever its layout or key order. */
+/**
+ * Computes content digests. Equal JSON has the same digest regardless of formatting and key order.
+ */
 public final class Digests {
   private static final ObjectWriter CANONICAL =
       Json.MAPPER.writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED);
 
   private Digests() {}
 
-  /** {@code sha256:} and the hex digest of the value's canonical JSON. */
+  /** Returns {@code sha256:} followed by the hex digest of the value's canonical JSON. */
   public static String of(JsonNode value) {
     try {
       return "sha256:" + sha256(CANONICAL.writeValueAsString(Decimals.asDoubles(value)));
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("a tree that cannot be written as JSON", e);
+      throw new IllegalArgumentException("The value could not be serialized as JSON.", e);
     }
   }
 
-  /** The hex SHA-256 digest of a text. */
+  /** Returns the hex SHA-256 digest of a text. */
   public static String sha256(String text) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
+      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The DSL's durations: objects of whole days to milliseconds, or ISO 8601 texts. Years and months
- * are those of the calendar, in UTC, from a given moment.
+ * Parses DSL durations: objects with integer days down to milliseconds, or ISO 8601 strings. Years
+ * and months are calendar units, counted in UTC from a given instant.
  */
 public final class Durations {
   static final Set<String> UNITS = Set.of("days", "hours", "minutes", "seconds", "milliseconds");
@@ -33,18 +33,21 @@ public final class Durations {
 
   private Durations() {}
 
-  /** The duration a value stands for; empty when it is none, negative or beyond ten years. */
+  /** Returns the duration, or empty if the value is invalid, negative or longer than ten years. */
   public static Optional<Duration> parse(JsonNode value) {
     return parse(value, Instant.EPOCH);
   }
 
-  /** The same from a moment on, which matters where it has years or months. */
+  /**
+   * Parses a duration that starts at the given instant, which matters if it contains years or
+   * months.
+   */
   public static Optional<Duration> parse(JsonNode value, Instant from) {
     return (value.isObject() ? ofUnits(value) : ofText(value, from))
         .filter(duration -> !duration.isNegative() && duration.compareTo(LONGEST) <= 0);
   }
 
-  /** Whether it is always as long, whenever it begins. */
+  /** Returns whether the length of the duration is independent of its start. */
   static boolean even(JsonNode value) {
     Matcher parts = ISO.matcher(value.asText().strip());
     return !parts.matches() || (parts.group(1) == null && parts.group(2) == null);

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Texts with expressions inside them, such as <code>Hello ${ .name }!</code>. They become the one
- * expression that puts them together, so that the interpreter knows whole expressions only.
+ * Handles strings with embedded expressions, such as <code>Hello ${ .name }!</code>. Each is
+ * rewritten to a single expression that builds the string, so the interpreter sees only whole
+ * expressions.
  */
 final class Embedded {
-  /** What an expression begins with; {@code ${NAME}} and <code>${{</code> are other languages'. */
+  /**
+   * The characters that can start an expression. {@code ${NAME}} and <code>${{</code> belong to
+   * other languages.
+   */
   private static final String BEGINNINGS = ".$\"([";
 
   private Embedded() {}
 
-  /** A piece of a text: an expression without its marks, or a text that stands for itself. */
+  /** A segment of a string: an expression without its delimiters, or literal text. */
   record Piece(String text, boolean isExpression) {
     String marked() {
       return isExpression ? "${" + text + "}" : text;
@@ -44,7 +48,7 @@ final class Embedded {
     return pieces;
   }
 
-  /** Whether there is an expression with something around it. */
+  /** Returns whether the text contains an expression next to other content. */
   static boolean isIn(String text) {
     if (!text.contains("${")) {
       return false;
@@ -54,10 +58,10 @@ final class Embedded {
   }
 
   /**
-   * The text as one expression.
+   * Rewrites the text as one expression.
    *
-   * @param usable which of the expressions in it can be evaluated; the others stay as written
-   * @param filter applied to each value once the text before it has a path, or nothing
+   * @param usable selects the expressions that can be evaluated; the others stay literal
+   * @param filter a jq filter applied to each value that is inside a URI path, or empty for none
    */
   static String whole(String text, Predicate<String> usable, String filter) {
     StringBuilder whole = new StringBuilder("${ \"");
@@ -82,7 +86,9 @@ final class Embedded {
         && (Character.isWhitespace(text.charAt(at)) || BEGINNINGS.indexOf(text.charAt(at)) >= 0);
   }
 
-  /** Where the expression's own brace closes; texts in it may have braces of theirs. */
+  /**
+   * Returns the position of the expression's closing brace. Braces in string literals are skipped.
+   */
   private static int end(String text, int from) {
     Deque<Character> open = new ArrayDeque<>();
     for (int i = from; i < text.length(); i++) {

@@ -7,7 +7,7 @@ import io.signalbox.runtime.expression.Expressions;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the DSL's endpoints: an address, or an address with authentication. */
+/** Reads a DSL endpoint: a URI, optionally with authentication. */
 final class Endpoints {
   private final Compilation in;
 
@@ -16,10 +16,10 @@ final class Endpoints {
   }
 
   /**
-   * The endpoint with its authentication written out.
+   * Returns the parent's endpoint with its authentication resolved.
    *
-   * @param address what its address must match, unless it is an expression
-   * @param expected what to say where it does not
+   * @param address the pattern that the URI must match unless it is an expression
+   * @param expected the error message if it does not match
    */
   Optional<JsonNode> read(Place parent, String what, Names names, String address, String expected) {
     Place endpoint = parent.at("endpoint");
@@ -30,7 +30,7 @@ final class Endpoints {
     return at(endpoint, names, address, expected);
   }
 
-  /** The same of one that is there. */
+  /** Reads an endpoint that is known to be present. */
   Optional<JsonNode> at(Place endpoint, Names names, String address, String expected) {
     if (!endpoint.node().isObject()) {
       return Optional.of(uri(endpoint, names, address, expected));

@@ -5,15 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.runtime.expression.Expressions;
 
 /**
- * Times of events that are expressions. The DSL's schema wants either a literal or an expression,
- * but takes an expression for a literal as well, and so refuses what the DSL allows.
+ * Works around a defect in the DSL schema for event times. The schema requires exactly one of a
+ * literal and an expression, but an expression matches both, so valid definitions are rejected.
  */
 final class EventTimes {
   private static final String ANY = "2026-01-31T12:00:00Z";
 
   private EventTimes() {}
 
-  /** The same tree, in which the expressions have been replaced by a literal. */
+  /** Replaces the time expressions in the tree with a literal, in place, and returns the tree. */
   static JsonNode literal(JsonNode tree) {
     if (tree instanceof ObjectNode object
         && object.path("with") instanceof ObjectNode with

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads {@code use.extensions}: tasks to do before and after other tasks. */
+/** Reads {@code use.extensions}, the tasks that run before and after other tasks. */
 final class ExtensionReader {
   private static final Set<String> TARGETS =
       Set.of(

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects the faults of a definition; the checks that many kinds of task share. */
+/**
+ * Collects the validation errors of a definition and provides the checks that many kinds of task
+ * share.
+ */
 final class Findings {
   private static final int MOST = 200;
   private static final int DEEPEST_TEMPLATE = 100;
@@ -17,10 +20,13 @@ final class Findings {
   final SecretUses secrets = new SecretUses();
   private final Set<Fault> faults = new LinkedHashSet<>();
 
-  /** Whether templates are read as {@code evaluate.mode: loose} has it. */
+  /** Whether templates are read with {@code evaluate.mode: loose}. */
   boolean loose;
 
-  /** Whether it was found valid before: what cannot be evaluated in a text stays as written. */
+  /**
+   * Whether the definition was validated earlier. An embedded expression that does not compile then
+   * stays literal text.
+   */
   boolean again;
 
   List<Fault> all() {
@@ -46,15 +52,18 @@ final class Findings {
   }
 
   void notBuilt(Place place, String what) {
-    fault(place, what + " not built yet");
+    fault(place, what + " not supported yet");
   }
 
-  /** Whether a fault was found at this pointer, above it or below it. */
+  /** Returns whether there is an error at, above or below the pointer. */
   boolean near(String pointer) {
     return near(pointer, List.of());
   }
 
-  /** The same, but faults under the given pointers do not count. */
+  /**
+   * Returns whether there is an error at, above or below the pointer, ignoring errors under the
+   * excepted pointers.
+   */
   boolean near(String pointer, List<String> except) {
     return faults.stream()
         .map(Fault::pointer)
@@ -66,7 +75,7 @@ final class Findings {
     return inner.equals(outer) || inner.startsWith(outer + "/");
   }
 
-  /** Whether it is an object; a fault otherwise. */
+  /** Returns whether the node is an object, and records an error if it is not. */
   boolean object(Place place, String what) {
     if (!place.node().isObject()) {
       fault(place, what + " must be an object");
@@ -91,19 +100,19 @@ final class Findings {
             });
   }
 
-  /** The text there, if there is anything; a fault if it is something else. */
+  /** Returns the string at the location if one is present. Records an error for any other value. */
   Optional<String> text(Place place) {
     if (!place.present()) {
       return Optional.empty();
     }
     if (!place.node().isTextual() || place.node().textValue().isBlank()) {
-      fault(place, "must be a text that is not empty");
+      fault(place, "must be a string that is not empty");
       return Optional.empty();
     }
     return Optional.of(place.node().textValue());
   }
 
-  /** A text that must be there; empty, with a fault, if it is not. */
+  /** Returns a required string. If it is missing, records an error and returns an empty string. */
   String requiredText(Place parent, String name, String what) {
     if (!parent.at(name).present()) {
       fault(parent, what + " needs '" + name + "'");
@@ -112,16 +121,16 @@ final class Findings {
     return text(parent.at(name)).orElse("");
   }
 
-  /** An expression, bare or in <code>${ }</code>. */
+  /** Reads an expression, with or without <code>${ }</code>. */
   Optional<String> expression(Place place, Names names) {
     Optional<String> text = text(place);
     text.ifPresent(it -> secrets.note(place, it, this));
     text.flatMap(it -> Expressions.fault(it, names.known()))
-        .ifPresent(why -> fault(place, "the expression fails: " + why));
+        .ifPresent(why -> fault(place, "the expression is invalid: " + why));
     return text;
   }
 
-  /** A template: every expression in it must compile. */
+  /** Reads a template and checks that every expression in it compiles. */
   Optional<JsonNode> template(Place place, Names names) {
     if (!place.present()) {
       return Optional.empty();
@@ -130,7 +139,7 @@ final class Findings {
     return Optional.of(loosened(place.node(), names));
   }
 
-  /** A template as the interpreter is to have it. */
+  /** Rewrites a template to the strict form that the interpreter expects. */
   JsonNode loosened(JsonNode template, Names names) {
     if (!isEmpty()) {
       return template;
@@ -149,7 +158,7 @@ final class Findings {
     return Expressions.fault(expression, names.known()).isEmpty();
   }
 
-  /** Every expression in the text must compile. */
+  /** Checks that every expression embedded in the string compiles. */
   void embedded(Place place, Names names) {
     for (Embedded.Piece piece : Embedded.pieces(place.text())) {
       if (piece.isExpression()) {
@@ -160,9 +169,9 @@ final class Findings {
                 why ->
                     fault(
                         place,
-                        "the expression %s in it fails: %s; to have it as text, write"
+                        "the embedded expression %s is invalid: %s; to keep it as literal text, write"
                                 .formatted(piece.marked(), why)
-                            + " ${ \"...\" } around the whole"));
+                            + " ${ \"...\" } around the whole string"));
       }
     }
   }
@@ -185,7 +194,7 @@ final class Findings {
     }
   }
 
-  /** An absolute URI or an expression. */
+  /** Checks for an absolute URI or an expression. */
   void uri(Place place) {
     text(place)
         .filter(it -> !Expressions.isExpression(it) && !it.matches("[A-Za-z][A-Za-z0-9+.-]*://.*"))
@@ -194,7 +203,10 @@ final class Findings {
                 fault(place, "must be a URI such as https://example.com/x, or an expression ${ }"));
   }
 
-  /** A filter ({@code from}, {@code as}): a text is an expression, an object a template. */
+  /**
+   * Reads a filter ({@code from} or {@code as}). A string is an expression, and an object is a
+   * template.
+   */
   Optional<JsonNode> filter(Place place, Names names) {
     if (!place.present()) {
       return Optional.empty();
@@ -216,7 +228,7 @@ final class Findings {
         });
   }
 
-  /** A duration: an object, an ISO 8601 text or an expression. */
+  /** Reads a duration: an object, an ISO 8601 string or an expression. */
   Optional<JsonNode> duration(Place place, Names names) {
     if (!place.present()) {
       return Optional.empty();

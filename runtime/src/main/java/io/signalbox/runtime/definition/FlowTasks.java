@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the tasks that hold other tasks or choose between them. */
+/** Reads the tasks that contain other tasks or choose between them. */
 final class FlowTasks {
   private final Compilation in;
 
@@ -30,7 +30,7 @@ final class FlowTasks {
     String each = variable(loop.at("each"), "item");
     String at = variable(loop.at("at"), "index");
     if (each.equals(at)) {
-      in.findings.fault(loop.at("at"), "'each' and 'at' must be two variables");
+      in.findings.fault(loop.at("at"), "'each' and 'at' must name different variables");
     }
     in.findings.requiredText(loop, "in", "'for'");
     String items = in.findings.expression(loop.at("in"), around.names()).orElse("");
@@ -93,7 +93,8 @@ final class FlowTasks {
     }
     long defaults = cases.stream().filter(it -> it.when().isEmpty()).count();
     if (defaults > 1) {
-      in.findings.fault(choice, "more than one case has no 'when'; only the first could be taken");
+      in.findings.fault(
+          choice, "more than one case has no 'when'; only the first could ever be chosen");
     }
     return Optional.of(new Task.Switch(cases));
   }
@@ -109,16 +110,16 @@ final class FlowTasks {
     return Optional.of(new Task.Case(name, when, then));
   }
 
-  /** The name of a variable, written without {@code $}. */
+  /** Reads the name of a variable, which is written without {@code $}. */
   String variable(Place place, String standard) {
     String name = in.findings.text(place).orElse(standard);
     if (!name.matches("[A-Za-z_][A-Za-z0-9_]{0,62}")) {
       in.findings.fault(
-          place, "must be a variable's name: letters, digits and _ only, written without $");
+          place, "must be a variable name: letters, digits and _ only, written without $");
       return standard;
     }
     if (Names.RESERVED.contains(name)) {
-      in.findings.fault(place, "$" + name + " is there already; choose another name");
+      in.findings.fault(place, "$" + name + " is a reserved variable; choose another name");
     }
     return name;
   }

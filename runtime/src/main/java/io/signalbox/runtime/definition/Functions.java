@@ -21,9 +21,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Calls of a workflow's own functions: declared under {@code use.functions}, or taken from a
- * catalog ({@code name:version@catalog}) and from then on kept in the definition. A call becomes
- * the function's task with {@code with} as its input, below the pointer of the call.
+ * Reads calls of a workflow's functions. A function is declared under {@code use.functions}, or
+ * loaded from a catalog ({@code name:version@catalog}) and then stored in the definition. A call is
+ * expanded to the function's task, with {@code with} as its input, below the pointer of the call.
  */
 final class Functions {
   private static final String PART = "([A-Za-z0-9][A-Za-z0-9._+-]{0,127})";
@@ -40,12 +40,14 @@ final class Functions {
     this.locations = locations;
   }
 
-  /** What was taken from catalogs, by the name it is called by. */
+  /** Returns the functions loaded from catalogs, by the name used to call them. */
   Map<String, JsonNode> pinned() {
     return Map.copyOf(pinned);
   }
 
-  /** Every declared function, so that its faults are told though nothing calls it. */
+  /**
+   * Validates every declared function, so that its errors are reported even if it is never called.
+   */
   void declared() {
     in.use.section("functions").fieldNames().forEachRemaining(name -> sound(name, place(name)));
     in.use
@@ -78,7 +80,8 @@ final class Functions {
   }
 
   /**
-   * The function's task with the arguments as its input; one that shapes its input does so after.
+   * Returns the function's task with the arguments as its input. The task's own input filter is
+   * applied afterwards.
    */
   private Step given(Place task, Step body, JsonNode with) {
     boolean plain = body.inputFrom().isEmpty() && body.when().isEmpty();
@@ -99,7 +102,7 @@ final class Functions {
     return step;
   }
 
-  /** Its schemas hold for the function's task, which lies within. */
+  /** Removes the schemas, which apply to the function's task nested inside this step. */
   private static JsonNode unchecked(JsonNode source) {
     ObjectNode rest = source.deepCopy();
     rest.remove(DataSchemas.PLACES);
@@ -116,14 +119,17 @@ final class Functions {
         body, name, new Surroundings(Names.EVERYWHERE, around.depth() + 1, Set.of()));
   }
 
-  /** Whether the function can be read where it is declared; its faults are told once, there. */
+  /**
+   * Returns whether the function's declaration is valid. Its errors are reported once, at the
+   * declaration.
+   */
   private boolean sound(String name, Place function) {
     Boolean known = sound.get(name);
     if (known != null) {
       return known;
     }
     if (open.contains(name)) {
-      // told where the call stands
+      // Recursion is reported at the call site.
       return true;
     }
     int before = in.findings.all().size();
@@ -155,7 +161,7 @@ final class Functions {
     in.use.section("functions").fieldNames().forEachRemaining(known::add);
     in.findings.fault(
         call,
-        "there is no function '%s'; there are %s, and those of a catalog as name:version@catalog"
+        "there is no function '%s'; use one of %s, or a catalog function as name:version@catalog"
             .formatted(name, String.join(", ", known)));
     return Optional.empty();
   }
@@ -183,12 +189,12 @@ final class Functions {
       pinned.put(name, function);
       return Optional.of(new Place(call.pointer(), function));
     } catch (CatalogLocations.Unavailable e) {
-      in.findings.fault(call, "function '" + name + "' cannot be taken: " + e.getMessage());
+      in.findings.fault(call, "function '" + name + "' could not be loaded: " + e.getMessage());
       return Optional.empty();
     }
   }
 
-  /** A catalog's endpoint: a URI, plain or as an endpoint object. */
+  /** Reads a catalog's endpoint: a URI, either plain or in an endpoint object. */
   private Optional<String> endpoint(Place catalog) {
     if (!in.findings.object(catalog, "a catalog")) {
       return Optional.empty();

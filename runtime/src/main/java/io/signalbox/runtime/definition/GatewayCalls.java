@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads calls of the gateway's own functions: agent, model, tool, approval, say, memory and crew.
+ * Reads calls of the gateway's built-in functions: agent, model, tool, approval, say, memory and
+ * crew.
  */
 final class GatewayCalls {
   private final Compilation in;
@@ -138,7 +139,7 @@ final class GatewayCalls {
         });
   }
 
-  /** Short forms of the gateway's own tools. */
+  /** Reads the shorthand forms for the gateway's built-in tools. */
   Optional<Task> own(Place task, Names names) {
     String function = task.at("call").text();
     Place with = task.at("with");

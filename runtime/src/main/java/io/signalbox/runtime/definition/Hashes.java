@@ -13,7 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.TreeMap;
 
-/** Hashes of JSON that do not depend on the order of properties. */
+/** Computes hashes of JSON that do not depend on the order of properties. */
 public final class Hashes {
   private static final ObjectMapper SORTED =
       Json.MAPPER
@@ -32,7 +32,7 @@ public final class Hashes {
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
     }
   }
 }

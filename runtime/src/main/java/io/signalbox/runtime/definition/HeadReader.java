@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what stands around the tasks: document, use and schedule. */
+/** Reads the parts of a definition other than its tasks: document, use and schedule. */
 final class HeadReader {
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
   private static final String SEMVER =
@@ -42,7 +42,7 @@ final class HeadReader {
         "dsl",
         "1\\.0\\.\\d+",
         document.at("dsl").text().matches("1\\.0\\.\\d+-.*")
-            ? "is a pre-release of the DSL, which differs from what was released: write '1.0.3'"
+            ? "is a pre-release of the DSL, which differs from the released version: write '1.0.3'"
             : "must be a 1.0 version of the DSL, such as '1.0.3'");
     in.findings.text(document.at("title"));
     in.findings.text(document.at("summary"));
@@ -80,10 +80,13 @@ final class HeadReader {
     return schedule.at("on").present() ? on(schedule.at("on")) : Optional.empty();
   }
 
-  /** The events that start a run; nothing of a run is known before there is one. */
+  /**
+   * Reads the events that start a run. No variables are available, because the run does not exist
+   * yet.
+   */
   private Optional<Consumption> on(Place on) {
     if (on.at("until").present()) {
-      in.findings.notBuilt(on.at("until"), "gathering events 'until' before a run starts is");
+      in.findings.notBuilt(on.at("until"), "collecting events with 'until' before a run starts is");
       return Optional.empty();
     }
     return in.listening
@@ -117,11 +120,12 @@ final class HeadReader {
     for (String kind : kinds) {
       Place place = schedule.at(kind);
       if (kind.equals("cron")) {
-        // any moment would do to find out whether it ever comes true
+        // Any start time will do to check that the expression ever fires.
         in.findings
             .text(place)
             .flatMap(text -> Timetable.fault(text, Instant.EPOCH))
-            .ifPresent(why -> in.findings.fault(place, "is no Unix cron expression: " + why));
+            .ifPresent(
+                why -> in.findings.fault(place, "is not a valid Unix cron expression: " + why));
       } else {
         Duration shortest = kind.equals("every") ? Timetable.SHORTEST : Duration.ZERO;
         boolean enough =
@@ -132,13 +136,13 @@ final class HeadReader {
               place,
               "must be a duration such as PT5M or {minutes: 5}"
                   + (kind.equals("every") ? " of one second or more" : "")
-                  + ", without years and months: these are for cron");
+                  + ", without years and months; use cron for those");
         }
       }
     }
   }
 
-  /** {@code evaluate}: jq alone, and how liberally templates are read. */
+  /** Reads {@code evaluate}: the language, which must be jq, and the template mode. */
   void evaluate() {
     Place evaluate = root.at("evaluate");
     if (!evaluate.present() || !in.findings.object(evaluate, "'evaluate'")) {
@@ -149,8 +153,8 @@ final class HeadReader {
     if (language.present() && !language.text().equals("jq")) {
       in.findings.fault(
           language,
-          "must be jq: expressions in other languages, JavaScript among them, are refused, because"
-              + " their steps and sizes could not be bounded the same way on every machine");
+          "must be jq; other languages, including JavaScript, are not supported because"
+              + " their step and size limits could not be enforced identically on every machine");
     }
     Place mode = evaluate.at("mode");
     if (mode.present() && !Set.of("strict", "loose").contains(mode.text())) {
@@ -159,7 +163,7 @@ final class HeadReader {
     in.findings.loose = mode.text().equals("loose");
   }
 
-  /** What is declared for use must be right even where nothing uses it. */
+  /** Validates everything declared under {@code use}, even if nothing refers to it. */
   void reusables() {
     in.functions.declared();
     Names names = Names.EVERYWHERE.plus("error");

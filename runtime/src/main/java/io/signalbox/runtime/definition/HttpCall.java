@@ -25,7 +25,10 @@ final class HttpCall {
     this.in = in;
   }
 
-  /** Whether a task of this kind can authenticate, and so knows {@code $authorization}. */
+  /**
+   * Returns whether the task can authenticate and therefore has the variable {@code
+   * $authorization}.
+   */
   static boolean authenticates(Task task) {
     return task instanceof Task.Call call
         && Set.of(CallKind.HTTP, CallKind.OPENAPI, CallKind.A2A).contains(call.kind());
@@ -57,7 +60,7 @@ final class HttpCall {
         .map(arguments -> new Task.Call(CallKind.HTTP, arguments));
   }
 
-  /** What a call gives, and whether it follows redirects: the same for http and openapi. */
+  /** Checks {@code output} and {@code redirect}, which are the same for http and openapi. */
   void output(Place with) {
     Place output = with.at("output");
     if (output.present() && !Set.of("raw", "content", "response").contains(output.text())) {
@@ -68,12 +71,15 @@ final class HttpCall {
     }
   }
 
-  /** {@code metadata.signalbox.onUnknownOutcome}: what if nobody knows whether it took effect. */
+  /**
+   * Checks {@code metadata.signalbox.onUnknownOutcome}, the policy for a call that may or may not
+   * have taken effect.
+   */
   void unknownOutcome(Place task) {
     Place policy = task.at("metadata").at("signalbox").at("onUnknownOutcome");
     if (policy.present() && !POLICIES.contains(policy.text())) {
       in.findings.fault(
-          policy, "must be idempotent (send again under the same key), ask (a person) or fail");
+          policy, "must be idempotent (resend with the same key), ask (refer to a person) or fail");
     }
   }
 
@@ -99,7 +105,7 @@ final class HttpCall {
           .forEachRemaining(
               name -> {
                 if (!place.at(name).node().isTextual()) {
-                  in.findings.fault(place.at(name), "must be a text; put it in quotes");
+                  in.findings.fault(place.at(name), "must be a string; put it in quotes");
                 }
               });
       in.findings.template(place, names);

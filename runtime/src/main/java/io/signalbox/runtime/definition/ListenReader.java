@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads {@code listen} tasks, and which events anything waits for. */
+/** Reads {@code listen} tasks and event consumption strategies. */
 final class ListenReader {
   private static final Set<String> STRATEGIES = Set.of("one", "any", "all", "until");
   private static final Set<String> READ = Set.of("data", "envelope", "raw");
@@ -58,7 +58,7 @@ final class ListenReader {
     String item = in.flow.variable(foreach.at("item"), "item");
     String at = in.flow.variable(foreach.at("at"), "index");
     if (item.equals(at)) {
-      in.findings.fault(foreach.at("at"), "'item' and 'at' must be two variables");
+      in.findings.fault(foreach.at("at"), "'item' and 'at' must name different variables");
     }
     Names names = around.names().plus(item, at);
     Optional<Steps> body =
@@ -74,12 +74,12 @@ final class ListenReader {
             in.data.read(foreach, "export", "as", names.plus("output"))));
   }
 
-  /** {@code one}, {@code any} or {@code all}, of a listen task or a schedule. */
+  /** Reads the {@code one}, {@code any} or {@code all} of a listen task or a schedule. */
   Optional<Consumption> consumption(Place to, Names names) {
-    if (!in.findings.object(to, "what to listen to")) {
+    if (!in.findings.object(to, "an event consumption strategy")) {
       return Optional.empty();
     }
-    in.findings.only(to, "what to listen to", STRATEGIES);
+    in.findings.only(to, "an event consumption strategy", STRATEGIES);
     List<String> modes = List.of("one", "any", "all").stream().filter(to.node()::has).toList();
     if (modes.size() != 1) {
       in.findings.fault(to, "needs one of 'one', 'any' and 'all'");
@@ -87,7 +87,7 @@ final class ListenReader {
     }
     Place until = to.at("until");
     if (until.present() && !to.node().has("any")) {
-      in.findings.fault(until, "'until' ends listening to 'any', and nothing else");
+      in.findings.fault(until, "'until' can only be used with 'any'");
       return Optional.empty();
     }
     Mode mode = Mode.valueOf(modes.getFirst().toUpperCase(Locale.ROOT));
@@ -102,7 +102,7 @@ final class ListenReader {
 
   private Optional<Consumption> ending(Place until, Names names) {
     if (until.node().has("until")) {
-      in.findings.fault(until.at("until"), "what ends the listening has no 'until' of its own");
+      in.findings.fault(until.at("until"), "an 'until' cannot contain another 'until'");
       return Optional.empty();
     }
     return consumption(until, names);
@@ -168,7 +168,7 @@ final class ListenReader {
     }
     in.findings.only(correlation, "a correlation", Set.of("from", "expect"));
     in.findings.requiredText(correlation, "from", "a correlation");
-    // looked at by whoever publishes an event, who knows nothing of the run
+    // This is evaluated when an event is published, where the run's variables are not available.
     Optional<String> from = in.findings.expression(correlation.at("from"), new Names(Set.of()));
     return from.map(
         it -> new Correlation(it, in.findings.template(correlation.at("expect"), names)));

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * {@code evaluate.mode: loose}: every text of a template is tried as an expression and is itself
- * where that fails. A loose template is rewritten, once and when it is read, to a strict one that
- * does the same, so that the interpreter knows one mode only.
+ * Implements {@code evaluate.mode: loose}, in which every string of a template is tried as an
+ * expression and used literally if that fails. A loose template is rewritten to an equivalent
+ * strict one when it is read, so the interpreter has only one mode.
  */
 final class Loose {
   private Loose() {}
@@ -21,7 +21,7 @@ final class Loose {
     return fails(text, names) ? text : TextNode.valueOf("${ " + trying(text) + " }");
   }
 
-  /** The template with each of its texts changed. */
+  /** Returns the template with the function applied to each string. */
   static JsonNode texts(JsonNode template, Function<TextNode, JsonNode> change) {
     return switch (template) {
       case ObjectNode object -> {
@@ -41,7 +41,10 @@ final class Loose {
     };
   }
 
-  /** {@code from} and {@code as}: a text is an expression, without <code>${ }</code> too. */
+  /**
+   * Rewrites a {@code from} or {@code as} filter, where a string is an expression even without
+   * <code>${ }</code>.
+   */
   static JsonNode filter(TextNode text, Names names) {
     return TextNode.valueOf(fails(text, names) ? text.toString() : trying(text));
   }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the DSL's {@code call: mcp}. It is a call of the tool that a federated server makes: the
- * transport says which server is meant, and how it is reached, with what credential, is what was
- * federated. So a workflow reaches no server that nobody has put there.
+ * Reads the DSL's {@code call: mcp} as a call of a federated server's tool. The transport only
+ * identifies the server; the connection and the credential come from the server's registration. A
+ * workflow therefore cannot reach an unregistered server.
  */
 final class McpCall {
   private static final List<String> METHODS =
@@ -50,11 +50,16 @@ final class McpCall {
     in.findings.only(transport, "a transport", Set.of("http", "stdio"));
     Place http = transport.at("http");
     if (http.present() && in.findings.object(http, "'http'")) {
-      in.findings.only(http, "http, whose headers are the federated server's,", Set.of("endpoint"));
+      in.findings.only(
+          http,
+          "http, whose headers come from the federated server's registration,",
+          Set.of("endpoint"));
       Place endpoint = http.at("endpoint");
       if (endpoint.node().isObject()) {
         in.findings.only(
-            endpoint, "an endpoint, whose credential is the federated server's,", Set.of("uri"));
+            endpoint,
+            "an endpoint, whose credential comes from the federated server's registration,",
+            Set.of("uri"));
         in.findings.requiredText(endpoint, "uri", "an endpoint");
       } else {
         in.findings.requiredText(http, "endpoint", "a transport over http");
@@ -64,7 +69,7 @@ final class McpCall {
     if (stdio.present() && in.findings.object(stdio, "'stdio'")) {
       in.findings.only(
           stdio,
-          "stdio, whose environment is the federated server's,",
+          "stdio, whose environment comes from the federated server's registration,",
           Set.of("command", "arguments"));
       in.findings.requiredText(stdio, "command", "a transport over stdio");
     }

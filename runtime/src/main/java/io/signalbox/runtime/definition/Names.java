@@ -3,18 +3,21 @@ package io.signalbox.runtime.definition;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The variables an expression may use where it stands. */
+/** The variables that an expression may use at its location. */
 record Names(Set<String> known) {
   static final Names EVERYWHERE =
       new Names(Set.of("context", "input", "task", "workflow", "runtime", "secrets"));
 
-  /** What {@code input.from} and {@code output.as} of the workflow itself may use. */
+  /** The variables available to the workflow's own {@code input.from} and {@code output.as}. */
   static final Names WORKFLOW_INPUT = new Names(Set.of("workflow", "runtime", "input", "secrets"));
 
   static final Names WORKFLOW_OUTPUT =
       new Names(Set.of("context", "workflow", "runtime", "input", "output", "secrets"));
 
-  /** What a loop or a handler may not call its variables, which would hide these. */
+  /**
+   * Names that a loop or an error handler may not declare, because they would shadow built-in
+   * variables.
+   */
   static final Set<String> RESERVED =
       Set.of(
           "context", "input", "output", "task", "workflow", "runtime", "secrets", "authorization");
@@ -23,7 +26,7 @@ record Names(Set<String> known) {
     known = Set.copyOf(known);
   }
 
-  /** The same, and what a task that authenticates knows. */
+  /** Returns this scope plus the variable of a task that authenticates. */
   Names authorized() {
     return plus("authorization");
   }

@@ -1,19 +1,19 @@
 package io.signalbox.runtime.definition;
 
-/** Why the calls of the DSL that the gateway does not make are refused, and what to do instead. */
+/** Explains why a DSL call type is not supported, and what to use instead. */
 final class NotOurs {
   private NotOurs() {}
 
   static String why(String function) {
     return switch (function) {
       case "grpc" ->
-          "calls of grpc are not built: the gateway speaks HTTP; call the service's HTTP interface"
+          "calls of grpc are not supported; call the service's HTTP interface"
               + " with call: http or call: openapi";
       default ->
           "calls of "
               + function
-              + " are not built: the gateway takes and sends CloudEvents over HTTP; use listen,"
-              + " emit or call: http";
+              + " are not supported: the gateway receives and sends CloudEvents over HTTP; use"
+              + " listen, emit or call: http";
     };
   }
 }

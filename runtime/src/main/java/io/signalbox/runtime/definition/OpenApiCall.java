@@ -7,7 +7,7 @@ import io.signalbox.runtime.expression.Expressions;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads {@code call: openapi}; the document it names is only loaded when the call is made. */
+/** Reads {@code call: openapi}. The OpenAPI document is not loaded until the call is made. */
 final class OpenApiCall {
   private static final String ADDRESS = "(?is)(https?://[^\\s/].*|file:///.+)";
   private static final String EXPECTED =

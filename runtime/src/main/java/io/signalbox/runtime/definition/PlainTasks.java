@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the tasks that stand by themselves: set, raise, wait and emit. */
+/** Reads the tasks that contain no other tasks: set, raise, wait and emit. */
 final class PlainTasks {
   private static final Set<String> ERROR = Set.of("type", "status", "title", "detail", "instance");
 
@@ -43,7 +43,7 @@ final class PlainTasks {
     return error.present() ? error(error, names) : Optional.empty();
   }
 
-  /** An error, inline or declared under {@code use.errors}. */
+  /** Reads an error that is inline or declared under {@code use.errors}. */
   Optional<Task> error(Place error, Names names) {
     if (!in.findings.object(error, "an error")) {
       return Optional.empty();

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads shell commands, scripts and containers of {@code run}, where the operator allows them. */
+/**
+ * Reads the shell commands, scripts and containers of {@code run}, and rejects kinds that the
+ * operator has not allowed.
+ */
 final class ProcessTasks {
   private static final Map<String, Set<String>> PROPERTIES =
       Map.of(
@@ -29,7 +32,10 @@ final class ProcessTasks {
                   "pullPolicy",
                   "lifetime"));
 
-  /** What is run: programs of other languages, in which <code>${ }</code> is their own. */
+  /**
+   * The properties that hold programs in other languages, where <code>${ }</code> has that
+   * language's meaning.
+   */
   private static final Set<String> PROGRAMS = Set.of("command", "code");
 
   private final Compilation in;
@@ -69,7 +75,10 @@ final class ProcessTasks {
     return Optional.of(new Task.Call(CallKind.PROCESS, with));
   }
 
-  /** A program is taken as it stands, or made by one expression: data in it would be code. */
+  /**
+   * A program is either literal or produced by one whole expression. Interpolating data into it
+   * would allow code injection.
+   */
   private void program(Place process, Names names) {
     for (String name : process.node().propertyStream().map(Map.Entry::getKey).toList()) {
       Place part = process.at(name);
@@ -79,13 +88,13 @@ final class ProcessTasks {
       } else if (name.equals("command") && !in.findings.again) {
         in.findings.fault(
             part,
-            "would make data part of the command: hand it over in 'arguments', as $1, or in"
+            "would make data part of the command; pass it in 'arguments', as $1, or in"
                 + " 'environment'");
       }
     }
   }
 
-  /** Puts back the programs that were rewritten with all other texts. */
+  /** Restores the original programs, which were rewritten together with all other strings. */
   static void keepPrograms(JsonNode written, ObjectNode with) {
     PROGRAMS.stream().filter(written::has).forEach(it -> with.set(it, written.get(it)));
   }
@@ -93,7 +102,7 @@ final class ProcessTasks {
   private void script(Place script) {
     in.findings.requiredText(script, "language", "'script'");
     if (script.at("source").present()) {
-      in.findings.fault(script.at("source"), "scripts from elsewhere are not taken; use 'code'");
+      in.findings.fault(script.at("source"), "external scripts are not supported; use 'code'");
     } else {
       in.findings.requiredText(script, "code", "'script'");
     }
@@ -110,7 +119,7 @@ final class ProcessTasks {
         && in.findings.object(lifetime, "'lifetime'")
         && !Set.of("always", "never").contains(lifetime.at("cleanup").node().asText("always"))) {
       in.findings.fault(
-          lifetime.at("cleanup"), "must be always or never: 'eventually' is not built yet");
+          lifetime.at("cleanup"), "must be always or never: 'eventually' is not supported yet");
     }
   }
 

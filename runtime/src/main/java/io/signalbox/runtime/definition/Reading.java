@@ -4,12 +4,12 @@ import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.definition.Definition;
 import java.util.List;
 
-/** What came of reading a definition. */
+/** The result of reading a definition. */
 public sealed interface Reading {
-  /** It may be deployed. */
+  /** The definition is valid and may be deployed. */
   record Valid(Definition definition) implements Reading {}
 
-  /** It may not; every fault at once. */
+  /** The definition is invalid. All validation errors are listed. */
   record Faulty(List<Fault> faults) implements Reading {
     public Faulty {
       faults = List.copyOf(faults);

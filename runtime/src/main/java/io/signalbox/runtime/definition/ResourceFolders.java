@@ -13,19 +13,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The configured locations of schemas: the files of a folder stand for what lies below a URI. Read
- * once, when the server starts; a file that cannot be read, or too many of them, stops the start.
+ * The configured schema locations. Each maps a URI prefix to a directory. The files are read once
+ * at startup, which fails if a file is unreadable or there are too many.
  *
- * @param most files in all folders together
- * @param largest bytes of one file
+ * @param most the maximum total number of files
+ * @param largest the maximum size of one file in bytes
  */
 public record ResourceFolders(List<Location> locations, int most, int largest) {
-  /** The files of {@code folder} stand for what lies below {@code uri}. */
+  /** Maps the URIs below {@code uri} to the files in {@code folder}. */
   public record Location(String uri, Path folder) {
     public Location {
       if (!uri.matches("[A-Za-z][A-Za-z0-9+.-]*:.*/")) {
         throw new IllegalArgumentException(
-            "signalbox.runtime.definitions.schemas.locations: uri must be absolute and end with /: "
+            "The uri in signalbox.runtime.definitions.schemas.locations must be absolute and end"
+                + " with /: "
                 + uri);
       }
     }
@@ -35,7 +36,7 @@ public record ResourceFolders(List<Location> locations, int most, int largest) {
     locations = List.copyOf(locations);
   }
 
-  /** From {@code signalbox.runtime.definitions.schemas}. */
+  /** Reads {@code signalbox.runtime.definitions.schemas}. */
   public static ResourceFolders from(Config config) {
     return new ResourceFolders(
         config.getConfigList("locations").stream()
@@ -54,7 +55,8 @@ public record ResourceFolders(List<Location> locations, int most, int largest) {
             .filter(file -> file.toString().matches(".*\\.(json|ya?ml)"))
             .forEach(file -> add(found, location, file));
       } catch (IOException e) {
-        throw new UncheckedIOException("cannot read the schemas in " + location.folder(), e);
+        throw new UncheckedIOException(
+            "Could not read the schemas in " + location.folder() + ".", e);
       }
     }
     return new Resources(found);
@@ -63,7 +65,7 @@ public record ResourceFolders(List<Location> locations, int most, int largest) {
   private void add(Map<String, JsonNode> found, Location location, Path file) {
     if (found.size() >= most) {
       throw new IllegalStateException(
-          "more than %d schemas in %s (signalbox.runtime.definitions.schemas.files)"
+          "There are more than %d schemas in %s. Remove some or raise signalbox.runtime.definitions.schemas.files."
               .formatted(most, location.folder()));
     }
     String name =
@@ -77,9 +79,9 @@ public record ResourceFolders(List<Location> locations, int most, int largest) {
           location.uri() + name,
           SourceText.parse(Files.readString(file), largest, DefinitionLimits.STANDARD.nodes()));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the schema " + file, e);
+      throw new UncheckedIOException("Could not read the schema " + file + ".", e);
     } catch (Unreadable e) {
-      throw new IllegalStateException("the schema " + file + ": " + e.reason(), e);
+      throw new IllegalStateException("Could not parse the schema " + file + ": " + e.reason(), e);
     }
   }
 }

@@ -8,25 +8,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Schemas that definitions may refer to by their URI ({@code schema.resource}), from locations that
- * an operator has configured. They are written into a definition when it is deployed: from then on
- * its digest covers them, and nothing is fetched while it runs.
+ * The schemas that definitions may refer to by URI ({@code schema.resource}), from locations that
+ * the operator configured. They are inlined at deployment, so the definition's digest covers them
+ * and nothing is fetched at run time.
  *
- * @param byUri what stands at each URI
+ * @param byUri the schema at each URI
  */
 public record Resources(Map<String, JsonNode> byUri) {
   public static final Resources NONE = new Resources(Map.of());
 
   private static final Set<String> OWNERS = Set.of("input", "output", "export");
 
-  /** Data of the author's own, in which nothing is a schema of the DSL. */
+  /** Properties that hold the author's data and never contain a DSL schema reference. */
   private static final Set<String> OPAQUE = Set.of("set", "with", "metadata", "document");
 
   public Resources {
     byUri = Map.copyOf(byUri);
   }
 
-  /** The definition with the schemas that are known here in place of references to them. */
+  /** Returns the definition with references to known schemas replaced by the schemas. */
   JsonNode into(JsonNode definition) {
     return byUri.isEmpty() ? definition : copied(definition, "");
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Set;
 
-/** What a definition declares under {@code use}, found by name where it is used. */
+/** Resolves references to the components that a definition declares under {@code use}. */
 final class Reusables {
   private static final Set<String> SECTIONS =
       Set.of(
@@ -17,7 +17,7 @@ final class Reusables {
           "catalogs",
           "extensions");
 
-  /** Those whose entries have no names of their own here. */
+  /** The sections that are lists instead of maps of named entries. */
   private static final Set<String> LISTS = Set.of("extensions", "secrets");
 
   private final Place use;
@@ -42,8 +42,8 @@ final class Reusables {
   }
 
   /**
-   * The place itself, or where the name written there is declared; a fault and a missing node if it
-   * is not.
+   * Returns the node itself or, if it is a name, the declaration of that name. An undeclared name
+   * records an error and returns a missing node.
    */
   Place resolve(Place place, String section) {
     if (!place.node().isTextual()) {
@@ -53,14 +53,14 @@ final class Reusables {
     if (!declared.present()) {
       findings.fault(
           place,
-          "there is no '%s' in use.%s; declare it there or write it out here"
+          "there is no '%s' in use.%s; declare it there or define it inline"
               .formatted(place.text(), section));
       return new Place(place.pointer(), MissingNode.getInstance());
     }
     return declared;
   }
 
-  /** A section's entries, to check also those that nothing uses. */
+  /** Returns the entries of a section, so that unused ones can be validated too. */
   JsonNode section(String name) {
     return use.node().path(name);
   }

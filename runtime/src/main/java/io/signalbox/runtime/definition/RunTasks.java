@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads {@code run}: a workflow, or a process where the operator allows it. */
+/** Reads a {@code run} task: a child workflow or, if the operator allows it, a process. */
 final class RunTasks {
   private static final List<String> KINDS = List.of("workflow", "shell", "script", "container");
   private static final List<String> RETURNS = List.of("stdout", "stderr", "code", "all", "none");
@@ -59,8 +59,7 @@ final class RunTasks {
     }
     in.findings.only(workflow, "'workflow'", Set.of("namespace", "name", "version", "input"));
     if (!Set.of("stdout", "none").contains(with.path("return").asText())) {
-      in.findings.fault(
-          run.at("return"), "a workflow has an output and nothing else: use stdout or none");
+      in.findings.fault(run.at("return"), "a workflow returns only its output; use stdout or none");
     }
     for (String needed : List.of("namespace", "name", "version")) {
       in.findings.requiredText(workflow, needed, "'workflow'");

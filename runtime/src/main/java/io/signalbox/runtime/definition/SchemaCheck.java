@@ -21,10 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks against the DSL's own JSON Schema, as the workflow library brings it, with what the DSL
- * has added since. Each task is checked by the schema of its kind and without the tasks in it: the
- * schema's nested {@code oneOf} would answer one mistake with dozens of faults, and take time
- * exponential in the depth.
+ * Validates a definition against the DSL's JSON Schema from the workflow library, patched with
+ * later additions to the DSL. Each task is validated against the schema of its kind, without its
+ * subtasks. Otherwise the nested {@code oneOf} would report dozens of errors for one mistake and
+ * take time exponential in the depth.
  */
 final class SchemaCheck {
   private static final String ID = "https://serverlessworkflow.io/schemas/1.0.1/workflow.yaml";
@@ -43,7 +43,8 @@ final class SchemaCheck {
   static SchemaCheck load() {
     try (InputStream in = SchemaCheck.class.getResourceAsStream("/schema/workflow.yaml")) {
       if (in == null) {
-        throw new IllegalStateException("the workflow library brings no schema/workflow.yaml");
+        throw new IllegalStateException(
+            "The workflow library does not contain schema/workflow.yaml.");
       }
       String yaml = new String(in.readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
       String text = renewed(SourceText.parse(yaml, yaml.length() * 4, yaml.length())).toString();
@@ -68,13 +69,13 @@ final class SchemaCheck {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (SourceText.Unreadable e) {
-      throw new IllegalStateException("the workflow library's schema is no schema", e);
+      throw new IllegalStateException("The workflow library's schema could not be parsed.", e);
     }
   }
 
   /**
-   * The schema is that of DSL 1.0.1. With 1.0.3, arguments of processes are a list (a map is taken
-   * as before), every process may have standard input, and containers a pull policy.
+   * Upgrades the DSL 1.0.1 schema to 1.0.3: process arguments may be a list as well as a map, every
+   * process may have standard input, and containers may have a pull policy.
    */
   private static JsonNode renewed(JsonNode schema) {
     for (JsonNode kind : schema.at("/$defs/runTask/allOf/1/properties/run/oneOf")) {
@@ -97,18 +98,18 @@ final class SchemaCheck {
     return schema;
   }
 
-  /** Everything but the tasks. */
+  /** Validates everything except the tasks. */
   void head(Place root, Findings findings) {
     ObjectNode head = root.node().deepCopy();
     head.set("do", JsonNodeFactory.instance.arrayNode());
     if (head.path("use") instanceof ObjectNode use) {
-      use.remove(List.of("functions", "extensions")); // their tasks are checked one by one
+      use.remove(List.of("functions", "extensions")); // Their tasks are validated individually.
     }
     EventTimes.literal(head.path("schedule"));
     report(whole, head, "", List.of("/do"), findings);
   }
 
-  /** One task without those in it. */
+  /** Validates one task without its subtasks. */
   void task(Place task, String kind, Findings findings) {
     String name =
         kind.equals("call") ? CALLS.getOrDefault(task.at("call").text(), "CallFunction") : kind;
@@ -157,7 +158,8 @@ final class SchemaCheck {
     for (Error error : errors) {
       String pointer = base + error.getInstanceLocation();
       if (!findings.near(pointer, nested.stream().map(base::concat).toList())) {
-        findings.fault(pointer, "is not valid by the DSL's schema: " + error.getMessage());
+        findings.fault(
+            pointer, "is not valid according to the DSL's schema: " + error.getMessage());
       }
     }
   }

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which secrets a definition declares, and which of them its expressions take apart into fields: a
- * secret is either a text or has fields, and that must be known before any value is.
+ * Tracks the secrets that a definition declares and the fields that its expressions read. A secret
+ * is either a string or an object with fields, and this must be known before its value is
+ * available.
  */
 final class SecretUses {
   private static final String STEP =
@@ -31,7 +32,7 @@ final class SecretUses {
       return;
     }
     if (!secrets.node().isArray()) {
-      findings.fault(secrets, "must be a list of the names of secrets");
+      findings.fault(secrets, "must be a list of secret names");
       return;
     }
     for (int i = 0; i < secrets.node().size(); i++) {
@@ -46,7 +47,7 @@ final class SecretUses {
     }
   }
 
-  /** Looks at an expression for secrets. */
+  /** Records the secrets that an expression uses. */
   void note(Place place, String expression, Findings findings) {
     authorization |= AUTHORIZATION.matcher(expression).find();
     Matcher uses = USE.matcher(expression);
@@ -74,18 +75,21 @@ final class SecretUses {
     Place whole = asText.get(name);
     if (whole != null && fields.containsKey(name)) {
       findings.fault(
-          whole, "the secret '" + name + "' is used as a text here and with fields elsewhere");
+          whole, "the secret '" + name + "' is used as a string here and with fields elsewhere");
     }
   }
 
-  /** A secret that is named must be declared. */
+  /** Records an error if the secret is not declared. */
   void require(Place place, String name, Findings findings) {
     if (!declared.contains(name)) {
       findings.fault(place, "there is no '" + name + "' in use.secrets; declare it there");
     }
   }
 
-  /** Every secret there is to expressions, with its fields; none means that it is a text. */
+  /**
+   * Returns every secret available to expressions, with its fields. A secret without fields is a
+   * string.
+   */
   Map<String, Set<String>> all() {
     Map<String, Set<String>> all = new HashMap<>();
     declared.forEach(name -> all.put(name, fields.getOrDefault(name, Set.of())));

@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** YAML or JSON text as a tree, within bounds of size, depth and number of nodes. */
+/** Parses YAML or JSON into a tree, with limits on size, depth and number of nodes. */
 final class SourceText {
   private static final int DEEPEST = 200;
   private static final ObjectMapper JSON =
@@ -40,7 +40,7 @@ final class SourceText {
 
   private SourceText() {}
 
-  /** Why a text cannot be read at all. */
+  /** Thrown when the text cannot be parsed. */
   static final class Unreadable extends Exception {
     private static final long serialVersionUID = 1L;
     private final String pointer;
@@ -92,8 +92,9 @@ final class SourceText {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(DEEPEST);
     options.setCodePointLimit(Integer.MAX_VALUE);
-    options.setMaxAliasesForCollections(Integer.MAX_VALUE); // YamlTree counts what they come to
-    options.setAllowDuplicateKeys(true); // found later, with their pointer
+    options.setMaxAliasesForCollections(
+        Integer.MAX_VALUE); // YamlTree limits the expanded size instead.
+    options.setAllowDuplicateKeys(true); // Duplicates are reported later, with their pointer.
     try {
       Composer composer =
           new Composer(

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Reads lists of named tasks. */
+/** Reads lists of named tasks, and enforces the limits on their size and nesting. */
 final class StepLists {
   private static final Set<String> DIRECTIVES = Set.of("continue", "exit", "end");
 
@@ -17,7 +17,10 @@ final class StepLists {
     this.in = in;
   }
 
-  /** Where a task stands: how deep, and which names its {@code then} may go to. */
+  /**
+   * The context of a task: its variables, its nesting depth and the tasks that its {@code then} may
+   * jump to.
+   */
   record Surroundings(Names names, int depth, Set<String> siblings) {
     Surroundings {
       siblings = Set.copyOf(siblings);
@@ -28,7 +31,7 @@ final class StepLists {
     return new Steps(place.pointer(), steps(place, names, depth, true));
   }
 
-  /** Branches stand beside each other: none can go to another. */
+  /** Reads the branches of a fork, which cannot jump to each other. */
   List<Step> branches(Place place, Names names, int depth) {
     return steps(place, names, depth, false);
   }

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads one task: which kind it is, and what every kind may have. */
+/** Reads one task: its kind and the properties that all kinds share. */
 final class StepReader {
   private static final Set<String> COMMON =
       Set.of("if", "input", "output", "export", "timeout", "then", "metadata");
 
-  /** Properties of each kind; the key is the one that tells the kind. */
+  /** The properties of each kind of task, by the property that identifies the kind. */
   private static final Map<String, Set<String>> KINDS = kinds();
 
   private final Compilation in;
@@ -30,7 +30,7 @@ final class StepReader {
 
   private static Map<String, Set<String>> kinds() {
     Map<String, Set<String>> kinds = new LinkedHashMap<>();
-    // 'for' before 'do', which it has as its body
+    // 'for' must precede 'do', because a for task has a 'do' as its body.
     kinds.put("for", Set.of("for", "while", "do"));
     kinds.put("do", Set.of("do"));
     kinds.put("fork", Set.of("fork"));
@@ -53,7 +53,8 @@ final class StepReader {
     List<String> kinds = KINDS.keySet().stream().filter(task.node()::has).toList();
     if (kinds.isEmpty()) {
       in.findings.fault(
-          task, "is no task: it needs one of " + String.join(", ", new TreeSet<>(KINDS.keySet())));
+          task,
+          "is not a task: it needs one of " + String.join(", ", new TreeSet<>(KINDS.keySet())));
       return Optional.empty();
     }
     String kind = kinds.getFirst();
@@ -62,7 +63,8 @@ final class StepReader {
     for (String other : kinds) {
       if (!properties.contains(other)) {
         in.findings.fault(
-            task.at(other), "a task does one thing, and this one already has '" + kind + "'");
+            task.at(other),
+            "a task can have only one kind, and this one already has '" + kind + "'");
       }
     }
     Set<String> told = new TreeSet<>(properties);
@@ -129,7 +131,7 @@ final class StepReader {
     Names names = around.names();
     JsonNode function = task.at("call").node();
     if (!function.isTextual()) {
-      in.findings.fault(task.at("call"), "must be the name of what to call");
+      in.findings.fault(task.at("call"), "must be the name of the function to call");
       return Optional.empty();
     }
     return switch (function.textValue()) {
@@ -143,7 +145,7 @@ final class StepReader {
         yield Optional.empty();
       }
       case "mcp" -> McpCall.read(in, task, names);
-      // a document's own function of such a name comes first
+      // A function of the same name in the definition takes precedence.
       case "say", "memory", "crew" ->
           in.use.place("functions", function.textValue()).present()
               ? in.functions.call(task, around)
@@ -158,7 +160,7 @@ final class StepReader {
     };
   }
 
-  /** A flow directive; one that names a task must name one of the same list. */
+  /** Reads a flow directive. A jump must name a task in the same list. */
   Flow flow(Place place, Set<String> siblings) {
     return in.findings
         .text(place)

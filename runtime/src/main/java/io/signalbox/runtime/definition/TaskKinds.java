@@ -3,9 +3,11 @@ package io.signalbox.runtime.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
-/** The kinds of task, told apart by the property that a task of the kind has. */
+/** Determines the kind of a task from the property that identifies it. */
 public final class TaskKinds {
-  /** In the order in which they are asked for: 'for' before 'do', which it has as its body. */
+  /**
+   * The kinds in matching order. 'for' precedes 'do', because a for task has a 'do' as its body.
+   */
   static final List<String> ALL =
       List.of(
           "for", "do", "fork", "try", "set", "switch", "raise", "wait", "emit", "listen", "call",
@@ -13,7 +15,7 @@ public final class TaskKinds {
 
   private TaskKinds() {}
 
-  /** The kind of a task that was read before; empty text for what is no task. */
+  /** Returns the kind of a validated task, or an empty string if the node is not a task. */
   public static String of(JsonNode source) {
     return ALL.stream().filter(source::has).findFirst().orElse("");
   }

@@ -7,26 +7,26 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * When a workflow is started by time (DSL: {@code schedule}). Moments that have passed are not made
- * up for one by one: what comes next is always in the future.
+ * The time-based schedule of a workflow (DSL: {@code schedule}). Missed times are not replayed one
+ * by one; the next time is always in the future.
  */
 public sealed interface Timetable {
-  /** At equal distances from when it was deployed. */
+  /** Fires at a fixed interval, counted from deployment. */
   record Every(Duration interval) implements Timetable {}
 
   /**
-   * By a Unix cron expression of five fields, in UTC or in the zone named before it: {@code
-   * CRON_TZ=Europe/Zurich 0 9 * * *}.
+   * Fires according to a five-field Unix cron expression, in UTC or in the zone that prefixes it:
+   * {@code CRON_TZ=Europe/Zurich 0 9 * * *}.
    */
   record ByCron(String expression) implements Timetable {}
 
-  /** At once, and then this long after the end of each run. */
+  /** Fires immediately, and then after this pause following the end of each run. */
   record After(Duration pause) implements Timetable {}
 
-  /** The shortest interval of {@code every}. */
+  /** The minimum interval of {@code every}. */
   Duration SHORTEST = Duration.ofSeconds(1);
 
-  /** What a definition that passed its checks says, if it is started by time. */
+  /** Returns the time-based schedule of a validated definition, if it has one. */
   static Optional<Timetable> of(JsonNode definition) {
     JsonNode schedule = definition.path("schedule");
     if (schedule.has("every")) {
@@ -44,25 +44,29 @@ public sealed interface Timetable {
         : Optional.empty();
   }
 
-  /** The zone that the expression itself names comes first. */
+  /** Adds the zone, unless the expression names its own. */
   private static String zoned(String expression, String zone) {
     return zone.isEmpty() || expression.contains("=")
         ? expression
         : "CRON_TZ=" + zone + " " + expression;
   }
 
-  /** Why the text is no cron expression that ever comes true; empty when it is one. */
+  /**
+   * Returns the reason why the text is not a cron expression that ever fires, or empty if it is
+   * valid.
+   */
   static Optional<String> fault(String expression, Instant now) {
     try {
-      return next(expression, now).isPresent()
-          ? Optional.empty()
-          : Optional.of("it never comes true");
+      return next(expression, now).isPresent() ? Optional.empty() : Optional.of("it never fires");
     } catch (IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
-  /** When it is due first, if it was deployed now; empty only for a cron that is never due. */
+  /**
+   * Returns the first due time for a deployment now. It is empty only for a cron expression that
+   * never fires.
+   */
   default Optional<Instant> first(Instant now) {
     return switch (this) {
       case Every(Duration interval) -> Optional.of(whole(now).plus(interval));
@@ -71,7 +75,9 @@ public sealed interface Timetable {
     };
   }
 
-  /** When it is due after it was due at {@code due}; empty while that depends on the run's end. */
+  /**
+   * Returns the due time that follows {@code due}, or empty if that depends on the end of the run.
+   */
   default Optional<Instant> next(Instant due, Instant now) {
     return switch (this) {
       case Every(Duration interval) -> {
@@ -83,7 +89,7 @@ public sealed interface Timetable {
     };
   }
 
-  /** As it is told: {@code every}, {@code cron} or {@code after}. */
+  /** Returns the name of the kind: {@code every}, {@code cron} or {@code after}. */
   default String kind() {
     return switch (this) {
       case Every _ -> "every";
@@ -92,7 +98,7 @@ public sealed interface Timetable {
     };
   }
 
-  /** The expression, or the duration in ISO 8601. */
+  /** Returns the cron expression, or the duration in ISO 8601. */
   default String expression() {
     return switch (this) {
       case Every(Duration interval) -> interval.toString();
@@ -101,13 +107,13 @@ public sealed interface Timetable {
     };
   }
 
-  /** The same from how it is told. */
+  /** Rebuilds a schedule from its kind and expression. */
   static Timetable parse(String kind, String expression) {
     return switch (kind) {
       case "every" -> new Every(Duration.parse(expression));
       case "after" -> new After(Duration.parse(expression));
       case "cron" -> new ByCron(expression);
-      default -> throw new IllegalArgumentException("no kind of schedule: " + kind);
+      default -> throw new IllegalArgumentException("Unknown schedule kind \"" + kind + "\".");
     };
   }
 
@@ -115,7 +121,7 @@ public sealed interface Timetable {
     return ZonedCron.parse(expression).next(after);
   }
 
-  /** The database keeps no finer time. */
+  /** The database does not store a finer precision. */
   private static Instant whole(Instant at) {
     return at.truncatedTo(ChronoUnit.MILLIS);
   }

@@ -20,8 +20,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * YAML nodes as JSON by the core schema of YAML 1.2, where {@code on} and {@code yes} are texts.
- * Aliases are written out, but only up to a number of nodes, so that a few lines cannot fill the
+ * Converts YAML nodes to JSON with the YAML 1.2 core schema, in which {@code on} and {@code yes}
+ * are strings. Aliases are expanded up to a node limit, so that a short document cannot exhaust
  * memory.
  */
 final class YamlTree {
@@ -40,19 +40,20 @@ final class YamlTree {
 
   JsonNode convert(Node node, String pointer) throws Unreadable {
     if (++nodes > most) {
-      throw new Unreadable("", "has more than " + most + " nodes once aliases are written out");
+      throw new Unreadable("", "has more than " + most + " nodes once aliases are expanded");
     }
     if (node instanceof ScalarNode scalar) {
       return scalar(scalar);
     }
     if (!open.add(node)) {
-      throw new Unreadable(pointer, "an alias may not stand for a node that contains it");
+      throw new Unreadable(pointer, "an alias may not refer to a node that contains it");
     }
     try {
       return switch (node) {
         case MappingNode mapping -> object(mapping, pointer);
         case SequenceNode sequence -> array(sequence, pointer);
-        default -> throw new Unreadable(pointer, "is YAML that a definition cannot hold");
+        default ->
+            throw new Unreadable(pointer, "is a kind of YAML node that definitions do not support");
       };
     } finally {
       open.remove(node);
@@ -63,7 +64,7 @@ final class YamlTree {
     ObjectNode object = JSON.objectNode();
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-        throw new Unreadable(pointer, "a key must be a text");
+        throw new Unreadable(pointer, "a key must be a string");
       }
       Place child = new Place(pointer, object).at(key.getValue());
       if (key.getValue().equals("<<") && key.getScalarStyle() == ScalarStyle.PLAIN) {
@@ -72,7 +73,7 @@ final class YamlTree {
       if (object.has(key.getValue())) {
         throw new Unreadable(
             child.pointer(),
-            "the key '%s' is there twice (again in line %d)"
+            "the key '%s' appears twice (again in line %d)"
                 .formatted(key.getValue(), key.getStartMark().getLine() + 1));
       }
       object.set(key.getValue(), convert(entry.getValueNode(), child.pointer()));

@@ -16,14 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A cron expression by the clocks of a place. When these are put forward, what falls into the gap
- * comes as much later; when they are put back, an hour that comes twice counts once, unless every
- * hour does.
+ * A cron expression in a time zone. When clocks go forward, a time in the gap is delayed by the
+ * length of the gap. When they go back, the repeated hour fires once, unless the expression fires
+ * every hour.
  */
 record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
   private static final Pattern NAMED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
 
-  /** Throws {@link IllegalArgumentException} for what is none. */
+  /** Parses the expression. Throws {@link IllegalArgumentException} if it is invalid. */
   static ZonedCron parse(String text) {
     Matcher named = NAMED.matcher(text.strip());
     String expression = named.matches() ? named.group(2) : text;
@@ -37,7 +37,7 @@ record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
     try {
       return ZoneId.of(name);
     } catch (DateTimeException e) {
-      throw new IllegalArgumentException("there is no time zone " + name, e);
+      throw new IllegalArgumentException("the time zone " + name + " does not exist", e);
     }
   }
 
@@ -55,7 +55,7 @@ record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
     return soon;
   }
 
-  /** As time really passes, whatever the clocks do. */
+  /** Finds the next time within an hour of elapsed time, ignoring clock changes. */
   private Optional<Instant> withinTheHour(Instant after) {
     ZoneOffset offset = zone.getRules().getOffset(after);
     return times

@@ -1,4 +1,7 @@
-/** From the text of a workflow definition to what the interpreter runs, or to every fault in it. */
+/**
+ * Parses and validates workflow definitions, producing the interpreter's model or a list of
+ * validation errors.
+ */
 @NullMarked
 package io.signalbox.runtime.definition;
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Follows an error back to what went wrong first: to the error that a handler was handling, and
- * along the values that the failing step went by to whoever gave them.
+ * Traces an error back to its root cause. It follows the error that a handler was handling, and the
+ * values that the failing task used back to the tasks that produced them.
  */
 final class Blame {
   private static final int DEEPEST = 8;
@@ -29,7 +29,7 @@ final class Blame {
     this.definition = definition;
   }
 
-  /** The likeliest first. */
+  /** Returns the causes, most likely first. */
   static List<Cause> of(Past past, JsonNode definition, Noted<WorkflowError> error) {
     Blame blame = new Blame(past, definition);
     blame.explain(error, 0);
@@ -60,7 +60,7 @@ final class Blame {
     add(doing.task, doing.error.map(Noted::seq).orElse(error.seq()), kind, Words.of(doing, why));
   }
 
-  /** The innermost task that failed with this very error, the last time that it did. */
+  /** Finds the last innermost task that failed with exactly this error. */
   private Optional<Doing> failed(WorkflowError why) {
     Optional<Doing> found = Optional.empty();
     for (Doing it : past.doings()) {
@@ -73,7 +73,7 @@ final class Blame {
     return found;
   }
 
-  /** What was under way when the time for all around it was over. */
+  /** Finds the task that was active when an enclosing timeout expired. */
   private Optional<Doing> late(WorkflowError why) {
     Optional<Doing> found = Optional.empty();
     for (Doing it : past.doings()) {
@@ -87,7 +87,7 @@ final class Blame {
     return why.type().endsWith("/timeout") ? found : Optional.empty();
   }
 
-  /** The error that was being handled when this was done. */
+  /** Finds the error that was being handled when this task ran. */
   private static Optional<Noted<WorkflowError>> handled(Doing doing) {
     for (Optional<Doing> up = doing.parent; up.isPresent(); up = up.get().parent) {
       Optional<Noted<WorkflowError>> caught =
@@ -106,7 +106,7 @@ final class Blame {
         || (kind == Kind.TOOL_ERROR && (status == 400 || status == 404 || status == 422));
   }
 
-  /** The step went by a value that was not there. */
+  /** Returns whether the task used a value that was missing. */
   private boolean lacks(Doing doing, Path path) {
     if (path.ofContext()) {
       var before = past.exports.headMap(doing.id);
@@ -120,7 +120,7 @@ final class Blame {
     return value.isMissingNode() || value.isNull();
   }
 
-  /** Why the run came to where it gave up by itself: what the conditions on the way went by. */
+  /** Explains an explicit {@code raise} through the values that the preceding conditions used. */
   private void conditions(Doing raising, int depth) {
     look(raising, definition.at(raising.task).path("if"), depth);
     Optional<Doing> before = raising.before();
@@ -150,9 +150,9 @@ final class Blame {
     return doing.expired.isPresent() || Kinds.rejected(doing) || doing.caught.isPresent();
   }
 
-  /** Who gave the value is to blame, or who gave it to them. */
+  /** Attributes the failure to the value's producer, or to that producer's own source. */
   private void blame(Source source, Doing user, int depth) {
-    String what = source.path().text() + ", which " + user.name() + " goes by";
+    String what = source.path().text() + ", which " + user.name() + " uses";
     if (source.from().isEmpty()) {
       add("", 1, Kind.INPUT, "the run's input has no " + what);
       return;
@@ -173,7 +173,7 @@ final class Blame {
     }
   }
 
-  /** A step of the workflow made the value: of others, or of nothing. */
+  /** Traces a value that a workflow task computed, possibly from other values. */
   private void computed(Doing from, Path path, Doing user, int depth) {
     int before = causes.size();
     if (depth < DEEPEST) {
@@ -186,7 +186,8 @@ final class Blame {
       }
     }
     if (causes.size() == before) {
-      String why = from.name() + " makes no " + path.text() + ", which " + user.name() + " goes by";
+      String why =
+          from.name() + " does not produce " + path.text() + ", which " + user.name() + " uses";
       add(from.task, from.id, Kind.EXPRESSION, why);
     }
   }

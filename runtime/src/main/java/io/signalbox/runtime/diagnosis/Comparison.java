@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** What is otherwise than in a run of the same workflow that went well. */
+/** Compares a run with a successful run of the same workflow. */
 final class Comparison {
   private static final int MOST = 20;
 
   private Comparison() {}
 
   /**
-   * All that differs.
+   * Returns the differences.
    *
-   * @param task whose time is compared
+   * @param task the task whose duration is compared
    */
   static List<Difference> of(Past past, Landmarks good, String task) {
     List<Difference> all = new ArrayList<>();
@@ -80,7 +80,7 @@ final class Comparison {
     return text.length() <= 80 ? text : text.substring(0, 80) + "…";
   }
 
-  /** A step that took three times as long, and longer than a second. */
+  /** Reports a task that took more than three times as long, and longer than a second. */
   private static Optional<Difference> time(Landmarks good, Past past, String task) {
     Optional<Duration> then = good.took();
     Optional<Duration> now = took(past, task);

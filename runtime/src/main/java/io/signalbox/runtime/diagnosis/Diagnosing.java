@@ -17,14 +17,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Says of a run why it is as it is. */
+/** Explains why a run failed or what it waits for. */
 public final class Diagnosing {
   private Diagnosing() {}
 
   /**
-   * The diagnosis.
+   * Returns the diagnosis of a run.
    *
-   * @param definition of its workflow as it was deployed; missing where that is not known
+   * @param definition the deployed workflow definition; a missing node if it is unknown
    */
   public static Diagnosis of(Past past, JsonNode definition, Alike alike, Instant now) {
 
@@ -52,22 +52,26 @@ public final class Diagnosing {
         List.of(),
         Alike.NONE,
         causes.getFirst().kind() == Kind.CHILD_RUN && !stuck
-            ? "Nothing: it goes on once the other run has ended."
+            ? "No action is needed. The run continues once the child run has ended."
             : Words.next(causes.getFirst().kind()));
   }
 
   private static Diagnosis well(Past past) {
     String next =
         past.status == RunStatus.COMPLETED
-            ? "Nothing: the run has done what it was there for."
+            ? "No action is needed. The run completed."
             : past.stopped
                 .filter(it -> it.fact() instanceof Fact.RunCancelled)
-                .map(it -> "Nothing: " + ((Fact.RunCancelled) it.fact()).by() + " cancelled it.")
-                .orElse("Nothing: it is under way.");
+                .map(
+                    it ->
+                        "No action is needed: "
+                            + ((Fact.RunCancelled) it.fact()).by()
+                            + " cancelled it.")
+                .orElse("No action is needed. The run is in progress.");
     return new Diagnosis(State.WELL, List.of(), List.of(), List.of(), Alike.NONE, next);
   }
 
-  /** From the first to the last, as they happened. */
+  /** Orders the causes chronologically. */
   private static List<Link> chain(List<Cause> causes) {
     List<Link> chain = new ArrayList<>();
     causes.stream()
@@ -77,10 +81,10 @@ public final class Diagnosing {
   }
 
   /**
-   * What is otherwise than in a run that went well.
+   * Returns the differences from a successful run.
    *
-   * @param good of its turns at least the first, those that record a tool, and the last that name
-   *     the task
+   * @param good that run's event batches; at least the first, those that record a tool, and the
+   *     last ones that name the task
    */
   public static List<Difference> differs(Past past, List<Turn> good, String task) {
     return Comparison.of(past, Landmarks.of(good, task), task);

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One carrying-out of a task, as the history tells it from its beginning to its end. */
+/** One execution of a task, reconstructed from the history. */
 final class Doing {
-  /** A fact, and when it was written under which number. */
+  /** An event with its history number and time. */
   record Noted<T>(T fact, long seq, Instant at) {}
 
   final long id;
@@ -21,10 +21,10 @@ final class Doing {
   final Instant began;
   final JsonNode input;
 
-  /** Its place among those below the parent. */
+  /** The position among the parent's children. */
   final int index;
 
-  /** Whether those below it run side by side. */
+  /** Whether the children run in parallel. */
   final boolean parallel;
 
   final List<Doing> below = new ArrayList<>();
@@ -40,10 +40,10 @@ final class Doing {
   Optional<Noted<Fact.RetryScheduled>> retry = Optional.empty();
   Optional<Noted<WorkflowError>> error = Optional.empty();
 
-  /** Of a try: the last error that it caught for good. */
+  /** For a try, the last error that it caught and did not retry. */
   Optional<Noted<WorkflowError>> caught = Optional.empty();
 
-  /** The latest thing that it waits for, where that is plain: a time, an event, a child run. */
+  /** The latest timer, event or child run that the task waits for. */
   Optional<Noted<Fact>> waits = Optional.empty();
 
   Optional<Instant> ended = Optional.empty();
@@ -66,7 +66,7 @@ final class Doing {
     parent.ifPresent(it -> it.below.add(this));
   }
 
-  /** What was done right before it, and whose output flowed into it. */
+  /** Returns the preceding task, whose output is this task's input. */
   Optional<Doing> before() {
     if (parent.isEmpty() || parent.get().parallel) {
       return Optional.empty();
@@ -88,7 +88,7 @@ final class Doing {
     return call.filter(it -> it.fact().kind() == kind).isPresent();
   }
 
-  /** What it calls, or the task's own name. */
+  /** Returns the call's target, or else the task's own name. */
   String name() {
     return call.map(it -> it.fact().target())
         .or(() -> question.flatMap(it -> it.fact().tool()))

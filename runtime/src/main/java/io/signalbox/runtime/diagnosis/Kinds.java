@@ -6,7 +6,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.Diagnosis.Kind;
 
-/** Tells from an error, and from what was going on, of which kind it is. */
+/** Classifies an error by its fields and by the state of the task that failed. */
 final class Kinds {
   private Kinds() {}
 
@@ -35,7 +35,7 @@ final class Kinds {
             : standard(doing, error);
   }
 
-  /** A call that people were asked about was refused by them, or by a rule. */
+  /** Classifies a call that approvers or a rule refused. */
   private static Kind refused(Doing doing) {
     if (doing.expired.isPresent()) {
       return Kind.APPROVAL_EXPIRED;
@@ -47,7 +47,7 @@ final class Kinds {
     return doing.decided.filter(it -> it.fact().vote().decision().equals("reject")).isPresent();
   }
 
-  /** Nobody knows what became of the call: because a node was lost, or no answer came. */
+  /** Classifies an unknown outcome as caused by a lost node or by a missing response. */
   static Kind doubted(Doing doing) {
     return doing.doubts.stream().anyMatch(it -> it.fact().errorCode() == ErrorCode.NODE_LOST)
         ? Kind.LOST_NODE
@@ -58,7 +58,7 @@ final class Kinds {
     return spoken(code) != Kind.OTHER;
   }
 
-  /** What the gateway says in its own words, which are the same for any status. */
+  /** Classifies an error by the gateway's own phrases, regardless of its status. */
   private static Kind spoken(ErrorCode code) {
     return switch (code) {
       case EGRESS_DENIED -> Kind.EGRESS;

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What two runs are compared by. It follows from a few turns: the first, those that record a tool,
- * and the last that name the task.
+ * The data by which two runs are compared. It is derived from a few event batches: the first, those
+ * that record a tool, and the last ones that name the task.
  *
- * @param took how long the task took the last time, where it has ended
+ * @param took the duration of the task's last execution, if it ended
  */
 record Landmarks(
     Optional<Fact.RunStarted> started, Map<String, ToolDefinition> tools, Optional<Duration> took) {
@@ -32,7 +32,7 @@ record Landmarks(
           case Fact.TaskStarted it when it.task().equals(task) -> begun.put(it.id(), turn.at());
           case Fact.TaskCompleted it when begun.containsKey(it.id()) ->
               took = Optional.of(Duration.between(begun.get(it.id()), turn.at()));
-          default -> {} // is not compared
+          default -> {} // Other events are not compared.
         }
       }
     }

@@ -18,28 +18,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A run's history, arranged by what was done. */
+/** A run's history, grouped by task execution. */
 public final class Past {
   private final Map<Long, Doing> all = new LinkedHashMap<>();
   private RunState state = RunState.UNSTARTED;
   final Map<String, ToolDefinition> tools = new TreeMap<>();
 
-  /** How the context looked after each change, oldest first, and who changed it. */
+  /** The tasks that changed the context, by history number. */
   final TreeMap<Long, Doing> exports = new TreeMap<>();
 
   final Map<Long, JsonNode> contexts = new LinkedHashMap<>();
   Optional<Fact.RunStarted> started = Optional.empty();
 
-  /** Why it faulted, while it is so; where it undid its steps first, from when that began. */
+  /**
+   * The error while the run is faulted. If the run compensated first, it dates from the start of
+   * the compensation.
+   */
   Optional<Noted<WorkflowError>> faulted = Optional.empty();
 
-  /** Who or what stopped it: a cancellation, a suspension or a freeze. */
+  /** The cancellation, suspension or freeze that stopped the run. */
   Optional<Noted<Fact>> stopped = Optional.empty();
 
   RunStatus status = RunStatus.PENDING;
   Instant last = Instant.EPOCH;
 
-  /** Takes the run's next turn; of it is kept only what a diagnosis goes by. */
+  /** Adds the run's next event batch, keeping only the data that a diagnosis needs. */
   public void take(Turn turn) {
     long seq = turn.firstSeq();
     for (Fact fact : turn.facts()) {
@@ -51,7 +54,7 @@ public final class Past {
     last = turn.at();
   }
 
-  /** How the run began, and which definition it follows now; empty where no turn has told. */
+  /** Returns the run's start data and current definition; empty before the first batch. */
   public Optional<Begun> begun() {
     return state.begun();
   }
@@ -132,7 +135,7 @@ public final class Past {
       case Fact.RunCancelled _, Fact.RunSuspended _, Fact.RunFrozen _ ->
           stopped = Optional.of(new Noted<>(fact, seq, at));
       case Fact.RunResumed _, Fact.RunThawed _ -> stopped = Optional.empty();
-      default -> {} // other facts change nothing about why a run is as it is
+      default -> {} // Other events do not affect the diagnosis.
     }
   }
 

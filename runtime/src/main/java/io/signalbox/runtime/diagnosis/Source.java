@@ -6,13 +6,13 @@ import io.signalbox.runtime.diagnosis.Used.Path;
 import java.util.Optional;
 
 /**
- * Where a value comes from that a step went by.
+ * The origin of a value that a task used.
  *
- * @param from who gave it; empty for the run's own input
+ * @param from the task that produced it; empty for the run's input
  */
 record Source(Optional<Doing> from, Path path) {
 
-  /** Follows the value back along the way on which data flowed to the step. */
+  /** Traces a value back along the data flow that led to the task. */
   static Source of(Past past, Doing step, Path path) {
     if (path.ofContext()) {
       return new Source(exporter(past, step, path), path);
@@ -33,7 +33,7 @@ record Source(Optional<Doing> from, Path path) {
     }
   }
 
-  /** Whether the value had come from further up, and only went through. */
+  /** Returns whether the task only passed the value through. */
   private static boolean passed(Doing doing, Path path) {
     JsonNode in = doing.input;
     JsonNode out = doing.output.orElse(in);
@@ -43,7 +43,7 @@ record Source(Optional<Doing> from, Path path) {
     if (in.equals(out)) {
       return true;
     }
-    // the object that has the member, or lacks it, is the very one that came in
+    // The object that should contain the member came in unchanged.
     JsonNode around = parent(path).in(out);
     return (path.names().size() > 1 && around.isObject() && around.equals(parent(path).in(in)))
         || (path.in(out).isValueNode()
@@ -57,7 +57,7 @@ record Source(Optional<Doing> from, Path path) {
         && doing.output.equals(Optional.of(it.result()));
   }
 
-  /** Whether all that came in is still there. */
+  /** Returns whether the output still contains every member of the input. */
   private static boolean holds(JsonNode out, JsonNode in) {
     return in.isObject()
         && !in.isEmpty()
@@ -68,7 +68,7 @@ record Source(Optional<Doing> from, Path path) {
     return new Path(path.variable(), path.names().subList(0, path.names().size() - 1));
   }
 
-  /** Of a task with others in it, the one that gave the value. */
+  /** Returns the subtask of a composite task that produced the value. */
   private static Doing maker(Doing doing, Path path) {
     Doing made = doing;
     while (made.caught.isEmpty() && !made.parallel && !made.below.isEmpty()) {
@@ -85,7 +85,9 @@ record Source(Optional<Doing> from, Path path) {
     return doing.output.orElse(doing.input);
   }
 
-  /** Who last changed it in the context; nobody, if it never was there. */
+  /**
+   * Finds the task that last changed the value in the context; empty if no task exported a context.
+   */
   private static Optional<Doing> exporter(Past past, Doing step, Path path) {
     Optional<Doing> last = Optional.empty();
     JsonNode was = com.fasterxml.jackson.databind.node.MissingNode.getInstance();

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which values a step's expressions go by, told from their text: members that are named one after
- * the other. What is computed in other ways is not found.
+ * Finds the values that a task's expressions use by scanning their text for member paths. Values
+ * that are computed in other ways are not found.
  */
 final class Used {
   private static final Pattern PATH =
@@ -19,7 +19,9 @@ final class Used {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*|\"[^\"]+\"");
   private static final Pattern TOLD = Pattern.compile("(?s)expression '(.*?)(?:\\.\\.\\.)?': .*");
 
-  /** Parts of a task that hold other tasks: what these use is theirs. */
+  /**
+   * The task fields that are skipped, because their expressions do not read the task's own input.
+   */
   private static final Set<String> OTHERS =
       Set.of("do", "try", "catch", "branches", "foreach", "compensate", "output", "export");
 
@@ -28,9 +30,9 @@ final class Used {
   private Used() {}
 
   /**
-   * A value that is used.
+   * The path of a used value.
    *
-   * @param variable where it begins, with {@code $}; empty for the input
+   * @param variable the variable that it starts from, including {@code $}; empty for the input
    */
   record Path(String variable, List<String> names) {
     Path {
@@ -48,7 +50,8 @@ final class Used {
     JsonNode in(JsonNode value) {
       JsonNode at = value;
       for (String name : names) {
-        at = at.isPojo() ? at : at.path(name); // what is kept apart is there
+        at =
+            at.isPojo() ? at : at.path(name); // A value that is stored as a blob counts as present.
       }
       return at;
     }
@@ -58,7 +61,10 @@ final class Used {
     }
   }
 
-  /** Of the expression that an error names, or else of all that the step has of its own. */
+  /**
+   * Returns the paths in the expression that an error names, or else in all of the task's own
+   * expressions.
+   */
   static Set<Path> by(JsonNode step, String detail) {
     Matcher told = TOLD.matcher(detail);
     Set<Path> paths = new LinkedHashSet<>();
@@ -71,7 +77,7 @@ final class Used {
   }
 
   static void in(String text, Set<Path> paths) {
-    // what stands in quotes is text, and not a path
+    // Quoted text is not a path.
     Matcher path = PATH.matcher(text.replaceAll("(?<!\\[)\"(?:[^\"\\\\]|\\\\.)*\"", " "));
     while (path.find() && paths.size() < MOST) {
       List<String> names = new ArrayList<>();

@@ -13,21 +13,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What a run that has not ended waits for, and since when. */
+/** Finds what an active run waits for, and since when. */
 final class Waits {
-  /** An answer that is so late will not come: the gateway should have noticed by now. */
+  /**
+   * A response that is this late will not arrive, because the gateway should have noticed by now.
+   */
   private static final Duration OVERDUE = Duration.ofMinutes(5);
 
   private Waits() {}
 
   /**
-   * Something that is waited for.
+   * One thing that the run waits for.
    *
-   * @param stuck whether it takes somebody to do something about it
+   * @param stuck whether a person has to intervene
    */
   record Wait(Cause cause, boolean stuck) {}
 
-  /** Those first that need somebody, then the longest. */
+  /** Returns the waits, first those that need a person, and then the oldest. */
   static List<Wait> of(Past past, Instant now) {
     List<Wait> waits = new ArrayList<>();
     past.stopped.ifPresent(it -> waits.add(stopped(it)));
@@ -52,7 +54,7 @@ final class Waits {
               Kind.SUSPENDED,
               it.by() + " suspended it" + it.reason().map(why -> ": " + why).orElse(""),
               by.at());
-      default -> stuck("", by.seq(), Kind.OTHER, "it was stopped", by.at());
+      default -> stuck("", by.seq(), Kind.OTHER, "the run was stopped", by.at());
     };
   }
 
@@ -63,7 +65,7 @@ final class Waits {
         && it.doubts.getLast().fact().policy() == OnUnknownOutcome.ASK
         && it.settled.isEmpty()) {
       var doubt = it.doubts.getLast();
-      String why = "nobody knows whether " + it.name() + " took effect: " + doubt.fact().why();
+      String why = "it is unknown whether " + it.name() + " took effect: " + doubt.fact().why();
       return Optional.of(stuck(it.task, doubt.seq(), Kinds.doubted(it), why, doubt.at()));
     }
     if (it.held.isPresent()) {
@@ -100,7 +102,7 @@ final class Waits {
                     it.task,
                     call.seq(),
                     Kind.LOST_NODE,
-                    "the call of " + it.name() + " was never heard of again",
+                    "the call to " + it.name() + " never reported an outcome",
                     call.at()));
   }
 

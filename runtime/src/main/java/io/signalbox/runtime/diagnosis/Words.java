@@ -5,7 +5,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.Diagnosis.Kind;
 import java.util.Optional;
 
-/** What is said about causes, and what to do about each kind. */
+/** The texts that describe causes and recommend a remedy for each kind. */
 final class Words {
   private static final int LONGEST = 500;
 
@@ -26,12 +26,12 @@ final class Words {
   }
 
   static String expired(Doing doing) {
-    return "nobody decided in time about “" + title(doing) + "”";
+    return "the approval “" + title(doing) + "” expired without a decision";
   }
 
   static String rejected(Doing doing) {
     Optional<Vote> vote = doing.decided.map(it -> it.fact().vote());
-    return vote.map(Vote::by).orElse("somebody")
+    return vote.map(Vote::by).orElse("an approver")
         + " rejected “"
         + title(doing)
         + "”"
@@ -42,39 +42,40 @@ final class Words {
     return cut(doing.question.map(it -> it.fact().title()).orElse(doing.name()));
   }
 
-  /** What to do about a cause of this kind. */
+  /** Returns the recommended action for a cause of this kind. */
   static String next(Kind kind) {
     return switch (kind) {
       case TOOL_ERROR, TIMEOUT, LOST_DATABASE ->
-          "See whether the other side works again, then retry the run: it goes on from the failed"
-              + " step.";
-      case RATE_LIMIT -> "Retry later, or ask for less at once: a budget with a rate spaces calls.";
-      case RESULT ->
-          "Have the answer mended at its source or take it into account in the workflow, then"
-              + " retry.";
-      case POLICY -> "Ask who looks after the policy, or change the workflow; then retry.";
+          "Check that the remote service works again, then retry the run. It continues from the"
+              + " failed step.";
+      case RATE_LIMIT ->
+          "Retry later, or send fewer calls at once. A budget with a rate limit spaces calls out.";
+      case RESULT -> "Fix the response at its source or handle it in the workflow, then retry.";
+      case POLICY -> "Ask the owner of the policy, or change the workflow. Then retry.";
       case BUDGET -> "Wait for the budget's next period or have it raised, then retry.";
-      case MODEL_REFUSAL -> "Put the request to the agent in other words, or take another model.";
+      case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
       case EXPRESSION, RAISED ->
-          "Correct the workflow and deploy it as a new version; migrate the run to it, or start"
-              + " anew.";
+          "Correct the workflow and deploy it as a new version. Then migrate the run to it, or"
+              + " start a new run.";
       case LOST_NODE, UNKNOWN_OUTCOME ->
-          "Look in the other system whether it happened, then say so: resolve the call.";
-      case APPROVAL_EXPIRED -> "Retry to ask again, and tell the approvers.";
-      case APPROVAL_REJECTED -> "Talk to who rejected it; a retry asks again.";
+          "Check in the other system whether the call took effect, then resolve the call.";
+      case APPROVAL_EXPIRED -> "Retry to request approval again, and notify the approvers.";
+      case APPROVAL_REJECTED ->
+          "Talk to the approver who rejected it. A retry requests approval again.";
       case TOOL_CHANGED ->
-          "Read what the server says of the tool now, and accept it only if you trust it; then"
-              + " retry.";
+          "Review the server's new definition of the tool, and accept it only if you trust it."
+              + " Then retry.";
       case MISSING_SECRET -> "Configure the secret, then retry.";
-      case INPUT -> "Start the workflow again with an input that has what it needs.";
-      case CHILD_RUN -> "Look why the child run failed, then retry this one.";
-      case FROZEN -> "Lift the freeze once its reason is gone; the run goes on by itself.";
-      case EGRESS -> "Allow the address for calls to the outside if it is meant, then retry.";
-      case GUARDRAIL -> "Look at what the guardrail found: change the content, or the guardrail.";
-      case SUSPENDED -> "Resume the run when it may go on.";
+      case INPUT -> "Start the workflow again with an input that contains the required values.";
+      case CHILD_RUN -> "Find out why the child run failed, then retry this run.";
+      case FROZEN -> "Lift the freeze once its cause is resolved. The run continues automatically.";
+      case EGRESS -> "If the address is intended, allow it for outbound calls, then retry.";
+      case GUARDRAIL ->
+          "Review the guardrail's findings, then change the content or the guardrail.";
+      case SUSPENDED -> "Resume the run when it may continue.";
       case APPROVAL -> "One of the approvers has to decide.";
-      case EVENT, TIMER -> "Nothing: it goes on by itself.";
-      case CANCELLED, OTHER -> "Look at the history from the first cause on.";
+      case EVENT, TIMER -> "No action is needed. The run continues automatically.";
+      case CANCELLED, OTHER -> "Read the history, starting at the first cause.";
     };
   }
 }

@@ -1,4 +1,4 @@
-/** Finds out from a run's history why it failed or what it waits for. Pure. */
+/** Diagnoses from a run's history why it failed or what it waits for. All code is pure. */
 @NullMarked
 package io.signalbox.runtime.diagnosis;
 

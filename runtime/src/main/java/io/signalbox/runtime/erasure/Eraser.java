@@ -27,9 +27,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Asks runs and sessions to erase their content, one after the other. Each journals that it was
- * asked, by whom and why; the views' reader then destroys the key. Asking again does no harm, and
- * goes on where a request ended early.
+ * Asks runs and sessions, one at a time, to erase their content. Each records who requested the
+ * erasure and why, and the journal reader then destroys its key. A request is idempotent, and
+ * repeating it continues where it stopped.
  */
 public final class Eraser {
   private static final int MOST = 100;
@@ -37,7 +37,7 @@ public final class Eraser {
       CompletableFuture.completedStage(Done.getInstance());
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** An answer kept for an idempotent request holds what the run put out; that the id is kept. */
+  /** A stored idempotent response contains the run's output. This keeps only its id and status. */
   private static final String ANSWERS =
       """
       update idempotency set body = json_build_object('headers', body -> 'headers',
@@ -55,7 +55,10 @@ public final class Eraser {
     this.keys = keys;
   }
 
-  /** What was erased, what not and why, and whether there is more that the order is about. */
+  /**
+   * Erases the selected content. The result lists what was erased, what was refused and why, and
+   * whether more runs match.
+   */
   public CompletionStage<JsonNode> erase(Erasure order) {
     ObjectNode told = Json.object();
     told.putArray("erased");
@@ -73,7 +76,7 @@ public final class Eraser {
         .thenApply(_ -> told);
   }
 
-  /** Something done about one of many. */
+  /** An asynchronous step that is applied to each item. */
   private interface Step<T> {
     CompletionStage<Done> take(T one);
   }
@@ -82,7 +85,7 @@ public final class Eraser {
     return all.hasNext() ? step.take(all.next()).thenCompose(_ -> each(all, step)) : DONE;
   }
 
-  /** What the database says of a run before it is asked. */
+  /** The state of a run in the database before erasure is requested. */
   private record Look(Optional<String> objection, boolean erased, Meant.Sessions sessions) {}
 
   private CompletionStage<Done> run(Erasure order, RunId run, ObjectNode told) {
@@ -100,11 +103,12 @@ public final class Eraser {
   private Look look(Connection c, RunId run) throws SQLException {
     Optional<String> objection =
         Holds.on(c, run.tenant(), run.id())
-            .map(hold -> "the legal hold " + hold + " keeps this run");
+            .map(hold -> "The legal hold " + hold + " keeps this run.");
     Optional<Boolean> erased = keys.erased(c, "run|" + run.text());
     if (objection.isEmpty() && erased.isEmpty()) {
       objection =
-          Optional.of("there is no such run, or it began without a content key and can be deleted");
+          Optional.of(
+              "There is no such run, or it began without a content key and can only be deleted.");
     }
     return new Look(objection, erased.orElse(false), new Meant(keys, c).sessions(run));
   }
@@ -129,7 +133,7 @@ public final class Eraser {
                     : follow(order, run, sessions, told));
   }
 
-  /** The run has journalled its erasure; now what others hold of it. */
+  /** Erases the run's content in other places, after the run has recorded its own erasure. */
   private CompletionStage<Done> follow(
       Erasure order, RunId run, Meant.Sessions sessions, ObjectNode told) {
     ObjectNode erased = told.withArray("erased").addObject().put("run", run.id());
@@ -164,7 +168,11 @@ public final class Eraser {
         .thenCompose(
             hold ->
                 hold.isPresent()
-                    ? refuse(told, "session", name, "the legal hold " + hold.get() + " keeps it")
+                    ? refuse(
+                        told,
+                        "session",
+                        name,
+                        "The legal hold " + hold.get() + " keeps this session.")
                     : sharding
                         .entityRefFor(SessionCommand.KEY, session.text())
                         .<SessionCommand.Erased>ask(
@@ -180,7 +188,7 @@ public final class Eraser {
                             }));
   }
 
-  /** A hold on any run that spoke in the session keeps the session. */
+  /** Finds a hold on any run that took part in the session. Such a hold also covers the session. */
   private Optional<String> held(Connection c, SessionId session) throws SQLException {
     for (RunId run : new Meant(keys, c).speakers(session)) {
       Optional<String> hold = Holds.on(c, run.tenant(), run.id());

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the runs that an order is about, and the sessions that they spoke in. */
+/** Finds the runs that an erasure request selects, and the sessions in which they took part. */
 record Meant(ContentKeys keys, Connection connection) {
   private static final String LABELLED =
       "select id from run_view where tenant = ? and labels @> cast(? as jsonb)"
@@ -40,7 +40,7 @@ record Meant(ContentKeys keys, Connection connection) {
       "select event_payload from event_journal where persistence_id = ?"
           + " order by sequence_number";
 
-  /** At most so many runs, and one more where there are more. */
+  /** Returns up to the given number of runs, plus one if there are more. */
   List<RunId> runs(Erasure order, int most) throws SQLException {
     Set<String> found = new LinkedHashSet<>(order.runs());
     if (!order.labels().isEmpty()) {
@@ -67,7 +67,7 @@ record Meant(ContentKeys keys, Connection connection) {
     }
   }
 
-  /** Each run marks its values with its own key, so that each has to be looked at. */
+  /** Each run hashes its values with its own key, so every run must be checked. */
   private Set<String> holding(String tenant, String value, int most) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(HIDDEN)) {
       statement.setString(1, tenant);
@@ -86,10 +86,10 @@ record Meant(ContentKeys keys, Connection connection) {
   }
 
   /**
-   * Where a run's agents spoke.
+   * The sessions and conversations of a run's agents.
    *
-   * @param own sessions that nobody but the run spoke in
-   * @param shared sessions with a name that the run was given
+   * @param own the sessions that only this run used
+   * @param shared the named sessions, which other runs may use too
    */
   record Sessions(Set<SessionId> own, Set<SessionId> shared, Set<ConversationId> conversations) {}
 
@@ -110,7 +110,7 @@ record Meant(ContentKeys keys, Connection connection) {
     return found;
   }
 
-  /** The runs that spoke in a session. */
+  /** Returns the runs that sent messages to a session. */
   Set<RunId> speakers(SessionId session) throws SQLException {
     Set<RunId> found = new LinkedHashSet<>();
     try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
@@ -142,7 +142,7 @@ record Meant(ContentKeys keys, Connection connection) {
       JsonNode named = call.arguments().path("session");
       if (call.arguments().has("hop")
           || (call.arguments().has("conversation") && named.asText().equals(run.id()))) {
-        // the rows that a fork has copied name the sessions of its origin
+        // The rows that a fork has copied name the sessions of the original run.
         if (named.asText().equals(run.id())) {
           found.own().add(new SessionId(run.tenant(), call.target(), run.id()));
         }

@@ -1,4 +1,4 @@
-/** Erasing content: which runs and sessions an order is about, and asking them to forget it. */
+/** Finds the runs and sessions that an erasure request selects, and erases their content. */
 @NullMarked
 package io.signalbox.runtime.erasure;
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Gathers what comes in while others are being written: the first is written at once, and the more
- * there is, the more go into one transaction. Not for several threads.
+ * Batches items that arrive while others are being written. The first item is written immediately,
+ * and batches grow with the load. This class is not thread-safe.
  */
 final class Batches<T> {
   private final int most;
@@ -19,9 +19,9 @@ final class Batches<T> {
   private int held;
 
   /**
-   * Batches of at most so many, unless a single one is larger.
+   * Creates a batcher. A batch exceeds the maximum size only if a single item does.
    *
-   * @param writers batches written at a time; with one, they are written in order
+   * @param writers the number of concurrent batches; with one, batches are written in order
    */
   Batches(int most, int writers, ToIntFunction<T> size) {
     this.most = most;
@@ -29,7 +29,7 @@ final class Batches<T> {
     this.size = size;
   }
 
-  /** How much is waiting or being written. */
+  /** Returns the total size of the items that are waiting or being written. */
   int held() {
     return held;
   }
@@ -39,7 +39,7 @@ final class Batches<T> {
     held += size.applyAsInt(item);
   }
 
-  /** What to write now; empty when there is nothing, or enough is being written. */
+  /** Returns the next batch to write. It is empty if nothing is waiting or all writers are busy. */
   List<T> next() {
     if (waiting.isEmpty() || writing >= writers) {
       return List.of();
@@ -55,7 +55,7 @@ final class Batches<T> {
     return batch;
   }
 
-  /** A batch is written, or could not be. */
+  /** Records that a batch has finished, whether or not it succeeded. */
   void done(List<T> batch) {
     writing--;
     held -= batch.stream().mapToInt(size).sum();

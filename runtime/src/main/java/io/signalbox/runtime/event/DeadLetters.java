@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What was given up: kept with all that is needed to try it again. */
+/** Stores failed deliveries with everything that is needed to retry them. */
 final class DeadLetters {
   private DeadLetters() {}
 
@@ -27,7 +27,7 @@ final class DeadLetters {
         from gone g join inbox i on (i.tenant, i.source, i.id) = (g.tenant, g.source, g.event_id)
       """;
 
-  /** Gives up what has been tried often enough. */
+  /** Moves deliveries that have used up their attempts to the dead letters. */
   static int bury(Connection c, EventSettings settings) throws SQLException {
     return Sql.update(
         c,
@@ -45,7 +45,7 @@ final class DeadLetters {
         settings.batch());
   }
 
-  /** Gives up one delivery that no further attempt can change. */
+  /** Moves one delivery that can never succeed to the dead letters. */
   static void bury(Connection c, Delivery d, String reason) throws SQLException {
     Deliveries.failed(c, d, reason);
     Sql.update(
@@ -64,7 +64,7 @@ final class DeadLetters {
         d.event().id());
   }
 
-  /** A page, newest first. */
+  /** Returns one page, newest first. */
   static EventCommand.Reply.DeadLetters page(
       Connection c, String tenant, int limit, Optional<Long> before) throws SQLException {
     List<DeadLetter> items = new ArrayList<>();
@@ -98,12 +98,12 @@ final class DeadLetters {
         items, more ? Optional.of(Long.toString(last)) : Optional.empty());
   }
 
-  /** Back among the deliveries, due at once; false when there is no such letter. */
+  /** Queues a dead letter for immediate delivery. Returns false if it does not exist. */
   static boolean resend(Connection c, String tenant, String id) throws SQLException {
     return again(c, tenant, id) || redeliver(c, tenant, id);
   }
 
-  /** A message to people goes back where it came from. */
+  /** Returns a failed notification to the notification queue. */
   private static boolean again(Connection c, String tenant, String id) throws SQLException {
     return Sql.update(
             c,

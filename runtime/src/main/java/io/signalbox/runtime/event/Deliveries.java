@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The table of deliveries that are not yet taken; what is tried too often becomes a dead letter.
- * The database's clock is the only one that counts: a node whose own is wrong puts nothing off.
+ * The table of pending deliveries. A delivery that fails too often becomes a dead letter. Only the
+ * database's clock is used, so a node with a wrong clock cannot delay deliveries.
  */
 final class Deliveries {
   private static final String DUE =
@@ -48,7 +48,8 @@ final class Deliveries {
   }
 
   /**
-   * Notes that these are on their way, and after how long to try those again that are not taken.
+   * Records deliveries that are about to be attempted, and when to retry those that are not
+   * accepted.
    */
   static void note(Connection c, List<Delivery> deliveries, Duration next) throws SQLException {
     if (deliveries.isEmpty()) {
@@ -75,7 +76,10 @@ final class Deliveries {
         Sql.texts(c, deliveries, it -> it.input().map(Object::toString).orElse("")));
   }
 
-  /** They are taken; kept as such for as long as a late subscriber might get one a second time. */
+  /**
+   * Marks deliveries as accepted. They are retained for as long as a late subscriber could
+   * otherwise receive one twice.
+   */
   static void taken(Connection c, List<Delivery> deliveries, boolean keep) throws SQLException {
     Sql.update(
         c,
@@ -99,7 +103,10 @@ final class Deliveries {
         d.event().id());
   }
 
-  /** Deliveries whose time has come again; the next try of each is put off with every attempt. */
+  /**
+   * Returns the deliveries that are due for a retry. The delay before the next retry grows with
+   * each attempt.
+   */
   static List<Delivery> due(Connection c, EventSettings settings) throws SQLException {
     DeadLetters.bury(c, settings);
     List<Delivery> due = new ArrayList<>();
@@ -133,7 +140,7 @@ final class Deliveries {
     return due;
   }
 
-  /** Forgets what was taken so long ago. */
+  /** Deletes accepted deliveries that are older than the given age. */
   static int trim(Connection c, Duration age, int most) throws SQLException {
     return Sql.update(
         c,

@@ -6,15 +6,15 @@ import io.signalbox.protocol.event.CloudEvent;
 import java.util.Optional;
 
 /**
- * An event on its way to a run.
+ * An event that is to be delivered to a run.
  *
  * @param target the subscription's id, or the digest of the workflow to start
- * @param input set when it starts the run: what it is started with
- * @param again whether the run may have had it already
+ * @param input the run's input, present if the event starts the run
+ * @param again whether the run may already have received it
  */
 record Delivery(
     RunId run, String target, CloudEvent event, Optional<JsonNode> input, boolean again) {
-  /** For the first time. */
+  /** Creates a first delivery. */
   Delivery(RunId run, String target, CloudEvent event, Optional<JsonNode> input) {
     this(run, target, event, input, false);
   }

@@ -22,8 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Hands events to runs, so many at a time; the rest wait here, and when there are too many, not.
- * Each tenant's wait in a line of their own, and the tenants take turns.
+ * Delivers events to runs with limited concurrency. Further deliveries wait in a bounded queue per
+ * tenant, and tenants are served round-robin.
  */
 final class DeliveryDesk {
   private final ActorContext<Object> context;
@@ -35,21 +35,21 @@ final class DeliveryDesk {
   private int waiting;
   private int underWay;
 
-  /** What became of one attempt. */
+  /** The result of one delivery attempt. */
   sealed interface Attempt {
     Delivery delivery();
   }
 
-  /** The run has it, or needs it no more. */
+  /** The run has received the event or no longer needs it. */
   record Taken(Delivery delivery) implements Attempt {}
 
-  /** Where it went it was not wanted; the run may wait for it elsewhere. */
+  /** The subscription did not want the event, but the run may wait for it in another one. */
   record Unwanted(Delivery delivery) implements Attempt {}
 
-  /** It may work another time. */
+  /** The attempt failed, but a retry may succeed. */
   record NotTaken(Delivery delivery, String reason) implements Attempt {}
 
-  /** It will never work. */
+  /** The delivery can never succeed. */
   record Hopeless(Delivery delivery, String reason) implements Attempt {}
 
   DeliveryDesk(
@@ -61,11 +61,11 @@ final class DeliveryDesk {
     this.sharding = ClusterSharding.get(context.getSystem());
   }
 
-  /** Begins these as soon as it can; what finds no room is found in the table in a while. */
+  /** Queues the deliveries. Those that do not fit in the queue are later retried from the table. */
   void deliver(List<Delivery> deliveries) {
     for (Delivery d : deliveries) {
       String tenant = d.run().tenant();
-      // however much of others is held, there is room for one
+      // Each tenant can always queue one delivery, however many the others have.
       if (waiting < settings.deliveriesHeld() || !lines.containsKey(tenant)) {
         lines.computeIfAbsent(tenant, _ -> new ArrayDeque<>()).add(d);
         waiting++;
@@ -74,13 +74,13 @@ final class DeliveryDesk {
     goOn();
   }
 
-  /** An attempt is over. */
+  /** Records that an attempt has finished. */
   void over() {
     underWay--;
     goOn();
   }
 
-  /** Whether there is room for all that one look into the table may find. */
+  /** Returns whether the queue can hold the result of one poll of the table. */
   boolean roomy() {
     return waiting + settings.deliveries() <= settings.deliveriesHeld();
   }
@@ -94,7 +94,7 @@ final class DeliveryDesk {
       tenants.remove();
       Delivery next = line.remove();
       if (!line.isEmpty()) {
-        lines.put(next.run().tenant(), line); // behind the others
+        lines.put(next.run().tenant(), line); // The tenant moves to the end of the rotation.
       }
       begin(next);
     }
@@ -108,7 +108,7 @@ final class DeliveryDesk {
     context.pipeToSelf(reply, (answer, failure) -> attempt(d, answer, failure));
   }
 
-  /** A large event has been kept, and travels as a reference. */
+  /** Sends the event. A large event has been stored as a blob and travels as a reference. */
   private CompletionStage<RunReply> tell(Delivery d, CloudEvent event) {
     return sharding
         .entityRefFor(RunCommand.KEY, d.run().text())
@@ -154,9 +154,9 @@ final class DeliveryDesk {
       return new Taken(d);
     }
     return switch (why) {
-      // of one that was tried before nobody knows whether the run has had it
+      // For a retry, it is unknown whether the run has already received the event.
       case Refusal.Conflict _ when !d.starts() && !d.again() -> new Unwanted(d);
-      // the run is gone, or was started by this very event before
+      // The run no longer exists, or this same event already started it.
       case Refusal.NotFound _, Refusal.Conflict _ -> new Taken(d);
       case Refusal.TooBusy busy -> new NotTaken(d, busy.detail());
       case Refusal.Invalid no -> new Hopeless(d, no.detail());

@@ -22,16 +22,17 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps every published event once, together with its deliveries, before it says so; then delivers
- * until each run has taken it. Each node has one; they share the tables.
+ * Stores each published event once, together with its deliveries, before acknowledging it. It then
+ * retries each delivery until the run accepts it. Every node has one router, and all routers share
+ * the tables.
  *
- * <p>Longer than 300 lines because all that the router can be told stands together with what
- * follows from it.
+ * <p>This class is longer than 300 lines because each message of the router is handled next to its
+ * consequences.
  */
 public final class EventRouter {
   private static final Duration LATER = Duration.ofSeconds(1);
 
-  /** What nobody waits for is written together, after this long at the latest. */
+  /** Writes that no caller waits for are batched for at most this long. */
   private static final Duration GATHER = Duration.ofMillis(50);
 
   private final ActorContext<Object> context;
@@ -45,16 +46,16 @@ public final class EventRouter {
   private final Batches<Delivery> unwanted;
   private boolean looking;
 
-  /** A change of subscriptions, and who wants to know; nobody when one ends. */
+  /** A subscription change and the actor to reply to. An unsubscribe has no reply. */
   private record Subscribing(Wish wish, Optional<ActorRef<Reply>> replyTo) {}
 
-  /** Time to look for deliveries that were not taken. */
+  /** Triggers a poll for deliveries that are due. */
   private record Look() {}
 
-  /** Time to write what nobody waits for. */
+  /** Triggers the batched writes that no caller waits for. */
   private record Gathered() {}
 
-  /** Time to delete what is too old. */
+  /** Triggers the deletion of expired rows. */
   private record Trim() {}
 
   private record Found(List<Delivery> deliveries) {}
@@ -87,7 +88,7 @@ public final class EventRouter {
     this.desk = new DeliveryDesk(context, definitions, blobs, settings);
     this.publications =
         new Batches<>(settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
-    // one writer: what a run wanted last is what counts
+    // A single writer keeps the order, so that a run's latest change wins.
     this.subscriptions = new Batches<>(settings.batch(), 1, _ -> 1);
     this.taken = new Batches<>(settings.batch(), 1, _ -> 1);
     this.unwanted = new Batches<>(settings.batch(), 1, _ -> 1);
@@ -141,7 +142,9 @@ public final class EventRouter {
             case Trim _ -> ask(tables.trim(), _ -> new Done("trimmed", Optional.empty()), "trim");
             case Told t -> t.replyTo().tell(t.reply());
             case Done d -> done(d);
-            default -> throw new IllegalArgumentException("unknown message " + message);
+            default ->
+                throw new IllegalArgumentException(
+                    "The event router received an unknown message: " + message);
           }
           return Behaviors.same();
         });
@@ -179,7 +182,7 @@ public final class EventRouter {
       p.replyTo()
           .tell(
               new Reply.Refused(
-                  new Refusal.TooBusy("too many events are being published", LATER)
+                  new Refusal.TooBusy("Too many events are being published. Retry later.", LATER)
                       .withCode(ErrorCode.OVERLOADED)));
       return;
     }
@@ -207,7 +210,7 @@ public final class EventRouter {
     for (EventTables.Outcome<Published> outcome : p.outcomes()) {
       List<EventCommand.Publish> part = p.batch().subList(at, at + outcome.items());
       at += outcome.items();
-      outcome.failure().ifPresent(it -> warn("events were not kept", it));
+      outcome.failure().ifPresent(it -> warn("Could not store events", it));
       for (int i = 0; i < part.size(); i++) {
         int index = i;
         part.get(i)
@@ -230,10 +233,12 @@ public final class EventRouter {
     return EventTables.invalid(failure)
         ? new Reply.Refused(
             new Refusal.Invalid(
-                "the database cannot keep this: " + EventTables.reason(failure),
+                "The database cannot store this: " + EventTables.reason(failure),
                 List.of(new Fault("", EventTables.reason(failure)))))
         : new Reply.Refused(
-            new Refusal.TooBusy("the database does not take events now", LATER.multipliedBy(2))
+            new Refusal.TooBusy(
+                    "The database does not accept events at the moment. Retry later.",
+                    LATER.multipliedBy(2))
                 .withCode(ErrorCode.DATABASE_UNAVAILABLE));
   }
 
@@ -264,7 +269,7 @@ public final class EventRouter {
     int at = 0;
     for (EventTables.Outcome<List<Delivery>> outcome : s.outcomes()) {
       Optional<Reply> no = outcome.failure().map(this::refused);
-      outcome.failure().ifPresent(it -> warn("subscriptions were not kept", it));
+      outcome.failure().ifPresent(it -> warn("Could not store subscriptions", it));
       for (Subscribing one : s.batch().subList(at, at + outcome.items())) {
         one.replyTo().ifPresent(it -> it.tell(no.orElseGet(() -> new Reply.Accepted(1))));
       }
@@ -283,7 +288,7 @@ public final class EventRouter {
         gather(taken);
       }
       case DeliveryDesk.Unwanted u when settings.lateSubscribers() -> {
-        unwanted.add(u.delivery()); // together, so that they keep their order
+        unwanted.add(u.delivery()); // They are rerouted together so that they keep their order.
         gather(unwanted);
       }
       case DeliveryDesk.Unwanted u -> {
@@ -291,18 +296,24 @@ public final class EventRouter {
         gather(taken);
       }
       case DeliveryDesk.NotTaken n -> {
-        context.getLog().debug("not taken yet: {}", n);
-        ask(tables.failed(n.delivery(), n.reason()), _ -> quiet(), "a reason was not kept");
+        context.getLog().debug("A delivery failed and will be retried: {}", n);
+        ask(
+            tables.failed(n.delivery(), n.reason()),
+            _ -> quiet(),
+            "Could not store the reason for a failed delivery");
       }
       case DeliveryDesk.Hopeless h -> {
         context
             .getLog()
             .warn(
-                "given up: {} for {}: {}",
+                "Event {} for run {} became a dead letter: {}",
                 h.delivery().event().id(),
                 h.delivery().run(),
                 h.reason());
-        ask(tables.bury(h.delivery(), h.reason()), _ -> quiet(), "a delivery was not given up");
+        ask(
+            tables.bury(h.delivery(), h.reason()),
+            _ -> quiet(),
+            "Could not move a delivery to the dead letters");
       }
     }
     desk.over();
@@ -315,7 +326,11 @@ public final class EventRouter {
           tables.taken(batch),
           (_, failure) -> {
             if (failure != null) {
-              context.getLog().debug("deliveries are tried again: {}", failure.toString());
+              context
+                  .getLog()
+                  .debug(
+                      "Could not mark deliveries as accepted, so they will be retried: {}",
+                      failure.toString());
             }
             return new Noted(batch);
           });
@@ -341,14 +356,14 @@ public final class EventRouter {
   }
 
   private void look() {
-    // what is found counts as an attempt, so it must find its place
+    // Polling counts as an attempt, so poll only if the dispatcher can queue the results.
     if (!looking && desk.roomy()) {
       looking = true;
       context.pipeToSelf(
           tables.due(),
           (found, failure) -> {
             if (failure != null) {
-              context.getLog().debug("deliveries out of reach: {}", failure.toString());
+              context.getLog().debug("Could not read the due deliveries: {}", failure.toString());
             }
             return new Found(failure == null ? found : List.of());
           });

@@ -3,7 +3,7 @@ package io.signalbox.runtime.event;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** How events are routed; reference.conf says what each key means. */
+/** The settings of event routing. Each key is described in reference.conf. */
 public record EventSettings(
     int publications,
     int batch,
@@ -64,7 +64,7 @@ public record EventSettings(
     }
   }
 
-  /** From {@code signalbox.runtime.events}. */
+  /** Reads {@code signalbox.runtime.events}. */
   public static EventSettings from(Config events) {
     return new EventSettings(
         events.getInt("publications"),

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** All that the router does with the database, off its own thread. */
+/** The event router's database operations, which run outside the router's thread. */
 final class EventTables {
   private final Database database;
   private final Definitions definitions;
@@ -32,19 +32,22 @@ final class EventTables {
     this.settings = settings;
   }
 
-  /** What became of the next so many items of a batch, which share one transaction. */
+  /** The outcome of the next items of a batch, which share one transaction. */
   record Outcome<T>(int items, Optional<T> result, Optional<Throwable> failure) {
     static <T> Outcome<T> failed(int items, Throwable why) {
       return new Outcome<>(items, Optional.empty(), Optional.of(why));
     }
   }
 
-  /** Work on a part of a batch, in a transaction of its own. */
+  /** Work on part of a batch, in its own transaction. */
   private interface Work<T, R> {
     R on(List<T> part) throws SQLException;
   }
 
-  /** All in one transaction; when the data of one of them spoils it, each in its own. */
+  /**
+   * Runs the batch in one transaction. If one item's data is invalid, runs each item in its own
+   * transaction.
+   */
   private static <T, R> List<Outcome<R>> together(List<T> batch, Work<T, R> work) {
     try {
       return List.of(new Outcome<>(batch.size(), Optional.of(work.on(batch)), Optional.empty()));
@@ -58,7 +61,7 @@ final class EventTables {
     }
   }
 
-  /** Whether it is the data that is wrong, and not the database that is in trouble. */
+  /** Returns whether the failure is caused by invalid data instead of a database problem. */
   static boolean invalid(Throwable failure) {
     Throwable cause = cause(failure);
     return cause instanceof SQLException e
@@ -99,7 +102,9 @@ final class EventTables {
             database.threads());
   }
 
-  /** Answers with what had arrived already for those who now listen. */
+  /**
+   * Stores subscription changes and returns the deliveries of matching events that arrived earlier.
+   */
   CompletionStage<List<Outcome<List<Delivery>>>> subscribe(List<Wish> batch) {
     return CompletableFuture.supplyAsync(
         () ->
@@ -127,7 +132,7 @@ final class EventTables {
         });
   }
 
-  /** Answers with where else in their runs these events may be wanted. */
+  /** Returns deliveries to other subscriptions of the same runs that may want these events. */
   CompletionStage<List<Delivery>> unwanted(List<Delivery> batch) {
     return database.call(c -> LateSubscribers.elsewhere(c, batch, settings.retryShortest()));
   }
@@ -160,7 +165,7 @@ final class EventTables {
       return CompletableFuture.completedStage(
           new Reply.Refused(
               new Refusal.Invalid(
-                      "the cursor is not one of this list", List.of(new Fault("", "cursor")))
+                      "The cursor is not one of this list.", List.of(new Fault("", "cursor")))
                   .withCode(ErrorCode.INVALID_CURSOR)));
     }
     return database.call(c -> DeadLetters.page(c, l.tenant(), l.limit(), before));
@@ -171,10 +176,11 @@ final class EventTables {
         c ->
             DeadLetters.resend(c, r.tenant(), r.id())
                 ? new Reply.Resent()
-                : new Reply.Refused(new Refusal.NotFound("there is no dead letter " + r.id())));
+                : new Reply.Refused(
+                    new Refusal.NotFound("There is no dead letter " + r.id() + ".")));
   }
 
-  /** Deletes what is too old, so much at a time; answers with how many rows that were. */
+  /** Deletes one batch of expired rows and returns their number. */
   CompletionStage<Integer> trim() {
     int most = settings.trimBatch();
     return database.call(

@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Events that start a run only together, kept until the last of them is there. */
+/** Buffers events that start a run only together, until the last of them arrives. */
 final class Gathering {
   private Gathering() {}
 
   /**
-   * An event that is one of several.
+   * One event of a correlated set.
    *
-   * @param key the correlation values they share
-   * @param slots the filters that take it
-   * @param needed how many filters there are
+   * @param key the correlation values that the set shares
+   * @param slots the filters that the event matches
+   * @param needed the number of filters
    */
   record Part(Arrival arrival, String digest, String key, List<Integer> slots, int needed) {
     Part {
@@ -40,9 +40,9 @@ final class Gathering {
 
   private record Kept(int slot, long ordinal, String body) {}
 
-  /** Keeps the parts; answers with the runs that now have all their events. */
+  /** Stores the events and returns the start deliveries of the sets that are now complete. */
   static List<Delivery> complete(Connection c, List<Part> parts) throws SQLException {
-    // one writer at a time for the same events, and always in the same order
+    // Allow one writer per set, and always lock in the same order to avoid deadlocks.
     for (String lock : parts.stream().map(Part::lock).distinct().sorted().toList()) {
       try (PreparedStatement s =
           c.prepareStatement("select pg_advisory_xact_lock(hashtextextended(?, 6))")) {
@@ -58,7 +58,7 @@ final class Gathering {
     return starts;
   }
 
-  /** In the first of its slots that is free, so that each filter gets an event of its own. */
+  /** Stores the event in its first free slot, so that each filter gets its own event. */
   private static void keep(Connection c, Part part) throws SQLException {
     Set<Integer> full = new HashSet<>();
     kept(c, part).forEach(it -> full.add(it.slot()));
@@ -81,7 +81,7 @@ final class Gathering {
         Json.tree(event).toString());
   }
 
-  /** The oldest event of each slot. */
+  /** Returns the oldest event of each slot. */
   private static List<Kept> kept(Connection c, Part part) throws SQLException {
     List<Kept> kept = new ArrayList<>();
     try (PreparedStatement s =
@@ -119,9 +119,8 @@ final class Gathering {
   static int trim(Connection c, Duration age, int most) throws SQLException {
     return Sql.update(
         c,
-        "delete from gathered where ordinal in"
-            + " (select ordinal from gathered where received_at < now() - ? * interval '1 millisecond'"
-            + " order by received_at limit ?)",
+        "delete from gathered where ordinal in (select ordinal from gathered where received_at <"
+            + " now() - ? * interval '1 millisecond' order by received_at limit ?)",
         age.toMillis(),
         most);
   }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Every event that has arrived, once; forgotten after a while. */
+/** Stores each received event once, and deletes it after the retention period. */
 final class Inbox {
   private Inbox() {}
 
@@ -26,14 +26,14 @@ final class Inbox {
     }
   }
 
-  /** What tells an event from every other. */
+  /** The unique identity of an event. */
   record Name(String tenant, String source, String id) {}
 
-  /** Keeps the events; answers with those not seen before, in the order given. */
+  /** Stores the events and returns the new ones in their original order. */
   static List<Arrival> keep(Connection c, List<Arrival> arrivals) throws SQLException {
     Map<Name, Arrival> once = new LinkedHashMap<>();
     arrivals.forEach(it -> once.putIfAbsent(it.name(), it));
-    // always in the same order, so that two writers with the same events do not lock each other
+    // Always insert in the same order, so that two writers with the same events cannot deadlock.
     List<Arrival> ordered =
         once.values().stream()
             .sorted(
@@ -64,7 +64,7 @@ final class Inbox {
     return once.values().stream().filter(it -> fresh.contains(it.name())).toList();
   }
 
-  /** Forgets events that came so long ago and are on their way to nobody. */
+  /** Deletes events that are older than the given age and have no deliveries. */
   static int trim(Connection c, Duration age, int most) throws SQLException {
     return Sql.update(
         c,

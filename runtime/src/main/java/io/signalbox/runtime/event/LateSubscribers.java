@@ -17,18 +17,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Events that arrived shortly before somebody listened for them. */
+/** Finds events that arrived shortly before a run subscribed to them. */
 final class LateSubscribers {
   private LateSubscribers() {}
 
-  /** Says, for the rest of the transaction, that events of the tenants are being published. */
+  /**
+   * Takes a shared lock that marks events of these tenants as being published until the transaction
+   * ends.
+   */
   static void publishing(Connection c, List<String> tenants) throws SQLException {
     lock(c, "pg_advisory_xact_lock_shared", tenants);
   }
 
   /**
-   * The deliveries of what came before these subscriptions, which are committed already: whoever
-   * publishes from then on sees them, and whoever began before is waited for.
+   * Returns the deliveries of events that preceded these committed subscriptions. Publishers that
+   * start later see the subscriptions, and this method waits for those that started earlier.
    */
   static List<Delivery> find(Database database, List<Wish> wishes, EventSettings settings)
       throws SQLException {
@@ -51,8 +54,8 @@ final class LateSubscribers {
   }
 
   /**
-   * Offers what was not wanted under one subscription to those that its run made since; one that it
-   * makes later finds it among what came before.
+   * Offers events that one subscription did not want to the run's newer subscriptions.
+   * Subscriptions that the run creates later find them among the earlier events.
    */
   static List<Delivery> elsewhere(Connection c, List<Delivery> unwanted, Duration next)
       throws SQLException {

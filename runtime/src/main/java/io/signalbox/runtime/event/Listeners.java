@@ -17,11 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Who listens for an event: two index lookups, however many listen for others of its type. */
+/**
+ * Finds the subscriptions that match events. It needs two index lookups, however many other
+ * subscriptions exist for the event type.
+ */
 final class Listeners {
   private static final int ROWS = 1000;
 
-  /** The filters of a type differ in few shapes, which are stepped through one by one. */
+  /**
+   * The filters for one type have only a few distinct shapes, which this query enumerates one at a
+   * time.
+   */
   private static final String SHAPES =
       """
       select w.tenant, w.type, s.shape, s.extractors
@@ -37,7 +43,9 @@ final class Listeners {
           select shape, extractors from step) s
       """;
 
-  /** The inner offset keeps the planner from reading the whole table for many keys at once. */
+  /**
+   * The inner offset prevents the planner from scanning the whole table when there are many keys.
+   */
   private static final String FOUND =
       """
       select e.event, s.run, s.id, s.filter
@@ -61,12 +69,12 @@ final class Listeners {
     this.envelopes = arrivals.stream().<JsonNode>map(it -> it.event().json()).toList();
   }
 
-  /** The deliveries, handed over a part at a time. */
+  /** Passes the deliveries to the consumer in chunks. */
   static void find(Connection c, List<Arrival> arrivals, Parts parts) throws SQLException {
     new Listeners(arrivals).find(c, parts);
   }
 
-  /** Takes a part of the deliveries. */
+  /** Receives one chunk of deliveries. */
   interface Parts {
     void take(List<Delivery> part) throws SQLException;
   }

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What becomes of publications, many in one transaction. */
+/** Stores many publications and their deliveries in one transaction. */
 final class Publishing {
   private Publishing() {}
 
   /**
-   * Committed with it.
+   * The committed result.
    *
-   * @param fresh for each publication, how many of its events had not been seen before
-   * @param deliveries to begin with; more may lie in the table, due at once
-   * @param more whether they do
+   * @param fresh the number of new events in each publication
+   * @param deliveries the deliveries to start from memory
+   * @param more whether further deliveries are in the table and due immediately
    */
   record Published(List<Integer> fresh, List<Delivery> deliveries, boolean more) {}
 
@@ -54,7 +54,7 @@ final class Publishing {
     for (EventCommand.Publish p : publications) {
       int count = 0;
       for (CloudEvent event : p.events()) {
-        // the first to bring it is the one that counts
+        // An event counts as new only for the first publication that contains it.
         count += names.remove(new Arrival(p.tenant(), event).name()) ? 1 : 0;
       }
       fresh.add(count);
@@ -62,7 +62,10 @@ final class Publishing {
     return fresh;
   }
 
-  /** Notes deliveries; those that fit are begun from memory, the others are found in the table. */
+  /**
+   * Records deliveries. Those that fit are started from memory, and the rest are polled from the
+   * table.
+   */
   private static final class Deliverer {
     private final Connection c;
     private final EventSettings settings;

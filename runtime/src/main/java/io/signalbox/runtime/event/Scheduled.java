@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A workflow that events start, and which. */
+/** A workflow that events start, and the events that start it. */
 record Scheduled(String digest, Consumption on) {
 
-  /** Reads a tenant's schedules when its list of definitions changes, not for every event. */
+  /**
+   * Evaluates a tenant's triggers when its list of definitions changes, instead of for every event.
+   */
   static final class Reader {
     private static final Logger log = LoggerFactory.getLogger(Scheduled.class);
 
@@ -25,7 +27,8 @@ record Scheduled(String digest, Consumption on) {
 
     private record Known(List<Definition> definitions, List<Scheduled> read) {}
 
-    // the catalog gives the same list until it has read a newer one: comparing it would take longer
+    // The catalog returns the same list until it loads a newer one, so identity is a cheap and
+    // sufficient check.
     @SuppressWarnings("ReferenceEquality")
     List<Scheduled> of(String tenant, List<Definition> definitions) {
       return known
@@ -46,7 +49,10 @@ record Scheduled(String digest, Consumption on) {
                 .map(it -> Evaluated.of(it, NullNode.getInstance(), Map.of()));
         return on.stream().map(it -> new Scheduled(definition.digest(), it));
       } catch (ExpressionFailed e) {
-        log.warn("no event starts {}: {}", definition.ref(), e.getMessage());
+        log.warn(
+            "No event can start {} because its trigger cannot be evaluated: {}",
+            definition.ref(),
+            e.getMessage());
         return Stream.of();
       }
     }

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Which runs an event starts. The input of a run is the array of the events that started it (DSL,
- * "Event-driven scheduling").
+ * Determines which runs an event starts. A run's input is the array of the events that started it
+ * (DSL, "Event-driven scheduling").
  */
 final class Starts {
   private Starts() {}
 
-  /** The deliveries that start runs, of events that have just arrived. */
+  /** Returns the deliveries that start runs for newly arrived events. */
   static List<Delivery> find(
       Connection c, List<Arrival> arrivals, Map<String, List<Scheduled>> scheduled)
       throws SQLException {
@@ -81,7 +81,7 @@ final class Starts {
         Optional.of(JsonNodeFactory.instance.arrayNode().addAll(events)));
   }
 
-  /** The same event starts the same run, however often it comes. */
+  /** Derives the run id from the event, so that a repeated event starts the same run. */
   private static String startedId(String digest, CloudEvent event) {
     String name = digest + "\n" + event.source() + "\n" + event.id();
     return "ev-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));

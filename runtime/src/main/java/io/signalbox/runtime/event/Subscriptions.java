@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of who listens. Runs write it themselves, at once; the journal's reader writes it too,
- * a moment later, so that a run that died in between still listens. Both are harmless to repeat.
+ * The table of event subscriptions. Runs write it immediately, and the journal reader writes it
+ * again shortly afterwards, so that a run that crashed in between is still subscribed. Both writes
+ * are idempotent.
  */
 public final class Subscriptions {
   private Subscriptions() {}
 
   /**
-   * What a run wants under one subscription.
+   * The filters of one subscription of a run.
    *
-   * @param filters none: it no longer listens
+   * @param filters empty if the run no longer listens
    */
   public record Wish(RunId run, String id, List<EventFilter> filters) {
     public Wish {
@@ -34,7 +35,7 @@ public final class Subscriptions {
 
   private record Row(Wish wish, int slot, EventFilter filter, RoutingKey key) {}
 
-  /** Each wish takes the place of what was wanted under its subscription; the last one counts. */
+  /** Replaces the filters of each subscription. If one appears several times, the last wins. */
   public static void replace(Connection c, List<Wish> wishes) throws SQLException {
     List<Wish> last = last(wishes);
     Sql.update(
@@ -46,7 +47,7 @@ public final class Subscriptions {
     add(c, last);
   }
 
-  /** Adds what is not there. */
+  /** Adds the filters that do not exist yet. */
   public static void add(Connection c, List<Wish> wishes) throws SQLException {
     List<Row> rows = new ArrayList<>();
     for (Wish wish : last(wishes)) {
@@ -79,7 +80,7 @@ public final class Subscriptions {
         Sql.texts(c, rows, it -> Json.tree(it.filter()).toString()));
   }
 
-  /** What a run wants, by subscription. */
+  /** Returns the subscriptions of a run. */
   static List<Wish> of(Connection c, RunId run) throws SQLException {
     Map<String, List<EventFilter>> wanted = new LinkedHashMap<>();
     try (PreparedStatement s =

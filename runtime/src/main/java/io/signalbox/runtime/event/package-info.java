@@ -1,4 +1,4 @@
-/** Events: kept once, matched to those who listen, delivered until they are taken. */
+/** Stores each event once, matches it to subscriptions and delivers it until it is accepted. */
 @NullMarked
 package io.signalbox.runtime.event;
 

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The places of a value: itself, a field, an element, a slice, all of them. */
+/**
+ * Filters that access parts of a value: the value itself, a field, an element, a slice or all
+ * elements.
+ */
 final class Access {
   private Access() {}
 
@@ -26,7 +29,7 @@ final class Access {
     }
   }
 
-  /** {@code .a} and {@code .[n]} where the key is written there. */
+  /** {@code .a} and {@code .[n]} with a literal key. */
   static final class Fixed extends Filter {
     private final Filter of;
     private final JsonNode key;
@@ -67,7 +70,7 @@ final class Access {
     }
   }
 
-  /** {@code a[key]}: for each key each value, the key reckoned on what both are given. */
+  /** {@code a[key]}: indexes each value with each key. Both are evaluated on the same input. */
   static final class Index extends Filter {
     private final Filter of;
     private final Filter key;

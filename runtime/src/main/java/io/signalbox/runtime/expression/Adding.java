@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
-/** Adds values up as {@code +} does, but copies texts, lists and objects only once. */
+/** Sums values as {@code +} does, but copies strings, arrays and objects only once. */
 final class Adding {
   private final Env env;
   private JsonNode sum = Values.NULL;

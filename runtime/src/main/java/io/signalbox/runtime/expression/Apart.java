@@ -4,17 +4,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates what needs more room than the thread that asks has: on a thread with a stack of its own
- * size, on which the steps of regular expressions are counted. It ends the same way wherever it is
- * run, which a clock could not promise.
+ * A dedicated thread for evaluations that exceed the caller's stack or time allowance. It has a
+ * fixed stack size and counts regular expression steps, so the result is the same on every machine,
+ * which a timeout could not guarantee.
  */
 final class Apart<T> extends Thread {
   private static final long STACK = 256L << 20;
   private static final long MOST_STEPS = 60_000_000;
 
-  /**
-   * After so many steps joni asks whether it is interrupted, then after twice as many each time.
-   */
+  /** Joni checks for an interrupt after this many steps, and doubles the interval each time. */
   private static final int FIRST_ASKED = 256;
 
   private static final int LAST_ASKED = 32_768;
@@ -39,7 +37,7 @@ final class Apart<T> extends Thread {
       try {
         apart.join();
       } catch (InterruptedException e) {
-        // it ends by itself, and soon
+        // The evaluation is bounded and ends soon, so keep waiting.
         interrupted = true;
       }
     }
@@ -57,7 +55,7 @@ final class Apart<T> extends Thread {
       throw e;
     }
     if (result == null) {
-      throw new IllegalStateException("no result");
+      throw new IllegalStateException("The evaluation thread ended without a result.");
     }
     return result;
   }
@@ -71,7 +69,7 @@ final class Apart<T> extends Thread {
     }
   }
 
-  /** Before a new matcher is used. */
+  /** Resets the polling interval. Call it before using a new matcher. */
   static void matching() {
     if (Thread.currentThread() instanceof Apart<?> apart) {
       apart.asked = FIRST_ASKED;
@@ -79,7 +77,10 @@ final class Apart<T> extends Thread {
     }
   }
 
-  /** What joni asks in the midst of a match. */
+  /**
+   * Counts steps when Joni polls during a match, and reports an interrupt once the limit is
+   * exceeded.
+   */
   @Override
   public boolean isInterrupted() {
     steps += asked;

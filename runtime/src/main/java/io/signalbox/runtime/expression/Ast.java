@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
-/** An expression as it was read. */
+/** The syntax tree of a jq expression. */
 sealed interface Ast {
   record Here() implements Ast {}
 
   record Literal(JsonNode value) implements Ast {}
 
-  /** A text with expressions in it; their values go through the format, if one is named. */
+  /** An interpolated string. The embedded values pass through the format, if one is named. */
   record Text(Optional<String> format, List<Ast> parts) implements Ast {}
 
   record Format(String name) implements Ast {}
@@ -33,7 +33,7 @@ sealed interface Ast {
 
   record Binary(String operator, Ast left, Ast right) implements Ast {}
 
-  /** {@code =}, {@code |=} and the others that change a place. */
+  /** {@code =}, {@code |=} and the other assignment operators. */
   record Update(String operator, Ast left, Ast right) implements Ast {}
 
   record ListOf(Optional<Ast> elements) implements Ast {}
@@ -63,13 +63,15 @@ sealed interface Ast {
 
   record Break(String name) implements Ast {}
 
-  /** What a value is taken apart by. */
+  /** A destructuring pattern. */
   sealed interface Pattern {
     record Name(String name) implements Pattern {}
 
     record Items(List<Pattern> items) implements Pattern {}
 
-    /** {@code bound} is the variable that gets the field itself. */
+    /**
+     * A field of an object pattern. {@code bound} is the variable that receives the field's value.
+     */
     record Field(Ast key, Optional<String> bound, Optional<Pattern> value) {}
 
     record Fields(List<Field> fields) implements Pattern {}

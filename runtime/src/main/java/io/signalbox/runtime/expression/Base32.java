@@ -4,7 +4,7 @@ import com.google.common.io.BaseEncoding;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 
-/** Base32 of RFC 4648, which the JDK lacks. */
+/** Base32 as defined in RFC 4648, which the JDK does not provide. */
 final class Base32 {
   private static final String DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
@@ -14,7 +14,7 @@ final class Base32 {
     return BaseEncoding.base32().encode(bytes);
   }
 
-  /** Nothing where it is none. */
+  /** Returns the decoded bytes, or empty if the text is not valid Base32. */
   static Optional<byte[]> read(String text) {
     // Guava's decoder is stricter: it rejects incomplete groups and text after the padding.
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Literals, variables, sequences, and what makes lists, objects and texts. */
+/**
+ * Filters for literals, variables, pipes and sequences, and for constructing arrays, objects and
+ * strings.
+ */
 final class Basics {
   private Basics() {}
 
@@ -40,7 +43,7 @@ final class Basics {
     }
   }
 
-  /** A variable that the expression is given from outside. */
+  /** A variable that the caller supplies to the expression. */
   static final class Given extends Filter.One {
     private final String name;
 
@@ -129,7 +132,10 @@ final class Basics {
     }
   }
 
-  /** <code>{...}</code>: for each key and each value an object, the first entries turning last. */
+  /**
+   * <code>{...}</code>: one object for each combination of keys and values. The first entry varies
+   * slowest.
+   */
   static final class ObjectOf extends Filter {
     private final List<Entry> entries;
 
@@ -191,7 +197,7 @@ final class Basics {
     }
   }
 
-  /** A text with expressions in it. */
+  /** An interpolated string. */
   static final class Text extends Filter {
     private final List<Filter> parts;
 
@@ -212,7 +218,7 @@ final class Basics {
       }
     }
 
-    /** The last expression turns slowest. */
+    /** The last embedded expression varies slowest. */
     private void from(int i, String after, Env env, JsonNode in, @Nullable Path at, Output out) {
       if (i < 0) {
         JsonNode value = env.made(Values.text(after));

@@ -3,7 +3,7 @@ package io.signalbox.runtime.expression;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
-/** {@code as}, {@code reduce} and {@code foreach}. */
+/** The filters {@code as}, {@code reduce} and {@code foreach}. */
 final class Binding {
   private static final int PATTERN = 4;
 
@@ -42,7 +42,7 @@ final class Binding {
     }
   }
 
-  /** A value that changes as others go by. */
+  /** The accumulated value and its path. */
   private static final class State {
     private JsonNode value;
     private @Nullable Path at;
@@ -100,7 +100,9 @@ final class Binding {
       return state;
     }
 
-    /** The last value counts; without any there is none. */
+    /**
+     * Applies the update. Its last output becomes the state, which is null if there is no output.
+     */
     private void next(Env env, State state) {
       if (update.single && state.at == null) {
         state.value = update.one(env, state.value);

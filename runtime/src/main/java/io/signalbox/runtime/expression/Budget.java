@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one evaluation may use: steps, nodes looked at and bytes made. Counted, not timed, so that
- * the same expression on the same input ends the same way on every machine.
+ * Tracks the steps, visited nodes and allocated bytes of one evaluation against its limits. The
+ * limits are counts, not times, so the same expression and input give the same result on every
+ * machine.
  */
 final class Budget {
   private static final int CACHED = 1 << 10;
-  // smaller values are measured again rather than kept
+  // Smaller values are measured again instead of being cached.
   private static final int KEPT = 256;
 
   private static final long PATIENCE = 50_000_000;
@@ -23,7 +24,8 @@ final class Budget {
   private long made;
   private long patientUntil;
   private boolean strange;
-  // sizes of shared nodes: without them [.,.]|[.,.]|... would be exponential to measure
+  // Caches the sizes of shared nodes. Without it, measuring [.,.]|[.,.]|... would take exponential
+  // time.
   private @Nullable Measured[] measured = {};
   private int height;
 
@@ -46,7 +48,7 @@ final class Budget {
     return order;
   }
 
-  /** Why an evaluation was stopped; jq cannot catch it. */
+  /** Thrown when a limit stops the evaluation. jq code cannot catch it. */
   static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -61,7 +63,10 @@ final class Budget {
     }
   }
 
-  /** A call within others, whose own filters are nested so deeply; to be left again. */
+  /**
+   * Enters a call whose filters have the given nesting height. Each call must be matched by {@link
+   * #leave}.
+   */
   void enter(int deep) {
     step();
     nesting += deep + 1;
@@ -74,7 +79,7 @@ final class Budget {
     nesting -= deep + 1;
   }
 
-  /** Work that grows with the data, such as sorting or searching. */
+  /** Charges work that grows with the data, such as sorting or searching. */
   void look(long nodes) {
     lookedAt += nodes;
     if (lookedAt > limits.lookedAt()) {
@@ -83,8 +88,9 @@ final class Budget {
   }
 
   /**
-   * Nanoseconds that regular expressions may still take on the thread that asks. Beyond them they
-   * are begun again apart, where their steps are counted: what comes out is the same.
+   * Returns the nanoseconds that regular expressions may still use on the calling thread. After
+   * that, the evaluation restarts on a dedicated thread that counts their steps, with the same
+   * result.
    */
   long patience() {
     long now = System.nanoTime();
@@ -95,7 +101,9 @@ final class Budget {
     return patientUntil - now;
   }
 
-  /** A number that JSON cannot hold was made, so the result is to be looked through. */
+  /**
+   * Records that a number outside JSON's range was produced, so that the result is scanned for it.
+   */
   void strange() {
     strange = true;
   }
@@ -104,7 +112,7 @@ final class Budget {
     return strange;
   }
 
-  /** Accounts for a value that a step newly made. */
+  /** Charges for a newly created value. */
   void made(JsonNode value) {
     if (value.isTextual()) {
       grow(value.textValue().length());
@@ -117,14 +125,14 @@ final class Budget {
     }
   }
 
-  /** Before a text of this length is made. */
+  /** Checks the limit before a string of this length is created. */
   void requireText(double length) {
     if (length > limits.value()) {
       throw new Exceeded("makes a text of more than " + size(limits.value()));
     }
   }
 
-  /** Before a list of so many elements is made. */
+  /** Checks the limit before an array of this length is created. */
   void requireList(long elements) {
     if (elements * 8 > limits.value()) {
       throw tooLarge();
@@ -141,7 +149,7 @@ final class Budget {
     }
   }
 
-  /** Of what leaves the evaluation: it is stored and walked by recursion. */
+  /** Checks the size and depth of the result, which is later stored and traversed recursively. */
   void requireResult(JsonNode value) {
     requireSmall(value, limits.result(), "the result");
     if (height > limits.depth()) {
@@ -149,7 +157,7 @@ final class Budget {
     }
   }
 
-  /** A number of bytes for a person. */
+  /** Formats a number of bytes for display. */
   static String size(long bytes) {
     return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " bytes";
   }
@@ -157,12 +165,12 @@ final class Budget {
   private void grow(long bytes) {
     made += bytes;
     if (made > limits.made()) {
-      throw new Exceeded("makes more than " + size(limits.made()) + " of data on its way");
+      throw new Exceeded("makes more than " + size(limits.made()) + " of intermediate data");
     }
   }
 
-  /** Estimates the bytes of a value and leaves how deep it is nested in {@code height}. */
-  @SuppressWarnings("ReferenceEquality") // the cache is about this very node
+  /** Estimates the size of a value in bytes and stores its nesting depth in {@code height}. */
+  @SuppressWarnings("ReferenceEquality") // The cache is keyed by node identity.
   private long size(JsonNode node, int depth) {
     look(1);
     height = 0;

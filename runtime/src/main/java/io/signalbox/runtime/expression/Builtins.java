@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** All functions that an expression may call, by name and number of arguments. */
+/** All built-in functions, by name and arity. */
 final class Builtins {
-  /** What would give a replay another result, or has no meaning in a run. */
+  /** Functions that would make a replay nondeterministic or have no meaning in a run. */
   static final Set<String> REFUSED =
       Set.of(
           "env/0",
@@ -69,7 +69,7 @@ final class Builtins {
   private static Map<String, Ast.Function> defined() {
     try (InputStream in = Builtins.class.getResourceAsStream("builtins.jq")) {
       if (in == null) {
-        throw new IllegalStateException("builtins.jq is missing");
+        throw new IllegalStateException("The resource builtins.jq is missing from the classpath.");
       }
       Map<String, Ast.Function> all = new HashMap<>();
       for (Ast.Function function :
@@ -82,7 +82,7 @@ final class Builtins {
     }
   }
 
-  /** The filter of a call, if there is such a function. */
+  /** Returns the filter for a call, or empty if no such function exists. */
   static Optional<Filter> call(String name, List<Filter> arguments, int depth) {
     String key = name + "/" + arguments.size();
     Native.Function function = NATIVES.get(key);
@@ -103,7 +103,10 @@ final class Builtins {
         .map(function -> new Native("@" + name, function, List.of()));
   }
 
-  /** Compiled when it is first called; one that calls itself finds itself begun. */
+  /**
+   * Compiles a function on first use. A recursive call resolves to the function that is being
+   * compiled.
+   */
   private static Routine routine(String key) {
     Routine known = COMPILED.get(key);
     if (known != null) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of functions that are defined in jq, and of the filters that they are given. */
+/** Filters that call functions defined in jq, and the filters passed to those functions. */
 final class Calls {
   private Calls() {}
 
@@ -13,7 +13,9 @@ final class Calls {
     private final int up;
     private final List<Filter> arguments;
 
-    /** {@code up} is how much is bound here that was not where the function is defined. */
+    /**
+     * {@code up} is the number of bindings added between the function's definition and this call.
+     */
     Call(Routine routine, int up, List<Filter> arguments) {
       super(
           routine.single() && singles(routine, arguments),
@@ -23,7 +25,7 @@ final class Calls {
       this.arguments = List.copyOf(arguments);
     }
 
-    /** Only of those that are taken as values can there be too many. */
+    /** Only value parameters can multiply the number of outputs. */
     private static boolean singles(Routine routine, List<Filter> arguments) {
       boolean single = true;
       for (int i = 0; i < arguments.size(); i++) {
@@ -78,7 +80,7 @@ final class Calls {
       void run(Env env);
     }
 
-    /** Runs the body for all values of the arguments that are taken as values. */
+    /** Runs the body for every combination of values of the value parameters. */
     private void values(int i, Env env, Env inner, JsonNode in, Body body) {
       if (i == arguments.size()) {
         body.run(inner);
@@ -90,7 +92,7 @@ final class Calls {
     }
   }
 
-  /** A filter that the function around it was given. */
+  /** A filter that was passed to the enclosing function. */
   static final class Parameter extends Filter {
     private final int up;
 

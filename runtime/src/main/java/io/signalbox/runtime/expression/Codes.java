@@ -1,6 +1,6 @@
 package io.signalbox.runtime.expression;
 
-/** Texts counted by code points, as jq does, whatever UTF-16 makes of them. */
+/** Measures and slices strings by code points, as jq does, instead of by UTF-16 units. */
 final class Codes {
   private Codes() {}
 
@@ -8,7 +8,10 @@ final class Codes {
     return text.codePointCount(0, text.length());
   }
 
-  /** From one code point to before another, both within the text. */
+  /**
+   * Returns the code points from {@code from} (inclusive) to {@code to} (exclusive). Both must be
+   * within the string.
+   */
   static String slice(String text, int from, int to) {
     if (from >= to) {
       return "";

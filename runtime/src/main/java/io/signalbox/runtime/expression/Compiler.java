@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes filters of what was read, and notes which variables it wants from outside. */
+/** Compiles a syntax tree to filters and records the external variables that it uses. */
 final class Compiler {
   private static final int DEEPEST = 400;
 
-  /** Used but not bound. */
+  /** The variables that are used but not bound. */
   final Set<String> variables = new LinkedHashSet<>();
 
-  /** Whether it asks for the time of the turn. */
+  /** Whether the expression calls {@code now}, which returns the time of the event batch. */
   boolean timed;
 
   private int depth;
 
-  /** Does not compile, and why. */
+  /** Thrown when an expression does not compile. */
   static final class Unknown extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -214,7 +214,9 @@ final class Compiler {
     return compile(it.rest(), names.with(function.name(), parameters, routine));
   }
 
-  /** A function knows itself, what it is given, and what is known where it stands. */
+  /**
+   * Compiles a function in a scope that contains itself, its parameters and the enclosing bindings.
+   */
   Routine function(Ast.Function function, Names names) {
     Routine routine = new Routine(function.parameters());
     Names inner = names.with(function.name(), function.parameters().size(), routine);
@@ -238,7 +240,7 @@ final class Compiler {
       String key = it.name() + "/" + arguments.size();
       if (Builtins.REFUSED.contains(key)) {
         throw new Unknown(
-            "function " + key + " is not allowed: it would give a replay another result");
+            "function " + key + " is not allowed: a replay could get a different result");
       }
       timed |= key.equals("now/0");
       return Builtins.call(it.name(), arguments, names.depth())

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Errors caught and labels left. */
+/** The filters {@code try}, {@code label} and {@code break}. */
 final class Control {
   private Control() {}
 
-  /** Runs a body; an error of its own is handled, one of what comes after it goes on outwards. */
+  /** Runs a body and handles its own errors. Errors raised by the downstream consumer propagate. */
   static void attempt(
       Env env, Filter.Output out, Consumer<Filter.Output> body, Consumer<Raised> handler) {
     Object mine = new Object();

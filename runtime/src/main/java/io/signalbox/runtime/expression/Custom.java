@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A filter of a built-in function, which is given filters. */
+/** The filter of a built-in function that takes filters as arguments. */
 final class Custom extends Filter {
-  /** Makes the filter of a call out of its arguments. */
+  /** Builds the filter for a call from its arguments. */
   interface Maker {
     Filter of(List<Filter> arguments);
   }
@@ -26,12 +26,12 @@ final class Custom extends Filter {
     this.body = body;
   }
 
-  /** For any number of values. */
+  /** Creates a filter with any number of outputs. */
   static Filter many(List<Filter> arguments, Body body) {
     return new Custom(height(arguments), body);
   }
 
-  /** For just one that is no place in the input. */
+  /** Creates a filter with exactly one output, which has no path in the input. */
   static Filter one(List<Filter> arguments, OneBody body) {
     return new One(height(arguments)) {
       @Override

@@ -8,8 +8,8 @@ import java.time.ZoneOffset;
 import java.util.Map;
 
 /**
- * Functions of times, all in UTC. A broken-down time is a list as in C: year, month from 0, day,
- * hour, minute, second, day of the week from Sunday, day of the year from 0.
+ * Date and time functions, all in UTC. As in C, a broken-down time is an array of year, zero-based
+ * month, day, hour, minute, second, day of the week from Sunday, and zero-based day of the year.
  */
 final class DateFunctions {
   static final String ISO = "%Y-%m-%dT%H:%M:%SZ";
@@ -32,7 +32,7 @@ final class DateFunctions {
     return env.all
         .now()
         .map(it -> Numbers.of(it.toEpochMilli() / 1000.0))
-        .orElseThrow(() -> new Budget.Exceeded("'now' is known within a run only"));
+        .orElseThrow(() -> new Budget.Exceeded("'now' is available within a run only"));
   }
 
   private static JsonNode broken(JsonNode in, String name) {
@@ -60,7 +60,7 @@ final class DateFunctions {
         .add(time.getDayOfYear() - 1);
   }
 
-  /** Parts that are too large go over into the next larger one. */
+  /** Converts a broken-down time. A field that is out of range carries into the next larger one. */
   private static LocalDateTime time(JsonNode in, String name) {
     String wrong = name + " requires parsed datetime inputs";
     if (!in.isArray()) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Takes many places out of a value at once: each path is one into the value as it was. */
+/** Deletes several paths from a value at once. Every path refers to the original value. */
 final class Deleting {
   private final Env env;
 
@@ -39,7 +39,7 @@ final class Deleting {
     return env.made(new Deleting(env).delete(from, sorted, 0));
   }
 
-  /** All paths begin alike, up to {@code at}. */
+  /** Deletes paths that are all equal before position {@code at}. */
   private JsonNode delete(JsonNode from, List<JsonNode> paths, int at) {
     if (from.isNull()) {
       return from;
@@ -52,7 +52,7 @@ final class Deleting {
       while (end < paths.size() && env.all.budget().order().same(paths.get(end).get(at), key)) {
         end++;
       }
-      // the shortest path comes first
+      // The shortest path sorts first.
       if (paths.get(i).size() == at + 1) {
         whole.add(key);
       } else {

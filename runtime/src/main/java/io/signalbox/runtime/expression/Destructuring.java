@@ -6,15 +6,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Takes a value apart and binds its parts: by the first pattern under which nothing fails. */
+/**
+ * Destructures a value and binds its parts, using the first alternative pattern that raises no
+ * error.
+ */
 final class Destructuring {
-  /** A pattern whose variables are numbered. */
+  /** A pattern whose variables are resolved to slots. */
   sealed interface Shape {
     record Name(int variable) implements Shape {}
 
     record Items(List<Shape> items) implements Shape {}
 
-    /** {@code bound} are the variables that get the field itself, none or one. */
+    /**
+     * A field of an object pattern. {@code bound} holds the slot that receives the field's value,
+     * if there is one.
+     */
     record Field(Filter key, List<Integer> bound, List<Shape> value) {}
 
     record Fields(List<Field> fields) implements Shape {}
@@ -30,7 +36,7 @@ final class Destructuring {
     this.plain = shapes.size() == 1 && shapes.getFirst() instanceof Shape.Name;
   }
 
-  /** Whether it is a single variable, which takes every value once. */
+  /** Returns whether the pattern is a single variable, which binds each value exactly once. */
   boolean isPlain() {
     return plain;
   }
@@ -44,7 +50,7 @@ final class Destructuring {
     }
   }
 
-  /** What runs with the variables. */
+  /** The code that runs with the bound variables. */
   interface Bound {
     void run(Env env, Filter.Output out);
   }

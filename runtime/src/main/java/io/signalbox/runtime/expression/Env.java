@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is bound around a place in an expression: variables, filters given to functions, labels.
- * Never changed, so that each of several values going through sees its own.
+ * The bindings at a point in an expression: variables, filter arguments and labels. It is
+ * immutable, so each of several outputs sees its own bindings.
  */
 final class Env {
   final Evaluation all;
   private final @Nullable Env up;
   private final Object value;
 
-  /** A filter given to a function, with what is bound where it stands. */
+  /** A filter argument with the bindings of its call site. */
   record Closure(Filter filter, Env env) {}
 
   private Env(Evaluation all, @Nullable Env up, Object value) {
@@ -29,7 +29,7 @@ final class Env {
     return new Env(all, this, next);
   }
 
-  /** Without what was bound last, so many times. */
+  /** Returns the environment without the given number of most recent bindings. */
   Env up(int steps) {
     Env at = this;
     for (int i = 0; i < steps; i++) {
@@ -40,7 +40,7 @@ final class Env {
 
   private Env parent() {
     if (up == null) {
-      throw new IllegalStateException("nothing more is bound");
+      throw new IllegalStateException("The environment has no enclosing binding.");
     }
     return up;
   }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One evaluation of an expression: what it may use, and what it is given.
+ * The budget and external inputs of one evaluation.
  *
- * @param now the time of the turn, if there is one
+ * @param now the time of the event batch, if there is one
  */
 record Evaluation(Budget budget, Map<String, JsonNode> variables, Optional<Instant> now) {}

@@ -1,6 +1,6 @@
 package io.signalbox.runtime.expression;
 
-/** An expression does not compile, fails on its input, or goes beyond its bounds. */
+/** Thrown when an expression does not compile, fails on its input or exceeds a limit. */
 public final class ExpressionFailed extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN = 200;
@@ -9,12 +9,12 @@ public final class ExpressionFailed extends RuntimeException {
   private final String reason;
 
   public ExpressionFailed(String text, String reason) {
-    super("expression '" + shortened(text) + "': " + reason);
+    super("The expression '" + shortened(text) + "' failed: " + reason);
     this.text = text;
     this.reason = reason;
   }
 
-  /** The expression as it was written. */
+  /** Returns the expression as it was written. */
   public String text() {
     return text;
   }

@@ -3,17 +3,17 @@ package io.signalbox.runtime.expression;
 import com.typesafe.config.Config;
 
 /**
- * What one evaluation of an expression may use. Counted, not timed, so that the same expression on
- * the same input ends the same way on every machine with the same limits; beyond a limit it raises
- * an error of the DSL's type {@code expression}.
+ * The resource limits of one evaluation. They are counts, not times, so the same expression, input
+ * and limits give the same result on every machine. Exceeding a limit raises an error of the DSL
+ * type {@code expression}.
  *
- * @param length characters of its text
- * @param steps nodes of the query entered
- * @param lookedAt nodes of data looked at while sizes are measured
- * @param made bytes of data made on the way
- * @param value bytes of one value on the way, and of the input
- * @param result bytes of the result
- * @param depth how deep values may be nested
+ * @param length the maximum length of the expression in characters
+ * @param steps the maximum number of evaluation steps
+ * @param lookedAt the maximum number of data nodes visited while measuring sizes
+ * @param made the maximum total bytes of intermediate data
+ * @param value the maximum size in bytes of the input and of each intermediate value
+ * @param result the maximum size of the result in bytes
+ * @param depth the maximum nesting depth of values
  */
 public record ExpressionLimits(
     int length, int steps, long lookedAt, long made, long value, long result, int depth) {
@@ -22,14 +22,19 @@ public record ExpressionLimits(
 
   public ExpressionLimits {
     if (length < 1 || steps < 1 || lookedAt < 1 || made < 1 || value < 1 || result < 1) {
-      throw new IllegalArgumentException("limits of expressions must be 1 or more");
+      throw new IllegalArgumentException(
+          "Every limit in signalbox.runtime.expressions must be 1 or more.");
     }
     if (depth < 1 || depth > 500) {
-      throw new IllegalArgumentException("depth must be from 1 to 500: it is walked by recursion");
+      throw new IllegalArgumentException(
+          "The expression limit depth must be from 1 to 500, because values are traversed"
+              + " recursively, but is "
+              + depth
+              + ".");
     }
   }
 
-  /** From {@code signalbox.runtime.expressions}. */
+  /** Reads {@code signalbox.runtime.expressions}. */
   public static ExpressionLimits from(Config config) {
     return new ExpressionLimits(
         config.getInt("length"),

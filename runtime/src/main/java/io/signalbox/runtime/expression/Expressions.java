@@ -12,20 +12,23 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Evaluates jq expressions: the same text, input and variables always give the same value or the
- * same {@link ExpressionFailed}. Variables are named without {@code $}.
+ * Evaluates jq expressions deterministically: the same text, input and variables always give the
+ * same value or the same {@link ExpressionFailed}. Variable names are given without {@code $}.
  */
 public final class Expressions {
   private static final int DEEPEST = 200;
 
-  /** One for the process, as its memory is: set when the server starts, before the first use. */
+  /**
+   * The limits are process-wide, like the memory they protect. They are set at startup, before the
+   * first evaluation.
+   */
   private static volatile ExpressionLimits limits = ExpressionLimits.STANDARD;
 
   private static final ScopedValue<Instant> NOW = ScopedValue.newInstance();
 
   private Expressions() {}
 
-  /** What every evaluation from now on may use. */
+  /** Sets the limits for all later evaluations. */
   public static void bound(ExpressionLimits by) {
     limits = by;
   }
@@ -34,31 +37,39 @@ public final class Expressions {
     return limits;
   }
 
-  /** What {@code now} is in all expressions of the work: the time of a turn, not of a clock. */
+  /**
+   * Runs the work with {@code now} fixed to the time of the event batch, so that expressions never
+   * read the clock.
+   */
   public static <T> T during(Instant turn, Supplier<T> work) {
     return ScopedValue.where(NOW, turn).call(work::get);
   }
 
-  /** The template with every text of the form <code>${ ... }</code> replaced by its value. */
+  /**
+   * Returns the template with every string of the form <code>${ ... }</code> replaced by its value.
+   */
   public static JsonNode evaluate(
       JsonNode template, JsonNode dot, Map<String, JsonNode> variables) {
     String text = template.isTextual() ? template.textValue() : "template";
     return result(text, variables, evaluation -> fill(template, dot, evaluation, 0));
   }
 
-  /** The value of a text that is always an expression, bare or within <code>${ }</code>. */
+  /** Evaluates a string that is always an expression, with or without <code>${ }</code>. */
   public static JsonNode expression(String text, JsonNode dot, Map<String, JsonNode> variables) {
     return result(text, variables, evaluation -> Query.of(bare(text)).run(dot, evaluation));
   }
 
-  /** For {@code from} and {@code as}: a text is always an expression, anything else a template. */
+  /**
+   * Evaluates a {@code from} or {@code as} filter. A string is an expression, and any other value
+   * is a template.
+   */
   public static JsonNode filter(JsonNode filter, JsonNode dot, Map<String, JsonNode> variables) {
     return filter.isTextual()
         ? expression(filter.textValue(), dot, variables)
         : evaluate(filter, dot, variables);
   }
 
-  /** Whether the expression's value is anything but false or null. */
+  /** Returns whether the expression's value is neither false nor null. */
   public static boolean holds(String text, JsonNode dot, Map<String, JsonNode> variables) {
     return Values.holds(
         apart(
@@ -67,12 +78,15 @@ public final class Expressions {
             evaluation -> Values.bool(Values.holds(Query.of(bare(text)).run(dot, evaluation)))));
   }
 
-  /** What keeps this expression from being deployed, given the variables there will be. */
+  /**
+   * Returns the reason why the expression cannot be deployed with these variables, if there is one.
+   */
   public static Optional<String> fault(String text, Set<String> variables) {
     try {
       Query query = Query.of(bare(text));
       if (query.timed() && !variables.contains("runtime")) {
-        return Optional.of("'now' is the time of a run's turn, and here is no run");
+        return Optional.of(
+            "'now' is available within a run only, and this expression is evaluated outside a run");
       }
       return query.variables().stream()
           .filter(name -> !variables.contains(name))
@@ -84,20 +98,22 @@ public final class Expressions {
     }
   }
 
-  /** Whether a text in a template is an expression rather than itself. */
+  /** Returns whether a string in a template is an expression rather than a literal. */
   public static boolean isExpression(String text) {
     String stripped = text.strip();
     return stripped.startsWith("${") && stripped.endsWith("}");
   }
 
-  /** The expression without <code>${ }</code>. */
+  /** Returns the expression without <code>${ }</code>. */
   public static String bare(String text) {
     String stripped = text.strip();
     return isExpression(stripped) ? stripped.substring(2, stripped.length() - 1).strip() : stripped;
   }
 
   private static String known(Set<String> variables) {
-    return variables.isEmpty() ? "none are known" : "known are " + list(variables);
+    return variables.isEmpty()
+        ? "no variables are available"
+        : "the available variables are " + list(variables);
   }
 
   private static String list(Set<String> variables) {
@@ -121,7 +137,10 @@ public final class Expressions {
         });
   }
 
-  /** On this thread where there is room enough, as there nearly always is. */
+  /**
+   * Evaluates on the calling thread, which nearly always suffices, and otherwise restarts on a
+   * dedicated thread.
+   */
   private static JsonNode apart(
       String text, Map<String, JsonNode> variables, Function<Evaluation, JsonNode> work) {
     Optional<Instant> now = NOW.isBound() ? Optional.of(NOW.get()) : Optional.empty();

@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled piece of an expression: gives any number of values for an input. Where {@code single}
- * it always gives just one, which spares the stack and is quicker.
+ * A compiled part of an expression, which produces any number of values for an input. If {@code
+ * single} is true, it always produces exactly one, which is faster and uses less stack.
  */
 abstract class Filter {
   final boolean single;
 
-  /** How deep its calls within calls go at most, those of functions not counted. */
+  /** The maximum nesting depth of this filter, not counting the bodies of called functions. */
   final int height;
 
   Filter(boolean single, int height) {
@@ -19,24 +19,24 @@ abstract class Filter {
     this.height = height;
   }
 
-  /** Where values go, one after the other, with the path to each if paths are asked for. */
+  /** Receives values one at a time, each with its path if paths are being tracked. */
   interface Output {
     void put(JsonNode value, @Nullable Path at);
   }
 
   /**
-   * Puts out each value.
+   * Emits each value.
    *
-   * @param at the path to the input, null where nobody asks for paths
+   * @param at the path to the input, or null if paths are not being tracked
    */
   abstract void run(Env env, JsonNode in, @Nullable Path at, Output out);
 
-  /** The one value; only where {@code single}. */
+  /** Returns the only value. Call it only if {@code single} is true. */
   JsonNode one(Env env, JsonNode in) {
-    throw new IllegalStateException(getClass() + " gives any number of values");
+    throw new IllegalStateException(getClass() + " is not a single-valued filter.");
   }
 
-  /** Each value, without its path. */
+  /** Passes each value to the consumer, without its path. */
   final void each(Env env, JsonNode in, Consumer<JsonNode> to) {
     if (single) {
       to.accept(one(env, in));
@@ -53,7 +53,7 @@ abstract class Filter {
     return most;
   }
 
-  /** Gives one value that is no place in the input. */
+  /** A filter with exactly one output, which has no path in the input. */
   abstract static class One extends Filter {
     One(int height) {
       super(true, height);

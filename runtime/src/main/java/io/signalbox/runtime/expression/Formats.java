@@ -7,7 +7,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** {@code @csv}, {@code @base64} and the others. */
+/** The jq formats, such as {@code @csv} and {@code @base64}. */
 final class Formats {
   static final Map<String, Native.Function> FUNCTIONS =
       Map.ofEntries(

@@ -1,6 +1,6 @@
 package io.signalbox.runtime.expression;
 
-/** The gamma function, by Lanczos' approximation. */
+/** The gamma function, computed with the Lanczos approximation. */
 final class Gamma {
   private static final double[] LANCZOS = {
     0.9999999999998099,
@@ -31,7 +31,7 @@ final class Gamma {
     return StrictMath.exp(log(x));
   }
 
-  /** The logarithm of its absolute value. */
+  /** Returns the logarithm of the absolute value of the gamma function. */
   static double log(double x) {
     if (x == 1 || x == 2) {
       return 0;

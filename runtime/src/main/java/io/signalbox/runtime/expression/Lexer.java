@@ -5,7 +5,7 @@ import io.signalbox.runtime.expression.Token.Piece;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts the text of an expression into its words. */
+/** Splits the text of a jq expression into tokens. */
 final class Lexer {
   private static final int DEEPEST = 100;
 
@@ -21,7 +21,7 @@ final class Lexer {
     this.text = text;
   }
 
-  /** The words of the whole text, the last one {@code END}. */
+  /** Returns all tokens of the text. The last one is {@code END}. */
   static List<Token> read(String text) {
     Lexer lexer = new Lexer(text);
     List<Token> tokens = lexer.until(false, 0);
@@ -29,7 +29,10 @@ final class Lexer {
     return tokens;
   }
 
-  /** Words up to the end, or to the bracket that closes an expression within a text. */
+  /**
+   * Reads tokens up to the end of the text, or to the parenthesis that closes a string
+   * interpolation.
+   */
   private List<Token> until(boolean bracket, int depth) {
     if (depth > DEEPEST) {
       throw new Unreadable("is nested deeper than " + DEEPEST + " brackets", at);
@@ -40,7 +43,7 @@ final class Lexer {
       skip();
       if (at >= text.length()) {
         if (bracket) {
-          throw new Unreadable("a text with an expression in it is not closed", at);
+          throw new Unreadable("a string interpolation is not closed", at);
         }
         return tokens;
       }
@@ -68,7 +71,7 @@ final class Lexer {
     }
   }
 
-  /** As in Tcl, a backslash before the end of the line takes the next line in. */
+  /** As in Tcl, a backslash at the end of the line continues the comment on the next line. */
   private void comment() {
     int backslashes = 0;
     while (at < text.length()) {
@@ -170,7 +173,7 @@ final class Lexer {
     StringBuilder plain = new StringBuilder();
     while (true) {
       if (at >= text.length()) {
-        throw new Unreadable("a text is not closed", start);
+        throw new Unreadable("a string is not closed", start);
       }
       char c = text.charAt(at++);
       if (c == '"') {
@@ -205,11 +208,11 @@ final class Lexer {
       case 'r' -> plain.append('\r');
       case 't' -> plain.append('\t');
       case 'u' -> plain.append(unicode());
-      default -> throw new Unreadable("an invalid escape in a text", at - 2);
+      default -> throw new Unreadable("an invalid escape in a string", at - 2);
     }
   }
 
-  /** Half a pair stands for nothing: it becomes the replacement character. */
+  /** An unpaired surrogate becomes the replacement character. */
   private String unicode() {
     char first = four();
     if (Character.isHighSurrogate(first) && peek(0) == '\\' && peek(1) == 'u') {
@@ -229,7 +232,7 @@ final class Lexer {
     for (int i = 0; i < 4; i++) {
       int digit = Character.digit(peek(0), 16);
       if (digit < 0) {
-        throw new Unreadable("an invalid escape in a text", at);
+        throw new Unreadable("an invalid escape in a string", at);
       }
       value = value * 16 + digit;
       at++;
@@ -237,7 +240,7 @@ final class Lexer {
     return (char) value;
   }
 
-  /** What cannot be read, and where. */
+  /** Thrown for a syntax error, with its position. */
   static final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -248,7 +251,7 @@ final class Lexer {
       this.at = at;
     }
 
-    /** The place in the text, for a person. */
+    /** Returns the position as a line and column. */
     String place(String text) {
       int end = Math.min(at, text.length());
       int line = 1 + (int) text.substring(0, end).chars().filter(c -> c == '\n').count();

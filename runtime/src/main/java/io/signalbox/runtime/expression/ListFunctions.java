@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
-/** Functions of lists and objects, and of all values. */
+/** Built-in functions for arrays and objects, and those that apply to any value. */
 final class ListFunctions {
   static final Map<String, Native.Function> FUNCTIONS =
       Map.ofEntries(
@@ -65,7 +65,7 @@ final class ListFunctions {
     return keys;
   }
 
-  /** Texts and lists are put together once, not copied for each part. */
+  /** Concatenates strings and arrays once instead of copying them for each element. */
   private static JsonNode sum(Env env, JsonNode in) {
     if (!in.isContainerNode()) {
       throw new Raised("Cannot iterate over " + Values.described(in));

@@ -3,7 +3,7 @@ package io.signalbox.runtime.expression;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
-/** Operators, conditions and alternatives. */
+/** Filters for operators, conditionals and alternatives. */
 final class Logic {
   private Logic() {}
 
@@ -39,7 +39,7 @@ final class Logic {
     }
   }
 
-  /** An operator on two values; the right side turns slower. */
+  /** A binary operator. The right operand varies more slowly than the left. */
   static final class Binary extends Filter {
     private final Operators operator;
     private final Filter left;
@@ -75,7 +75,10 @@ final class Logic {
     }
   }
 
-  /** {@code and}, {@code or}: the right side is asked only where it decides. */
+  /**
+   * {@code and} and {@code or}. The right operand is evaluated only if the left does not decide the
+   * result.
+   */
   static final class Both extends Filter {
     private final boolean and;
     private final Filter left;
@@ -117,7 +120,10 @@ final class Logic {
     }
   }
 
-  /** {@code a // b}: all of {@code a} that holds, errors left out; else {@code b}. */
+  /**
+   * {@code a // b}: all truthy outputs of {@code a}, ignoring errors, or {@code b} if there are
+   * none.
+   */
   static final class Alternative extends Filter {
     private final Filter left;
     private final Filter right;
@@ -158,7 +164,7 @@ final class Logic {
           return value;
         }
       } catch (Raised e) {
-        // as if there were no value
+        // An error counts as no output.
       }
       return right.one(env, in);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that go on from value to value. */
+/** Built-in functions that iterate: range, until, while, repeat and recurse. */
 final class Looping {
   static final Map<String, Custom.Maker> FUNCTIONS =
       Map.of(
@@ -67,13 +67,16 @@ final class Looping {
     }
   }
 
-  /** What happens to each value on the way. */
+  /** Visits each value of an iteration. */
   private interface Visit {
-    /** Whether to go on from this value. */
+    /** Returns whether to continue from this value. */
     boolean at(JsonNode value, @Nullable Path at);
   }
 
-  /** Goes on from value to value. The last of several that follow takes no room on the stack. */
+  /**
+   * Iterates from value to value. The last successor of a value is handled in a loop, so it uses no
+   * stack.
+   */
   private static final class Walk implements Filter.Output {
     private final Env env;
     private final Filter next;
@@ -122,7 +125,7 @@ final class Looping {
         try {
           next.run(env, value, p, this);
         } catch (Raised | Raised.Left | Raised.Behind e) {
-          // what came before the error goes first
+          // Outputs that preceded the error are processed first.
           if (held != null) {
             inner(held, path);
           }
@@ -209,7 +212,7 @@ final class Looping {
         });
   }
 
-  /** The value and all within it. */
+  /** Emits the value and all its descendants. */
   private static void all(Env env, JsonNode in, @Nullable Path at, Filter.Output out) {
     env.all.budget().enter(2);
     try {

@@ -6,8 +6,8 @@ import org.joni.Option;
 import org.joni.Region;
 
 /**
- * The matches of a regular expression in a text, one after the other. Within so many bytes at a
- * time, so that it is asked often enough how long it has taken.
+ * Iterates over the matches of a regular expression in a string. It searches in small chunks, so
+ * that the time and step limits are checked often enough.
  */
 final class Matches {
   private static final int LONGEST = 1 << 20;
@@ -32,7 +32,10 @@ final class Matches {
     budget.look(text.length() >> 3);
   }
 
-  /** The groups of the next match, the first one that of all; null where there is none. */
+  /**
+   * Returns the groups of the next match, where group 0 is the whole match, or null if there is
+   * none.
+   */
   @org.jspecify.annotations.Nullable
   Region next() {
     if (at > text.length) {
@@ -49,7 +52,7 @@ final class Matches {
     return found;
   }
 
-  /** The place of the next character. */
+  /** Returns the byte offset of the next character. */
   private int after(int place) {
     int next = place + 1;
     while (next < text.length && (text[next] & 0xC0) == 0x80) {
@@ -86,7 +89,10 @@ final class Matches {
     }
   }
 
-  /** The number of code points before a place; places are asked for in order, or begin again. */
+  /**
+   * Returns the number of code points before a byte offset. Counting restarts if the offsets are
+   * not ascending.
+   */
   int codes(int place) {
     if (place < counted) {
       counted = 0;

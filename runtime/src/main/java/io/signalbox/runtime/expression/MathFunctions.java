@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
-/** Functions of numbers, the same on every machine. */
+/** Built-in math functions. Their results are the same on every machine. */
 final class MathFunctions {
   static final Map<String, Native.Function> FUNCTIONS = functions();
 
@@ -72,7 +72,7 @@ final class MathFunctions {
     return Map.copyOf(all);
   }
 
-  /** Whole numbers stay as they are, however long. */
+  /** Integers are returned unchanged, regardless of their size. */
   private static void rounding(Map<String, Native.Function> all) {
     Map.<String, DoubleUnaryOperator>of(
             "floor", Math::floor,
@@ -92,7 +92,7 @@ final class MathFunctions {
     all.put("fabs/0", (_, in, _) -> abs(n(in)));
   }
 
-  /** Halves go away from zero. */
+  /** Rounds halves away from zero. */
   private static double rounded(double x) {
     double whole = Math.floor(Math.abs(x));
     return Math.copySign(Math.abs(x) - whole >= 0.5 ? whole + 1 : whole, x);
@@ -128,7 +128,7 @@ final class MathFunctions {
     return StrictMath.sqrt(x * x + plus);
   }
 
-  /** Exact for powers of two. */
+  /** The result is exact for powers of two. */
   private static double log2(double x) {
     int exponent = Math.getExponent(x);
     return x > 0 && isNormal(x) && x == Math.scalb(1.0, exponent)

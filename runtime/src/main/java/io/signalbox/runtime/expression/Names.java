@@ -3,8 +3,8 @@ package io.signalbox.runtime.expression;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that are known at a place in an expression, the newest first; {@code depth} is how many
- * of them take a place in {@link Env}.
+ * The names visible at a point in an expression, innermost first. {@code depth} is the number of
+ * them that occupy a slot in {@link Env}.
  */
 record Names(
     @Nullable Names up, Kind kind, String name, int arity, int depth, @Nullable Routine routine) {
@@ -13,18 +13,18 @@ record Names(
   enum Kind {
     NOTHING,
     VARIABLE,
-    /** A filter given to a function. */
+    /** A filter passed to a function. */
     PARAMETER,
     FUNCTION,
     LABEL
   }
 
-  /** A name with a place of its own. */
+  /** Adds a name that occupies a slot. */
   Names with(Kind next, String called) {
     return new Names(this, next, called, 0, depth + 1, null);
   }
 
-  /** A function, which takes no place: it is the same whoever calls it. */
+  /** Adds a function. It occupies no slot, because it is the same for every caller. */
   Names with(String called, int parameters, Routine defined) {
     return new Names(this, Kind.FUNCTION, called, parameters, depth, defined);
   }
@@ -38,7 +38,7 @@ record Names(
     return null;
   }
 
-  /** What a call refers to: a function, or a filter given to one. */
+  /** Returns the function or filter parameter that a call refers to. */
   @Nullable Names called(String called, int parameters) {
     for (Names at = this; at != null; at = at.up) {
       if ((at.kind == Kind.FUNCTION || at.kind == Kind.PARAMETER)

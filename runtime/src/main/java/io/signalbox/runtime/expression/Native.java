@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A built-in function of values: one result for the input and each combination of arguments. */
+/**
+ * A built-in function on values. It produces one result for each combination of argument values.
+ */
 final class Native extends Filter {
   interface Function {
     JsonNode of(Env env, JsonNode in, JsonNode[] arguments);
@@ -33,7 +35,7 @@ final class Native extends Filter {
     }
   }
 
-  /** The last argument turns slowest. */
+  /** The last argument varies slowest. */
   private void from(int i, JsonNode[] values, Env env, JsonNode in, @Nullable Path at, Output out) {
     if (i < 0) {
       JsonNode value = apply(env, in, values.clone());

@@ -10,8 +10,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Numbers: whole ones are exact at any length a double could reach, all else is reckoned as
- * doubles. What is only passed on stays as it was written.
+ * Arithmetic for jq. Integers are exact within the range of a double, and all other numbers are
+ * computed as doubles. A number that is only passed through keeps its written form.
  */
 final class Numbers {
   private static final double WHOLE = 1e17;
@@ -19,7 +19,7 @@ final class Numbers {
 
   private Numbers() {}
 
-  /** A number as it stands in an expression or in JSON. */
+  /** Parses a number literal from an expression or from JSON. */
   static JsonNode read(String text) {
     boolean whole = text.indexOf('.') < 0 && text.indexOf('e') < 0 && text.indexOf('E') < 0;
     if (whole) {
@@ -29,12 +29,12 @@ final class Numbers {
       BigDecimal value = new BigDecimal(text);
       return isShort(value) ? of(value.longValueExact()) : Decimals.EXACT.numberNode(value);
     } catch (NumberFormatException e) {
-      // an exponent beyond an int
+      // The exponent does not fit in an int.
       return of(Double.parseDouble(text));
     }
   }
 
-  /** Whether it ends with noughts that are not many, as 1e3 does. */
+  /** Returns whether the value is a small integer written with an exponent, such as 1e3. */
   private static boolean isShort(BigDecimal value) {
     return value.scale() < 0 && (long) value.precision() - value.scale() < 18;
   }
@@ -70,7 +70,10 @@ final class Numbers {
     return value.isDouble() && Double.isNaN(value.doubleValue());
   }
 
-  /** What a result may hold: nothing for no number, the largest double for one without end. */
+  /**
+   * Returns the largest finite double with the value's sign, which replaces an infinity in a
+   * result.
+   */
   static double largest(double value) {
     return value > 0 ? Double.MAX_VALUE : -Double.MAX_VALUE;
   }
@@ -124,7 +127,7 @@ final class Numbers {
         : of(a.doubleValue() * b.doubleValue());
   }
 
-  /** The divisor is not zero. */
+  /** Divides two numbers. The divisor must not be zero. */
   static JsonNode over(JsonNode a, JsonNode b) {
     if (isWhole(a) && isWhole(b)) {
       BigInteger[] parts = a.bigIntegerValue().divideAndRemainder(b.bigIntegerValue());
@@ -135,7 +138,9 @@ final class Numbers {
     return of(a.doubleValue() / b.doubleValue());
   }
 
-  /** Of whole numbers, with the sign of the first; null where the second is zero. */
+  /**
+   * Returns the integer remainder with the sign of the dividend, or empty if the divisor is zero.
+   */
   static java.util.Optional<JsonNode> rest(JsonNode a, JsonNode b) {
     if (isNan(a) || isNan(b)) {
       return java.util.Optional.of(DoubleNode.valueOf(Double.NaN));
@@ -146,7 +151,7 @@ final class Numbers {
         : java.util.Optional.of(of(cut(a).remainder(divisor)));
   }
 
-  /** Without its fraction; what is beyond a long and not whole becomes the nearest long. */
+  /** Drops the fraction. A non-integer beyond the range of a long becomes the nearest long. */
   private static BigInteger cut(JsonNode value) {
     return isWhole(value)
         ? value.bigIntegerValue()
@@ -162,7 +167,7 @@ final class Numbers {
         : of(-value.doubleValue());
   }
 
-  /** As jq orders them: no number comes before all others. */
+  /** Compares in jq's order, in which NaN precedes all other numbers. */
   static int compare(JsonNode a, JsonNode b) {
     if (isLong(a) && isLong(b)) {
       return Long.compare(a.longValue(), b.longValue());
@@ -179,14 +184,16 @@ final class Numbers {
     return decimal(a).compareTo(decimal(b));
   }
 
-  /** What was reckoned as a double is compared as it is written. */
+  /** A double is compared by its printed decimal value. */
   private static BigDecimal decimal(JsonNode value) {
     return value.isDouble() || value.isFloat()
         ? BigDecimal.valueOf(value.doubleValue())
         : value.decimalValue();
   }
 
-  /** For texts: without an exponent where that is short, and never with an empty fraction. */
+  /**
+   * Formats a number without an exponent if that form is short, and never with an empty fraction.
+   */
   static String text(JsonNode value) {
     if (isWhole(value)) {
       return value.asText();

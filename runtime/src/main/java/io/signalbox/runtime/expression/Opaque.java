@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.SecretMarker;
 import java.util.Set;
 
-/** Keeps expressions from working on the text of a secret's marker as if it were the secret. */
+/** Prevents expressions from processing a secret's marker as if it were the secret's value. */
 final class Opaque {
-  /** Functions that a text with a marker may go through: they leave it whole, or do not read it. */
+  /**
+   * The functions that may receive a string with a marker, because they leave it intact or do not
+   * read it.
+   */
   private static final Set<String> PASSING =
       Set.of(
           "tostring",
@@ -58,7 +61,7 @@ final class Opaque {
 
   private Opaque() {}
 
-  /** Refuses a text with a marker in it, unless the function leaves it whole. */
+  /** Rejects a string that contains a marker, unless the function leaves it intact. */
   static void guard(String function, JsonNode in) {
     if (in.isTextual()
         && in.textValue().contains(SecretMarker.BEGIN)
@@ -66,7 +69,7 @@ final class Opaque {
       throw new Budget.Exceeded(
           "would work on a secret with "
               + function
-              + "; a secret can only be passed on, or be a part of a text");
+              + "; a secret can only be passed on or included in a string");
     }
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 
-/** What an operator makes of two values. */
+/** A binary operator on two values. */
 interface Operators {
   JsonNode apply(Env env, JsonNode left, JsonNode right);
 
@@ -35,7 +35,7 @@ interface Operators {
     return order(env).compare(a, b);
   }
 
-  /** No number is even before itself. */
+  /** NaN is less than every number, including itself. */
   private static boolean before(Env env, JsonNode a, JsonNode b) {
     return compare(env, a, b) < 0 || (Numbers.isNan(a) && b.isNumber());
   }
@@ -159,7 +159,7 @@ interface Operators {
     throw Values.bad(a, b, "cannot be divided");
   }
 
-  /** Notes numbers that JSON cannot hold. */
+  /** Records that a number is not representable in JSON. */
   static JsonNode number(Env env, JsonNode value) {
     if (Numbers.isStrange(value)) {
       env.all.budget().strange();

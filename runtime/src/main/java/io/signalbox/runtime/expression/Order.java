@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** jq's order of all values, and what is equal in it. */
+/** The total order and the equality of jq values. */
 final class Order implements Comparator<JsonNode> {
   static final int DEEPEST = 10_000;
 
@@ -51,7 +51,7 @@ final class Order implements Comparator<JsonNode> {
     };
   }
 
-  /** By code points, as their bytes in UTF-8 are. */
+  /** Compares by code points, which is also the order of the UTF-8 bytes. */
   static int texts(String a, String b) {
     int end = Math.min(a.length(), b.length());
     for (int i = 0; i < end; i++) {
@@ -113,7 +113,7 @@ final class Order implements Comparator<JsonNode> {
     return same(a, b, 0);
   }
 
-  @SuppressWarnings("ReferenceEquality") // what is the same is equal, unless no number is in it
+  @SuppressWarnings("ReferenceEquality") // Identical values are equal unless they contain NaN.
   private boolean same(JsonNode a, JsonNode b, int depth) {
     if (depth > DEEPEST) {
       throw new Raised("Equality check too deep");

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads jq's grammar: what binds more loosely calls what binds more tightly. */
+/** A recursive descent parser for jq's grammar. */
 final class Parser {
   static final Set<String> KEYWORDS =
       Set.of(
@@ -20,7 +20,7 @@ final class Parser {
 
   private static final Set<String> UPDATES = Set.of("=", "|=", "+=", "-=", "*=", "/=", "%=", "//=");
 
-  /** How tightly operators bind; updates are between {@code //} and {@code or}. */
+  /** Operator precedence. Assignments bind between {@code //} and {@code or}. */
   private static final Map<String, Integer> LEVELS =
       Map.ofEntries(
           Map.entry("//", 1),
@@ -50,12 +50,12 @@ final class Parser {
     this.terms = new Terms(this, words);
   }
 
-  /** The whole expression. */
+  /** Parses a complete expression. */
   static Ast parse(String text) {
     return new Parser(new Words(text, Lexer.read(text)), 0).whole();
   }
 
-  /** Definitions without an expression after them. */
+  /** Parses function definitions that no expression follows. */
   static List<Ast.Function> definitions(String text) {
     Parser parser = new Parser(new Words(text, Lexer.read(text)), 0);
     List<Ast.Function> functions = new ArrayList<>();
@@ -72,7 +72,10 @@ final class Parser {
     return ast;
   }
 
-  /** {@code a | b}, and all that reaches as far as it can: definitions, bindings, labels. */
+  /**
+   * Parses {@code a | b} and the constructs that extend as far right as possible: definitions,
+   * bindings and labels.
+   */
   Ast pipe() {
     deeper();
     List<Ast> parts = new ArrayList<>();
@@ -148,7 +151,7 @@ final class Parser {
     return patterns;
   }
 
-  /** Operators that bind at least this tightly. */
+  /** Parses operators of at least the given precedence. */
   Ast operators(int least) {
     Ast left = unary();
     while (true) {
@@ -173,7 +176,9 @@ final class Parser {
     }
   }
 
-  /** {@code a < b < c} and {@code a = b = c} have no meaning. */
+  /**
+   * Rejects {@code a < b < c} and {@code a = b = c}, because these operators are not associative.
+   */
   private void alone(int level, Token before) {
     Token next = words.now();
     boolean same =
@@ -191,7 +196,10 @@ final class Parser {
     return of;
   }
 
-  /** What {@code try} and {@code catch} take: no operators, but a sign. */
+  /**
+   * Parses the operand of {@code try} or {@code catch}, which may be negated but has no binary
+   * operators.
+   */
   Ast post() {
     return unary();
   }
@@ -219,7 +227,7 @@ final class Parser {
     }
   }
 
-  /** An expression within a text. */
+  /** Parses an expression embedded in a string. */
   Ast inner(Piece.Inner inner) {
     return new Parser(new Words(words.text(), inner.tokens()), depth + 1).whole();
   }

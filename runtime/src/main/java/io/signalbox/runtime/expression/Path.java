@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import org.jspecify.annotations.Nullable;
 
-/** Where a value stands in the input of a path expression: keys, numbers and slices. */
+/** The location of a value in the input of a path expression, as keys, indexes and slices. */
 final class Path {
   static final Path ROOT = new Path(null, NullNode.instance, 0);
 
-  /** Of a value that stands nowhere: it was made. */
+  /** The path of a computed value, which has no location in the input. */
   private static final Path NOWHERE = new Path(null, NullNode.instance, -1);
 
   private static final int LONGEST = 10_000;
@@ -25,8 +25,11 @@ final class Path {
     this.length = length;
   }
 
-  /** The path to a value that a filter made: as before where it is still the same value. */
-  @SuppressWarnings("ReferenceEquality") // as in jq, a copy stands nowhere
+  /**
+   * Returns the path of a filter's output. It is the input's path only if the output is the same
+   * value.
+   */
+  @SuppressWarnings("ReferenceEquality") // As in jq, a copy has no path.
   static @Nullable Path beside(@Nullable Path at, JsonNode in, JsonNode value) {
     if (at == null || in == value) {
       return at;
@@ -35,7 +38,7 @@ final class Path {
     return same ? at : NOWHERE;
   }
 
-  /** The path to an element of {@code in}, which {@code at} leads to. */
+  /** Returns the path to an element of {@code in}, whose own path is {@code at}. */
   static @Nullable Path to(@Nullable Path at, JsonNode in, JsonNode key) {
     if (at == null) {
       return null;
@@ -50,7 +53,7 @@ final class Path {
     return at.plus(key);
   }
 
-  /** Before all elements of {@code in} are gone through. */
+  /** Checks the path before the elements of {@code in} are iterated. */
   static void through(@Nullable Path at, JsonNode in) {
     if (at != null && at.length < 0) {
       throw new Raised(
@@ -65,7 +68,7 @@ final class Path {
     return new Path(this, next, length + 1);
   }
 
-  /** The path as a list, once an expression has come to its end with {@code value}. */
+  /** Returns the path as an array, after the path expression has produced {@code value}. */
   ArrayNode list(JsonNode value) {
     if (length < 0) {
       throw new Raised("Invalid path expression with result " + Print.shortened(value, 30));

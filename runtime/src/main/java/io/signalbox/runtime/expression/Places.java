@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What stands at a key, a number or a slice of a value. */
+/** Looks up a key, an index or a slice in a value. */
 final class Places {
-  /** Of a slice, with both ends within the value. */
+  /** The bounds of a slice, both clamped to the value's length. */
   record Range(int from, int to) {
     static Range of(JsonNode slice, int length) {
       JsonNode from = slice.path("start");

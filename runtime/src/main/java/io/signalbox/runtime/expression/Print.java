@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Values as JSON in a text, as jq writes it. */
+/** Writes values as JSON text in the same way as jq. */
 final class Print {
   private final StringBuilder text = new StringBuilder();
   private final int most;
@@ -13,7 +13,7 @@ final class Print {
     this.most = most;
   }
 
-  /** The whole value; ends the evaluation before the text is longer than it may be. */
+  /** Returns the value as JSON. Stops the evaluation before the text exceeds the size limit. */
   static String json(JsonNode value, Budget budget) {
     if (!value.isContainerNode()) {
       return value.isTextual() ? quoted(value.textValue()) : scalar(value);
@@ -27,12 +27,12 @@ final class Print {
     return print.text.toString();
   }
 
-  /** A text as it is, anything else as JSON. */
+  /** Returns a string unchanged, and any other value as JSON. */
   static String plain(JsonNode value, Budget budget) {
     return value.isTextual() ? value.textValue() : json(value, budget);
   }
 
-  /** At most so many bytes less one, for errors. */
+  /** Abbreviates a value for an error message to fewer than {@code size} bytes. */
   static String shortened(JsonNode value, int size) {
     Print print = new Print(size);
     print.write(value, 0);
@@ -54,7 +54,7 @@ final class Print {
     return all.substring(0, at) + end;
   }
 
-  /** False once there is no more room. */
+  /** Appends the value. Returns false once the length limit is exceeded. */
   private boolean write(JsonNode value, int depth) {
     if (depth > Order.DEEPEST) {
       text.append("<skipped: too deep>");

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A compiled jq expression, free of clock, environment and modules. */
+/** A compiled jq expression. It has no access to the clock, the environment or modules. */
 record Query(String text, Filter filter, Set<String> variables, boolean timed) {
   private static final int CACHED = 4096;
   private static final int DEEPEST = 100;
@@ -16,7 +16,7 @@ record Query(String text, Filter filter, Set<String> variables, boolean timed) {
     variables = Set.copyOf(variables);
   }
 
-  /** Compiles, or fails with what is wrong. */
+  /** Returns the compiled expression, or throws with the reason why it does not compile. */
   static Query of(String text) {
     Query known = CACHE.get(text);
     if (known != null) {
@@ -24,14 +24,15 @@ record Query(String text, Filter filter, Set<String> variables, boolean timed) {
     }
     Query query = compile(text);
     if (CACHE.size() >= CACHED) {
-      // rather than keeping order on every use: definitions in use are compiled again quickly
+      // Clearing is cheaper than tracking recency on every use, and active expressions recompile
+      // quickly.
       CACHE.clear();
     }
     CACHE.put(text, query);
     return query;
   }
 
-  /** The one value it gives; null when it gives none. */
+  /** Returns the expression's only output, or JSON null if it has none. */
   JsonNode run(JsonNode dot, Evaluation evaluation) {
     Budget budget = evaluation.budget();
     try {
@@ -43,7 +44,8 @@ record Query(String text, Filter filter, Set<String> variables, boolean timed) {
     } catch (Room.TooSmall | ExpressionFailed e) {
       throw e;
     } catch (Raised.Behind e) {
-      throw new IllegalStateException("an error was lost on its way", e);
+      throw new IllegalStateException(
+          "A jq error escaped the try that should have unwrapped it.", e);
     } catch (RuntimeException e) {
       throw new ExpressionFailed(text, message(e));
     }
@@ -61,7 +63,7 @@ record Query(String text, Filter filter, Set<String> variables, boolean timed) {
         (value, _) -> {
           if (only[0] != null) {
             throw new Budget.Exceeded(
-                "gives more than one value; wrap it in [ ] to make them a list");
+                "gives more than one value; wrap it in [ ] to collect them in a list");
           }
           only[0] = value;
         });
@@ -94,7 +96,7 @@ record Query(String text, Filter filter, Set<String> variables, boolean timed) {
     }
   }
 
-  /** How deep brackets are nested, those in texts included. */
+  /** Returns the maximum nesting depth of brackets, including those in strings. */
   private static int brackets(String text) {
     int open = 0;
     int most = 0;

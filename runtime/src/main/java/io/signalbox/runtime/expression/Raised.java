@@ -3,7 +3,7 @@ package io.signalbox.runtime.expression;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-/** An error of jq's own, which {@code try} can catch. */
+/** A jq error, which {@code try} can catch. */
 final class Raised extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -32,7 +32,7 @@ final class Raised extends RuntimeException {
         : Print.shortened(value, 200) + " (not a string)";
   }
 
-  /** Leaves a label, or a function that has seen enough values. */
+  /** Breaks out of a label, or out of a function that has received enough values. */
   static final class Left extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -43,7 +43,7 @@ final class Raised extends RuntimeException {
       this.label = label;
     }
 
-    /** Goes on outwards unless it was this label that was left. */
+    /** Rethrows this exception unless it targets the given label. */
     @SuppressWarnings("ReferenceEquality")
     void at(Object mine) {
       if (label != mine) {
@@ -52,7 +52,10 @@ final class Raised extends RuntimeException {
     }
   }
 
-  /** An error behind a {@code try}, on its way through it. */
+  /**
+   * Wraps an error raised downstream of a {@code try}, so that it passes through that {@code try}
+   * uncaught.
+   */
   static final class Behind extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -65,7 +68,7 @@ final class Raised extends RuntimeException {
       this.attempt = attempt;
     }
 
-    /** What to go on with outside of this {@code try}. */
+    /** Returns the exception to throw outside the given {@code try}. */
     @SuppressWarnings("ReferenceEquality")
     RuntimeException outside(Object mine) {
       return attempt == mine ? error : this;

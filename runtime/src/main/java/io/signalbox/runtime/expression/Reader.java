@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads JSON out of a text, with jq's words for what is wrong. */
+/** Parses JSON from a string and reports errors with jq's messages. */
 final class Reader {
   private static final int DEEPEST = 10_000;
   private static final int SHOWN = 200;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.joni.Region;
 
-/** Functions that match texts; what else jq has of them is defined in builtins.jq. */
+/** The native regular expression functions. The others are defined in builtins.jq. */
 final class RegexFunctions {
   static final Map<String, Native.Function> FUNCTIONS =
       Map.of(
@@ -79,7 +79,10 @@ final class RegexFunctions {
     return parts.add(matches.text(from, matches.length()));
   }
 
-  /** Pattern, replacement, flags: the n-th texts that replacements give make the n-th result. */
+  /**
+   * Takes a pattern, a replacement and flags. The n-th result uses the n-th output of each
+   * replacement.
+   */
   private static Filter sub(List<Filter> a) {
     return Custom.many(
         a,

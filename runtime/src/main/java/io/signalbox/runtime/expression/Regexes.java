@@ -16,7 +16,7 @@ import org.joni.Regex;
 import org.joni.Syntax;
 import org.joni.exception.JOniException;
 
-/** Compiled regular expressions in Oniguruma's syntax, as jq has them. */
+/** A compiled regular expression in the Oniguruma syntax that jq uses. */
 record Regexes(Regex regex, List<String> names, boolean all, boolean longest, boolean repeats) {
   private static final int CACHED = 1000;
   private static final int LONGEST = 10_000;
@@ -70,7 +70,7 @@ record Regexes(Regex regex, List<String> names, boolean all, boolean longest, bo
     }
   }
 
-  /** By the group's number; empty where it has none. */
+  /** Returns the group names by group number. An unnamed group has an empty string. */
   private static List<String> names(Regex regex) {
     List<String> names = new ArrayList<>(Collections.nCopies(regex.numberOfCaptures() + 1, ""));
     Iterator<NameEntry> entries =

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.Map;
 
-/** A result with what JSON can hold only: null for no number, the largest for one without end. */
+/**
+ * Makes a result representable in JSON: NaN becomes null, and an infinity becomes the largest
+ * finite double of its sign.
+ */
 final class Result {
   private Result() {}
 

@@ -8,8 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * A value whose places are changed one after the other. What was copied once is its own and changed
- * in place from then on, so that a list of many is not copied for each of them.
+ * Applies a sequence of path updates to a value. A node is copied once and then modified in place,
+ * so a large array is not copied for each of its elements.
  */
 final class Rewriting {
   private static final int MOST_ITEMS = 1 << 29;
@@ -29,13 +29,13 @@ final class Rewriting {
     return rewriting.done();
   }
 
-  /** The value as it is now; it is not changed in place any more. */
+  /** Returns the current value, which is no longer modified in place. */
   JsonNode done() {
     own.clear();
     return env.made(root);
   }
 
-  /** What is there now. Handed out, it must not change any more. */
+  /** Returns the current value at the path. The returned node is no longer modified in place. */
   JsonNode get(JsonNode path) {
     JsonNode value = get(env, root, path);
     if (own.contains(value)) {
@@ -82,7 +82,7 @@ final class Rewriting {
     return put(of, key, next);
   }
 
-  /** Whether what is there now need not be looked at. */
+  /** Returns whether the key can be assigned without reading its current value. */
   private static boolean simple(JsonNode of, JsonNode key) {
     return (of.isObject() && key.isTextual()) || (of.isArray() && key.isNumber());
   }

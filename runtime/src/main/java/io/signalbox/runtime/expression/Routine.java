@@ -3,9 +3,9 @@ package io.signalbox.runtime.expression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A function that is defined in jq. Its body comes later, as it may call itself. */
+/** A function defined in jq. Its body is set after construction, because it may be recursive. */
 final class Routine {
-  /** Those that begin with {@code $} are values, the others filters. */
+  /** Parameters that begin with {@code $} are values, and the others are filters. */
   final List<String> parameters;
 
   private @Nullable Filter body;
@@ -20,7 +20,7 @@ final class Routine {
 
   Filter body() {
     if (body == null) {
-      throw new IllegalStateException("the function has no body yet");
+      throw new IllegalStateException("The function's body has not been compiled yet.");
     }
     return body;
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.Map;
 
-/** What is in a text, a list or an object, and where. */
+/** Built-in functions that search strings, arrays and objects. */
 final class Searching {
   static final Map<String, Native.Function> FUNCTIONS =
       Map.ofEntries(
@@ -162,7 +162,10 @@ final class Searching {
     return false;
   }
 
-  /** In a sorted list: where it is, or where it would be, less one and negative. */
+  /**
+   * Returns the index of the value in a sorted array or, if it is absent, -1 minus its insertion
+   * point.
+   */
   private static JsonNode found(Env env, JsonNode in, JsonNode wanted) {
     if (!in.isArray()) {
       throw Values.bad(in, "cannot be searched from");

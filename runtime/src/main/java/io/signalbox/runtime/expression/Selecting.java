@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that let values through, stop them, or tell where they stand. */
+/** Built-in functions that select values, raise errors or work with paths. */
 final class Selecting {
   static final Map<String, Custom.Maker> FUNCTIONS =
       Map.of(

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Functions that compare the elements of a list by themselves or by what a filter gives. */
+/** Built-in functions that compare the elements of an array directly or by a key filter. */
 final class Sorting {
   static final Map<String, Custom.Maker> FUNCTIONS =
       Map.ofEntries(
@@ -94,7 +94,7 @@ final class Sorting {
     return env.all.budget().order().compare(sorted.get(i - 1).key, sorted.get(i).key) != 0;
   }
 
-  /** The first of the least, or the last of the greatest. */
+  /** Selects the first minimum or the last maximum. */
   private static Filter end(List<Filter> a, boolean greatest) {
     return Custom.one(
         a,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that look at no more values than they need. */
+/** Built-in functions that consume a generator only as far as they need to. */
 final class Taking {
   static final Map<String, Custom.Maker> FUNCTIONS =
       Map.ofEntries(
@@ -21,7 +21,7 @@ final class Taking {
 
   private Taking() {}
 
-  /** The first value, if there is one. */
+  /** Returns the first output, or null if there is none. */
   static @Nullable JsonNode first(Filter filter, Env env, JsonNode in) {
     if (filter.single) {
       return filter.one(env, in);
@@ -166,7 +166,7 @@ final class Taking {
     return Values.bool(first(of, env, in) == null);
   }
 
-  /** Whether one of the values meets the condition, or all do. */
+  /** Returns whether any value, or every value, satisfies the condition. */
   private static JsonNode decided(List<Filter> a, Env env, JsonNode in, boolean any) {
     Object found = new Object();
     try {

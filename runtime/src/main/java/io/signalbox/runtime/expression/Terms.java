@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads what stands for itself: literals, brackets, calls, loops. */
+/** Parses the primary terms of jq: literals, brackets, calls, conditionals and loops. */
 final class Terms {
   private final Parser parser;
   private final Words words;
@@ -106,7 +106,7 @@ final class Terms {
           throw new Unreadable("modules cannot be imported", words.now().at());
       default -> {
         if (Parser.KEYWORDS.contains(name)) {
-          throw new Unreadable("'" + name + "' has no meaning here", words.now().at());
+          throw new Unreadable("the keyword '" + name + "' is not allowed here", words.now().at());
         }
         yield new Ast.Call(name, arguments());
       }
@@ -151,7 +151,7 @@ final class Terms {
         : new Ast.Foreach(source, patterns, init, update, extract);
   }
 
-  /** {@code [...]} after something. */
+  /** Parses a {@code [...]} suffix. */
   Ast brackets(Ast of) {
     words.need("[");
     if (words.take("]")) {
@@ -210,7 +210,7 @@ final class Terms {
     return value;
   }
 
-  /** A field's name in an object or a pattern. */
+  /** Parses a field name in an object or a pattern. */
   private Ast key() {
     return switch (words.now().kind()) {
       case NAME -> Parser.text(words.name(true));

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 
-/** Functions of texts. */
+/** Built-in string functions. */
 final class TextFunctions {
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?([0-9]{1,999}\\.?[0-9]{0,999}|\\.[0-9]{1,999})([eE][+-]?[0-9]{1,99})?");

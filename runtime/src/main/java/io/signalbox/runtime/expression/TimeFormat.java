@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.IsoFields;
 import java.util.List;
 
-/** Writes times by the conversions of C's strftime, in English and in UTC. */
+/** Formats times with the conversions of C's strftime, in English and in UTC. */
 final class TimeFormat {
   static final List<String> DAYS =
       List.of("Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday");

@@ -7,7 +7,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/** Reads a time by the conversions of C's strptime; an offset is read and, as there, left out. */
+/**
+ * Parses times with the conversions of C's strptime. As there, a UTC offset is read but not
+ * applied.
+ */
 final class TimeReader {
   private final String text;
   private final String whole;

@@ -3,11 +3,11 @@ package io.signalbox.runtime.expression;
 import java.util.List;
 
 /**
- * A word of an expression.
+ * A token of a jq expression.
  *
- * @param text the name, the number or the sign; of a text nothing
- * @param parts of a text: its pieces, each a String or the tokens of an expression within it
- * @param at where it begins
+ * @param text the name, number or operator; empty for a string
+ * @param parts the parts of a string, each literal text or the tokens of an embedded expression
+ * @param at the start position
  */
 record Token(Kind kind, String text, List<Piece> parts, int at) {
   enum Kind {
@@ -25,7 +25,7 @@ record Token(Kind kind, String text, List<Piece> parts, int at) {
     END
   }
 
-  /** A piece of a text. */
+  /** A part of a string literal. */
   sealed interface Piece {
     record Plain(String text) implements Piece {}
 
@@ -40,11 +40,11 @@ record Token(Kind kind, String text, List<Piece> parts, int at) {
     return (kind == Kind.SIGN || kind == Kind.NAME) && text.equals(sign);
   }
 
-  /** For a person. */
+  /** Describes the token for an error message. */
   String shown() {
     return switch (kind) {
       case END -> "the end";
-      case TEXT -> "a text";
+      case TEXT -> "a string";
       case VARIABLE -> "$" + text;
       case FORMAT -> "@" + text;
       case FIELD -> "." + text;

@@ -4,9 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import org.jspecify.annotations.Nullable;
 
-/** {@code =}, {@code |=} and the others: the input with some of its places changed. */
+/**
+ * {@code =}, {@code |=} and the other assignments, which return the input with some paths updated.
+ */
 final class Updating extends Filter {
-  /** What comes in the place of a value, if anything; the operand is that of {@code +=}. */
+  /**
+   * Computes the replacement for a value, or null to delete it. The operand is the right side, as
+   * in {@code +=}.
+   */
   interface Change {
     @Nullable JsonNode of(Env env, JsonNode before, JsonNode operand);
   }
@@ -15,7 +20,7 @@ final class Updating extends Filter {
   private final Filter operand;
   private final Change change;
 
-  /** The operand is reckoned on the input; each of its values gives a result. */
+  /** The operand is evaluated on the input, and each of its values produces one result. */
   Updating(Filter places, Filter operand, Change change, int height) {
     super(operand.single, places.height + operand.height + height + 3);
     this.places = places;
@@ -23,7 +28,7 @@ final class Updating extends Filter {
     this.change = change;
   }
 
-  /** {@code places |= update}, which is also {@code map_values} and others. */
+  /** Creates {@code paths |= update}, on which {@code map_values} and others are built. */
   static Updating of(Filter places, Filter update) {
     return new Updating(
         places,
@@ -48,7 +53,10 @@ final class Updating extends Filter {
     return changed(env, in, operand.one(env, in));
   }
 
-  /** The first value takes the place; where there is none the place goes. */
+  /**
+   * Replaces the value at each path with the update's first output, or deletes the path if there is
+   * none.
+   */
   private JsonNode changed(Env env, JsonNode in, JsonNode value) {
     Rewriting rewriting = new Rewriting(env, in);
     ArrayNode gone = Values.list();

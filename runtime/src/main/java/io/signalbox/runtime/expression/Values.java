@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-/** What all kinds of values have in common. */
+/** Operations common to all jq values. */
 final class Values {
   static final JsonNode NULL = NullNode.instance;
 
@@ -30,7 +30,7 @@ final class Values {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** Anything but false and null. */
+  /** Returns whether the value is neither false nor null. */
   static boolean holds(JsonNode value) {
     return !value.isNull() && !(value.isBoolean() && !value.booleanValue());
   }
@@ -46,7 +46,7 @@ final class Values {
     };
   }
 
-  /** The type and the beginning of the value, for errors. */
+  /** Returns the type and the start of the value, for error messages. */
   static String described(JsonNode value) {
     return type(value) + " (" + Print.shortened(value, 30) + ")";
   }

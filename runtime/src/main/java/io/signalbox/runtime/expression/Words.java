@@ -4,7 +4,7 @@ import io.signalbox.runtime.expression.Lexer.Unreadable;
 import io.signalbox.runtime.expression.Token.Kind;
 import java.util.List;
 
-/** The words of an expression, one after the other. */
+/** A cursor over the tokens of a jq expression. */
 final class Words {
   private final String text;
   private final List<Token> tokens;
@@ -27,7 +27,7 @@ final class Words {
     return tokens.get(Math.min(at + 1, tokens.size() - 1));
   }
 
-  /** The present word, and on to the next. */
+  /** Returns the current token and advances to the next. */
   Token move() {
     Token token = now();
     if (token.kind() != Kind.END) {
@@ -44,7 +44,7 @@ final class Words {
     return is;
   }
 
-  /** Takes the beginning of a sign, as {@code ?} of {@code ?//}, and leaves the rest. */
+  /** Consumes a prefix of an operator, such as {@code ?} of {@code ?//}, and leaves the rest. */
   void shorten(String beginning) {
     Token sign = move();
     if (!sign.text().equals(beginning)) {
@@ -65,7 +65,7 @@ final class Words {
     }
   }
 
-  /** The name of a variable, a label or an error. */
+  /** Consumes a variable token and returns its name. */
   String variable() {
     if (now().kind() != Kind.VARIABLE) {
       throw unexpected("a variable");
@@ -85,6 +85,6 @@ final class Words {
   }
 
   Unreadable unexpected(String wanted) {
-    return new Unreadable(now().shown() + " where " + wanted + " should be", now().at());
+    return new Unreadable("found " + now().shown() + " where " + wanted + " should be", now().at());
   }
 }

@@ -1,4 +1,7 @@
-/** jq expressions: deterministic, bounded, checked when a definition is deployed. */
+/**
+ * A deterministic jq interpreter with resource limits. Expressions are validated when a definition
+ * is deployed.
+ */
 @NullMarked
 package io.signalbox.runtime.expression;
 

@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Pseudonyms and what they stand for, in a table of their own. They are drawn at random, so that
- * they tell nothing of the value to who sees a journal alone; the value is closed with its run's
- * key, where that has one, and goes with it.
+ * Stores pseudonyms and their values in a dedicated table. Pseudonyms are random, so a journal
+ * alone reveals nothing about the values. If the run has an encryption key, the values are
+ * encrypted with it and become unreadable when it is erased.
  */
 public final class PseudonymTable implements Pseudonyms {
   private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
-  private static final int LETTERS = 10; // 50 bits: no two alike within a run
+  private static final int LETTERS = 10; // 50 bits, enough to be unique within a run.
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Database database;
@@ -52,7 +52,7 @@ public final class PseudonymTable implements Pseudonyms {
       throws SQLException {
     Map<Hidden, String> kept = new HashMap<>();
     Optional<Seal> seal = keys.of(c, "run|" + run.text());
-    // the update changes nothing, but lets the row that is there be returned
+    // The update changes nothing, but makes the statement return an existing row.
     try (PreparedStatement insert =
         c.prepareStatement(
             "insert into pseudonym (tenant, run, pseudonym, kind, digest, value, closed)"
@@ -99,7 +99,7 @@ public final class PseudonymTable implements Pseudonyms {
           byte[] closed = rows.getBytes(4);
           if (closed == null) {
             found.put(rows.getString(1), new Hidden(rows.getString(2), rows.getString(3)));
-          } else if (seal.isPresent()) { // else it is being erased
+          } else if (seal.isPresent()) { // Without a key, the run is being erased.
             String value = new String(seal.get().open(closed), StandardCharsets.UTF_8);
             found.put(rows.getString(1), new Hidden(rows.getString(2), value));
           }
@@ -125,7 +125,7 @@ public final class PseudonymTable implements Pseudonyms {
     try {
       return MessageDigest.getInstance("SHA-256").digest(value.getBytes(StandardCharsets.UTF_8));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // every JDK has it
+      throw new IllegalStateException(e); // Every JDK provides SHA-256.
     }
   }
 }

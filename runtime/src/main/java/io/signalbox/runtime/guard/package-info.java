@@ -1,4 +1,4 @@
-/** What pseudonyms stand for. */
+/** Storage of the values behind guardrail pseudonyms. */
 @NullMarked
 package io.signalbox.runtime.guard;
 

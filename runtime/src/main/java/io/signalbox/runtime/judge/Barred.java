@@ -16,15 +16,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which tools policies refuse to somebody whatever the call: there is no use in offering them. A
- * condition that would have to know more than who asks for which tool leaves the tool in. Pure.
+ * Finds the tools that policies always deny to a caller, so that they need not be offered. A tool
+ * stays available if a condition depends on more than the principal, the agent and the tool. All
+ * methods are pure.
  */
 public final class Barred {
   private static final Set<String> KNOWN = Set.of("principal", "agent", "tool");
 
   private Barred() {}
 
-  /** Of these tools those that this caller may as well not see. */
+  /** Returns those of the tools that are always denied to this caller. */
   public static List<String> among(
       Rulebook rules, Caller by, Question.Asker asker, List<String> tools) {
     Question.Run run =
@@ -35,7 +36,7 @@ public final class Barred {
         .toList();
   }
 
-  /** Whether the tool is refused whatever the arguments, the time and the rest. */
+  /** Returns whether the tool is denied regardless of arguments, time and other variables. */
   static boolean is(Question question) {
     Policies policies = question.rules().authority().policies();
     List<Finding> sure =

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tenant's policies. Deny beats ask beats allow; a tool that some rule allows is denied where
- * none does. Policies on trial leave notes of what they would have done.
+ * Applies the tenant's policies. Deny overrides ask, and ask overrides allow. If any rule allows a
+ * tool, calls of that tool that no rule allows are denied. Shadow policies only leave notes of what
+ * they would have decided.
  */
 final class ByPolicy implements Step {
   static final String DEFAULT = "policy:default-deny";
@@ -37,7 +38,7 @@ final class ByPolicy implements Step {
     boolean allowed = findings.stream().anyMatch(it -> it.rule().effect() == Effect.ALLOW);
     if (opinions.isEmpty() && !allowed && policies.closed(question.tool(), enforced)) {
       opinions.add(
-          new Opinion.Refuse(DEFAULT, "no rule of a policy allows " + question.tool() + " here"));
+          new Opinion.Refuse(DEFAULT, "no policy rule allows this call of " + question.tool()));
     }
     for (Finding it : findings) {
       if (it.rule().effect() == Effect.ASK) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An agent that was begun anew wants an effect that it has had before, with other arguments: a
- * person is asked, unless a rule of a policy applies because of just that.
+ * Requires approval when a restarted agent repeats an earlier side effect with different arguments,
+ * unless a policy rule applies specifically because of that change.
  */
 public final class ChangedEffects implements Step {
   public static final String RULE = "job-changed-effect";
@@ -27,7 +27,7 @@ public final class ChangedEffects implements Step {
         .orElse(Opinion.NONE);
   }
 
-  /** The verdict over an agent or a workflow that a job calls as a tool. */
+  /** Decides on an agent or workflow that a job calls as a tool. */
   public static Verdict ofRun(Question question) {
     ToolDefinition tool =
         new ToolDefinition(

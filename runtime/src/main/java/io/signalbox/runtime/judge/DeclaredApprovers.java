@@ -3,7 +3,7 @@ package io.signalbox.runtime.judge;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 
-/** A tool may be declared to need somebody's yes for every call. */
+/** Requires approval for every call of a tool whose definition names approvers. */
 final class DeclaredApprovers implements Step {
   @Override
   public Opinion judge(Question question) {

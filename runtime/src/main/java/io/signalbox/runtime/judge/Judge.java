@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a tool call may be made. Every call of every run passes here, in this order of
- * steps; the first refusal ends it, questions to people add up. Pure.
+ * Decides whether a tool call may be made. Every tool call of every run passes through the same
+ * checks in order. The first refusal ends the evaluation, and approval requirements accumulate. All
+ * methods are pure.
  */
 public final class Judge {
   /**
-   * One line for each step. Freezes and budgets are looked at elsewhere, when the call is sent.
-   * What the agent has read is known only while it wants the call, so the question about that comes
-   * before all others: when people have answered it, those are judged again, and it is not.
+   * The checks, in order. Freezes and budgets are checked elsewhere, when the call is sent. The
+   * content that an agent has read is only known while it requests the call, so the taint approval
+   * precedes all other approvals. After it is granted, the others are evaluated again and it is
+   * not.
    */
   private static final List<Step> STEPS =
       List.of(
@@ -28,12 +30,12 @@ public final class Judge {
 
   private Judge() {}
 
-  /** The verdict over one call. */
+  /** Returns the decision on one call. */
   public static Verdict judge(Question question) {
     return judge(question, STEPS);
   }
 
-  /** What every rule of a policy about the tool says, in the order they are looked at. */
+  /** Returns the result of every policy rule for the tool, in evaluation order. */
   public static List<Finding> findings(Question question) {
     return question
         .rules()
@@ -85,7 +87,7 @@ public final class Judge {
         return new Verdict.Refused(refused.get().rule(), refused.get().why(), notes);
       }
       if (tool.isEmpty() || allowing.isEmpty()) {
-        // no step has allowed it: the default is no
+        // No check allowed the call, so it is denied by default.
         return new Verdict.Refused("default-deny", "no rule allows " + question.tool(), notes);
       }
       return asks.isEmpty()

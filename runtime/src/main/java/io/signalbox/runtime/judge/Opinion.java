@@ -4,25 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
-/** What one step thinks of a call. */
+/** The result of one policy check. */
 public sealed interface Opinion {
-  /** Nothing to say. */
+  /** The result of a check that does not apply. */
   Opinion NONE = new Silent();
 
   record Silent() implements Opinion {}
 
-  /** Fine so far, because of this rule; the last such rule is the one that is journalled. */
+  /** The rule allows the call so far. The last allowing rule is journalled. */
   record Allow(String rule) implements Opinion {}
 
-  /** No; nothing after it is looked at. */
+  /** Refuses the call. Later checks are skipped. */
   record Refuse(String rule, String why) implements Opinion {}
 
   /**
-   * People must allow it first. Several steps may ask; it is held until all are satisfied.
+   * Requires approval. If several checks require it, the call is held until all are satisfied.
    *
-   * @param approvers entries {@code role:NAME} or {@code user:ID}
-   * @param why shown to them
-   * @param detail what led to it, for who wants to look closer
+   * @param approvers entries of the form {@code role:NAME} or {@code user:ID}
+   * @param why the reason that is shown to the approvers
+   * @param detail supporting details, if any
    */
   record Ask(String rule, List<String> approvers, String why, Optional<JsonNode> detail)
       implements Opinion {
@@ -30,16 +30,16 @@ public sealed interface Opinion {
       approvers = List.copyOf(approvers);
     }
 
-    /** With no more to tell than why. */
+    /** Creates a requirement without details. */
     public Ask(String rule, List<String> approvers, String why) {
       this(rule, approvers, why, Optional.empty());
     }
   }
 
-  /** Changes nothing, but is journalled: what a rule on trial would have done. */
+  /** Records what a shadow rule would have decided. It does not affect the decision. */
   record Note(String rule, String what) implements Opinion {}
 
-  /** Several at once, from a step that holds several rules. */
+  /** Several results from a check that evaluates several rules. */
   record Many(List<Opinion> all) implements Opinion {
     public Many {
       all = List.copyOf(all);

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An agent acts on behalf of whoever began the run: it may use a tool only where that one may too,
- * and where that one acted on behalf of somebody else, only where both may. A workflow's own tasks
- * are what its author was allowed to deploy.
+ * Lets an agent use a tool only if the principal that started the run may use it. If that principal
+ * acted on behalf of another, both need the permission. A workflow's own tasks are exempt, because
+ * its author was allowed to deploy them.
  */
 final class Permissions implements Step {
   @Override
@@ -23,7 +23,7 @@ final class Permissions implements Step {
       return Opinion.NONE;
     }
     if (question.definition().filter(OwnTools::carries).isPresent()) {
-      return Opinion.NONE; // what the receiver wants is judged for the same caller
+      return Opinion.NONE; // The receiver's own calls are checked against the same caller.
     }
     RoleBook book = question.rules().authority().roles();
     String permission = "tool:" + question.tool() + ":call";
@@ -43,7 +43,7 @@ final class Permissions implements Step {
     return Opinion.NONE;
   }
 
-  /** The gateway's own one-task workflows lie in no namespace of the tenant. */
+  /** The gateway's built-in one-task workflows belong to none of the tenant's namespaces. */
   private static boolean may(Rights rights, Question question, String permission, boolean direct) {
     return direct
         ? rights.anywhere(permission)

@@ -3,8 +3,8 @@ package io.signalbox.runtime.judge;
 import io.signalbox.protocol.tool.ToolDefinition;
 
 /**
- * A tool of a federated server that is described otherwise than it was accepted is not called: what
- * it says now may be meant to steer whoever reads it.
+ * Refuses a tool of a federated server whose definition changed after it was accepted. The new
+ * description may be an attempt to steer the model that reads it.
  */
 final class Quarantine implements Step {
   @Override
@@ -22,7 +22,7 @@ final class Quarantine implements Step {
 
   private static String why(ToolDefinition tool) {
     String server = tool.config().path("server").asText();
-    return "the server '%s' offers '%s' otherwise than it was accepted; see /v1/mcp-servers/%s"
+    return "the server '%s' changed the definition of '%s' after it was accepted; see /v1/mcp-servers/%s"
         .formatted(server, tool.name(), server);
   }
 }

@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A tool call that somebody wants to be made, with all that may be looked at to decide on it.
+ * A requested tool call, with all the data that the policy checks may use.
  *
- * @param rules the tenant's rules as they are now
- * @param tool its name, as it was asked for
- * @param setting what an agent goes by; empty for a workflow's own task, which its author wrote
- * @param granted the rules whose question people have answered with yes for these very arguments
- * @param at the time of the turn that decides
- * @param earlier in a job: arguments of calls of the same tool that the asker has not heard of, the
- *     newest first
+ * @param rules the tenant's current rules
+ * @param tool the tool's name as requested
+ * @param setting the content that an agent has read; empty for a workflow's own task
+ * @param granted the rules whose approval was already given for exactly these arguments
+ * @param at the time of the deciding event batch
+ * @param earlier in a job, the arguments of earlier calls of the same tool that the requester has
+ *     not seen, newest first
  */
 public record Question(
     Rulebook rules,
@@ -39,12 +39,12 @@ public record Question(
     earlier = List.copyOf(earlier);
   }
 
-  /** The same after these calls. */
+  /** Returns a copy with the given earlier calls. */
   public Question after(List<JsonNode> calls) {
     return new Question(rules, asker, run, tool, arguments, setting, granted, at, calls);
   }
 
-  /** One of which nothing is known but the call itself. */
+  /** Creates a request without taint context or earlier calls. */
   public Question(
       Rulebook rules,
       Asker asker,
@@ -56,9 +56,9 @@ public record Question(
     this(rules, asker, run, tool, arguments, Optional.empty(), granted, at, List.of());
   }
 
-  /** Who wants it. */
+  /** The source of the request. */
   public sealed interface Asker {
-    /** The workflow's own task; its definition was deployed by somebody who may. */
+    /** A task of the workflow, whose definition an authorised principal deployed. */
     record Workflow() implements Asker {}
 
     /** An agent that the run has called. */
@@ -66,9 +66,9 @@ public record Question(
   }
 
   /**
-   * What the steps may know of the run.
+   * The data about the run that the checks may use.
    *
-   * @param usage what it has drawn so far
+   * @param usage the run's consumption so far
    */
   public record Run(
       String id, WorkflowRef workflow, Caller startedBy, Map<String, String> labels, Usage usage) {
@@ -77,7 +77,7 @@ public record Question(
     }
   }
 
-  /** The tool itself, if there is one of that name. */
+  /** Returns the tool's definition, if a tool of that name exists. */
   public Optional<ToolDefinition> definition() {
     return rules.tool(tool);
   }

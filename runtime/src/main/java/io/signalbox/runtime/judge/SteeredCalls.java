@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A call that content steers, rather than those who are trusted, is not made silently. */
+/** Applies the tenant's taint rules to calls that untrusted content has steered. */
 final class SteeredCalls implements Step {
   static final String RULE = "taint-steered";
   static final String RULE_OF_TWO = "rule-of-two";
@@ -26,7 +26,7 @@ final class SteeredCalls implements Step {
   public Opinion judge(Question question) {
     Optional<ToolDefinition> tool = question.definition();
     Optional<Setting> setting = question.setting();
-    // what stays in the gateway takes its label along, and is judged where it would leave
+    // Data that stays inside the gateway keeps its taint label and is checked when it would leave.
     if (tool.isEmpty() || setting.isEmpty() || OwnTools.is(tool.get())) {
       return Opinion.NONE;
     }
@@ -55,7 +55,10 @@ final class SteeredCalls implements Step {
     };
   }
 
-  /** Untrusted input, sensitive data, an effect outside: at most two of them without a person. */
+  /**
+   * Without approval, a call may combine at most two of untrusted input, sensitive data and an
+   * external effect.
+   */
   private static Opinion two(TaintPolicy.Terms terms, ToolDefinition tool, Setting setting) {
     boolean reaches = tool.risk() != Risk.READ || tool.trust().outside();
     List<String> sensitive =

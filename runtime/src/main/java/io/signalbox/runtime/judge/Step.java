@@ -1,11 +1,11 @@
 package io.signalbox.runtime.judge;
 
 /**
- * One thing that is looked at before a tool call. Pure: no clock, chance, network or log; what it
- * looks at is in the question.
+ * One check before a tool call. It must be pure: it uses only the request, and no clock,
+ * randomness, network or log.
  */
 @FunctionalInterface
 public interface Step {
-  /** What this step thinks; {@link Opinion#NONE} where it has no say. */
+  /** Evaluates the request. Returns {@link Opinion#NONE} if this check does not apply. */
   Opinion judge(Question question);
 }

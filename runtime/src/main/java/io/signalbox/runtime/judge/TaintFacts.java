@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What conditions can ask about what an agent has read, worked out when one asks first. For a
- * workflow's own call nothing was read; once people have answered, only that it was steered is
- * still known.
+ * The {@code taint} variables of policy conditions, computed on first access. A workflow's own call
+ * has read nothing. After an approval, only the fact that the call was steered is still known.
  */
 final class TaintFacts extends AbstractMap<String, Object> {
   private final Question question;
@@ -42,7 +41,7 @@ final class TaintFacts extends AbstractMap<String, Object> {
             ? Tracing.find(
                 setting.get(), new Wish(question.definition().get(), question.arguments()))
             : Finding.CLEAN;
-    // people may have answered that question, when the rest is no longer known
+    // After an approval the taint context is gone, but the granted rule still shows the steering.
     boolean steered = !found.clean() || question.granted().contains(SteeredCalls.RULE);
     Map<String, List<String>> arguments = new TreeMap<>();
     found.steered().stream()

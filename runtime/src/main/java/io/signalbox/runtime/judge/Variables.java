@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What conditions can ask about: the call, as plain values. */
+/** Converts a tool call into the plain values that policy conditions can read. */
 final class Variables {
   private Variables() {}
 

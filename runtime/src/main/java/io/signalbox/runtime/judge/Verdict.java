@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 
-/** What was decided about a tool call. */
+/** The decision on a tool call. */
 public sealed interface Verdict {
-  /** The rule that led to it. */
+  /** Returns the rule that led to the decision. */
   String rule();
 
-  /** What rules on trial would have done. */
+  /** Returns what shadow rules would have decided. */
   List<Opinion.Note> notes();
 
-  /** Why each step asks, as people are shown it. */
+  /** Returns the reason for each required approval, as approvers see it. */
   static ArrayNode reasons(List<Opinion.Ask> asks) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (Opinion.Ask ask : asks) {
@@ -24,7 +24,7 @@ public sealed interface Verdict {
     return all;
   }
 
-  /** Send it. */
+  /** The call may be sent. */
   record Allowed(String rule, ToolDefinition tool, List<Opinion.Note> notes) implements Verdict {
     public Allowed {
       notes = List.copyOf(notes);
@@ -32,10 +32,10 @@ public sealed interface Verdict {
   }
 
   /**
-   * Hold it until people have said yes.
+   * The call is held until it is approved.
    *
-   * @param rule of the first that asks
-   * @param asks at least one, in the order of the steps
+   * @param rule the first rule that requires approval
+   * @param asks the required approvals, at least one, in the order of the checks
    */
   record Held(String rule, ToolDefinition tool, List<Opinion.Ask> asks, List<Opinion.Note> notes)
       implements Verdict {
@@ -44,13 +44,13 @@ public sealed interface Verdict {
       notes = List.copyOf(notes);
     }
 
-    /** Everybody who may answer. */
+    /** Returns everyone who may approve. */
     public List<String> approvers() {
       return asks.stream().flatMap(ask -> ask.approvers().stream()).distinct().toList();
     }
   }
 
-  /** Never. */
+  /** The call is refused. */
   record Refused(String rule, String why, List<Opinion.Note> notes) implements Verdict {
     public Refused {
       notes = List.copyOf(notes);

@@ -6,7 +6,10 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.Optional;
 import java.util.Set;
 
-/** Is the tool there for who asks? An agent sees what it was given, a workflow all there is. */
+/**
+ * Checks that the tool exists for the requester. An agent sees the tools granted to it, and a
+ * workflow sees all tools.
+ */
 final class Visibility implements Step {
   @Override
   public Opinion judge(Question question) {
@@ -31,7 +34,9 @@ final class Visibility implements Step {
         : new Opinion.Refuse("tool-known", "there is no tool named " + question.tool());
   }
 
-  /** Whom a message goes to, and which scope is meant, the run looks at: it knows the crew. */
+  /**
+   * The run checks a message's receiver and a memory scope, because only the run knows the crew.
+   */
   private static boolean granted(AgentDefinition agent, Question question) {
     Optional<ToolDefinition> own = question.definition().filter(OwnTools::is);
     if (own.isEmpty()) {

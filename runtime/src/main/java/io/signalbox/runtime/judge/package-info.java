@@ -1,4 +1,7 @@
-/** May this be done? One list of steps, pure, for every tool call; each verdict names its rule. */
+/**
+ * The policy engine. It decides every tool call through one list of pure checks, and each decision
+ * names its rule.
+ */
 @NullMarked
 package io.signalbox.runtime.judge;
 

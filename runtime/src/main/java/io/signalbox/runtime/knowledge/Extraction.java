@@ -29,8 +29,8 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * The program that reads one document with Apache Tika, so that no file can take a node's memory or
- * time.
+ * The main class of a child process that extracts one document's text with Apache Tika. The
+ * separate process keeps a file from exhausting a node's memory or time.
  */
 public final class Extraction extends DefaultHandler {
   private final Passages passages = new Passages();
@@ -38,11 +38,11 @@ public final class Extraction extends DefaultHandler {
   private boolean inHeading;
 
   /**
-   * The file to read, its name, the file for a {@link Readers.Result}, and the milliseconds that it
-   * may live.
+   * Takes the input file, its name, the output file for a {@link Readers.Result}, and the time
+   * limit in milliseconds.
    */
   public static void main(String[] arguments) throws IOException {
-    // also where the node has ended, and cannot end it
+    // Enforce the limit here too, in case the node has died and cannot stop this process.
     CompletableFuture.delayedExecutor(Long.parseLong(arguments[3]), TimeUnit.MILLISECONDS)
         .execute(() -> Runtime.getRuntime().halt(1));
     Json.MAPPER.writeValue(
@@ -53,7 +53,7 @@ public final class Extraction extends DefaultHandler {
     Metadata about = new Metadata();
     about.set(TikaCoreProperties.RESOURCE_NAME_KEY, name);
     ParseContext context = new ParseContext();
-    context.set(Parser.class, EmptyParser.INSTANCE); // for files within it
+    context.set(Parser.class, EmptyParser.INSTANCE); // Embedded files are not parsed.
     try (TikaInputStream in = TikaInputStream.get(file)) {
       new AutoDetectParser(
               new PDFParser(),
@@ -65,17 +65,18 @@ public final class Extraction extends DefaultHandler {
           .parse(in, new BodyContentHandler(this), about, context);
       return new Readers.Result(
           passages.all(),
-          "no text was found in it ("
+          "The document cannot be indexed: no text was found in it ("
               + about.get("Content-Type")
-              + "); scans and pictures are not read");
+              + "). Scans and pictures are not supported.");
     } catch (EncryptedDocumentException _) {
-      return new Readers.Result(List.of(), "it is protected by a password");
+      return new Readers.Result(
+          List.of(), "The document is protected by a password. Remove the password and try again.");
     } catch (IOException | SAXException | TikaException | RuntimeException e) {
       return new Readers.Result(
           List.of(),
           e.getCause() instanceof Refusing no
               ? no.refusal().detail()
-              : "it is damaged, and cannot be read as " + about.get("Content-Type"));
+              : "The document is damaged and cannot be read as " + about.get("Content-Type") + ".");
     }
   }
 

@@ -23,17 +23,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Takes up again what has changed in folders and at addresses. One runs on every node; a library is
- * looked at by one at a time.
+ * Reindexes changed documents from folders and URLs. One instance runs on every node, and a lease
+ * lets only one of them synchronize a collection at a time.
  */
 public record Librarian(Database database, Libraries libraries, Function<URI, byte[]> fetcher) {
-  /** Of a node that ends meanwhile another takes over after this. */
+  /** If a node stops while synchronizing, another takes over when this lease expires. */
   private static final String LEASE = "now() + interval '5 minutes'";
 
   private static final String DUE =
       "update library set due = "
           + LEASE
-          + " where (tenant, name) = (select tenant, name from library where due <= now() order by due limit 1 for update skip locked) returning tenant, name, sources";
+          + " where (tenant, name) = (select tenant, name from library where due <= now() order by"
+          + " due limit 1 for update skip locked) returning tenant, name, sources";
   private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
   private static final Pattern READABLE =
       Pattern.compile("(?i)[^~].*\\.(txt|md|markdown|csv|rst|html?|pdf|rtf|docx?|xlsx?|pptx?)");
@@ -42,7 +43,7 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
 
   private record Known(String source, String digest) {}
 
-  /** Looks at those that are due, some of them. */
+  /** Synchronizes up to 100 collections that are due. */
   public void look() {
     for (int i = 0; i < 100; i++) {
       List<Due> due =
@@ -69,7 +70,8 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
             c ->
                 Sql.all(
                     c,
-                    "select name, source, digest from library_document where tenant = ? and library = ? and source <> ''",
+                    "select name, source, digest from library_document where tenant = ? and library"
+                        + " = ? and source <> ''",
                     row ->
                         Map.entry(row.getString(1), new Known(row.getString(2), row.getString(3))),
                     id.tenant(),
@@ -82,9 +84,9 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
           take(id, folder, file.toString(), unseen, () -> content(file));
         }
       } catch (IOException | UncheckedIOException | Refusing e) {
-        // a folder that is away for a moment has not lost its files
+        // A temporarily unavailable folder keeps its documents.
         unseen.values().removeIf(it -> it.source().equals(folder));
-        libraries.troubled(id, folder, folder, "", "the folder cannot be read: " + e.getMessage());
+        libraries.troubled(id, folder, folder, "", "The folder cannot be read: " + e.getMessage());
       }
     }
     unseen.keySet().forEach(it -> libraries.remove(id.tenant(), id.name(), it));
@@ -118,7 +120,7 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
         libraries.take(id, source, name, content);
       }
     } catch (Refusing e) {
-      // a file that is at fault is not read again until it changes
+      // An invalid file is not indexed again until it changes.
       libraries.troubled(
           id,
           source,
@@ -128,11 +130,14 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
     }
   }
 
-  /** Without hidden files, and without links, which could lead anywhere. */
+  /**
+   * Lists the supported files. Hidden files are skipped, and so are symbolic links, which could
+   * point anywhere.
+   */
   private List<Path> files(Libraries.Id id, String folder) throws IOException {
     Path root = Path.of(folder).toRealPath();
     if (!root.startsWith(libraries.allowed(id.tenant(), folder).toRealPath())) {
-      throw new IOException("it is a link to a place that is not allowed");
+      throw new IOException("it is a link to a location that is not allowed");
     }
     try (Stream<Path> all =
         Files.find(
@@ -154,12 +159,13 @@ public record Librarian(Database database, Libraries libraries, Function<URI, by
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] content = in.readNBytes(Knowledge.MOST_BYTES + 1);
       if (content.length > Knowledge.MOST_BYTES) {
-        throw Refusing.invalid("it has more than " + (Knowledge.MOST_BYTES >> 20) + " MiB")
+        throw Refusing.invalid(
+                "The document is larger than " + (Knowledge.MOST_BYTES >> 20) + " MiB.")
             .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       return content;
     } catch (IOException _) {
-      throw Refusing.invalid("it cannot be opened");
+      throw Refusing.invalid("The file cannot be opened.");
     }
   }
 }

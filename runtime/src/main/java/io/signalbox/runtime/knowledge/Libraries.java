@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collections of documents. A document's old passages go and its new ones come in one transaction.
+ * Stores knowledge collections. A document's old passages are replaced by its new ones in one
+ * transaction.
  */
 public final class Libraries implements Knowledge {
   static final int MOST_DOCUMENTS = 10_000;
@@ -34,7 +35,7 @@ public final class Libraries implements Knowledge {
   private final MemorySettings settings;
   private final Readers readers;
 
-  /** One library of one tenant. */
+  /** Identifies one collection of one tenant. */
   record Id(String tenant, String name) {
     MemoryScope scope() {
       return new MemoryScope(tenant, MemoryScope.KNOWLEDGE + name);
@@ -56,7 +57,9 @@ public final class Libraries implements Knowledge {
         c -> {
           Sql.update(
               c,
-              "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant, name) do update set sources = excluded.sources, due = now(), looked_at = null",
+              "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant,"
+                  + " name) do update set sources = excluded.sources, due = now(), looked_at ="
+                  + " null",
               tenant,
               name,
               Json.tree(sources).toString());
@@ -65,7 +68,7 @@ public final class Libraries implements Knowledge {
     return get(tenant, name);
   }
 
-  /** The folder that the operator allows, and that this one lies in. */
+  /** Returns the allowed root folder that contains the given folder. */
   Path allowed(String tenant, String folder) {
     return settings.folders().getOrDefault(tenant, List.of()).stream()
         .filter(Path.of(folder).toAbsolutePath().normalize()::startsWith)
@@ -73,9 +76,12 @@ public final class Libraries implements Knowledge {
         .orElseThrow(
             () ->
                 Refusing.invalid(
-                    folder
-                        + " is in none of the folders of signalbox.runtime.memories.folders."
-                        + tenant));
+                    "The folder "
+                        + folder
+                        + " is in none of the folders allowed by"
+                        + " signalbox.runtime.memories.folders."
+                        + tenant
+                        + "."));
   }
 
   @Override
@@ -93,7 +99,8 @@ public final class Libraries implements Knowledge {
                             Sql.time(row, "looked_at"),
                             Sql.all(
                                 c,
-                                "select name, passages, read_at, trouble from library_document where tenant = ? and library = ? order by name limit ?",
+                                "select name, passages, read_at, trouble from library_document"
+                                    + " where tenant = ? and library = ? order by name limit ?",
                                 it ->
                                     new Document(
                                         it.getString(1),
@@ -111,7 +118,7 @@ public final class Libraries implements Knowledge {
   }
 
   private static Refusing missing() {
-    return Refusing.missing("there is no knowledge of that name");
+    return Refusing.missing("The knowledge collection does not exist.");
   }
 
   @Override
@@ -148,13 +155,13 @@ public final class Libraries implements Knowledge {
                   name,
                   document)
               == 0) {
-            throw Refusing.missing("there is no such document");
+            throw Refusing.missing("There is no such document in this knowledge collection.");
           }
           return gone.in(c);
         });
   }
 
-  /** Answers how many passages it has. */
+  /** Indexes a document and returns its number of passages. */
   int take(Id library, String source, String document, byte[] content) {
     List<Note> notes =
         readers.read(document, content).stream()

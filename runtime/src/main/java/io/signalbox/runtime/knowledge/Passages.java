@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Collects a document's text as passages: none crosses a heading or a page, and long ones are cut
- * at paragraphs or sentences.
+ * Splits a document's text into passages. A passage never crosses a heading or a page, and long
+ * text is split at paragraphs or sentences.
  */
 final class Passages {
   private static final int LONGEST = 1_200;
@@ -20,7 +20,10 @@ final class Passages {
   private final StringBuilder text = new StringBuilder();
   private int page;
 
-  /** {@code heading} has those above it too; a document without pages has one. */
+  /**
+   * A passage. {@code heading} includes the parent headings, and {@code page} is 1 in a document
+   * without pages.
+   */
   record Passage(String heading, int page, String text) {}
 
   void heading(int level, String title) {
@@ -56,7 +59,10 @@ final class Passages {
     text.delete(0, end);
     if (!piece.isEmpty()) {
       if (all.size() == MOST) {
-        throw Refusing.invalid("it has more than " + MOST + " passages; split it")
+        throw Refusing.invalid(
+                "The document has more than "
+                    + MOST
+                    + " passages; split it into smaller documents.")
             .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       all.add(new Passage(String.join(" > ", headings.values()), Math.max(1, page), piece));

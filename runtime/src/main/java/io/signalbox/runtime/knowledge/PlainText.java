@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Text and Markdown, which are kept as they are written and need no process of their own. */
+/**
+ * Extracts passages from plain text and Markdown. The text is kept as written and needs no child
+ * process.
+ */
 final class PlainText {
   private static final Pattern HEADING = Pattern.compile(" {0,3}(#{1,6})[ \\t](.*)");
   private static final Pattern UNDERLINE = Pattern.compile(" {0,3}(={3,}|-{3,})\\s*");
@@ -48,7 +51,7 @@ final class PlainText {
     return passages.all();
   }
 
-  /** UTF-8, UTF-16 with its mark, or else what Windows saves in the West. */
+  /** Decodes UTF-8 or UTF-16 with a byte order mark, and falls back to Windows-1252. */
   private static String decoded(byte[] content) {
     boolean wide =
         content.length > 1
@@ -62,7 +65,8 @@ final class PlainText {
                     ? StandardCharsets.UTF_8
                     : Charset.forName("windows-1252"));
     if (text.indexOf(0) >= 0) {
-      throw Refusing.invalid("it holds NUL bytes, so it is no text; save it as UTF-8");
+      throw Refusing.invalid(
+          "The document contains NUL bytes, so it is not text; save it as UTF-8.");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }

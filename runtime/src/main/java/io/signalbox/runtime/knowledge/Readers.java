@@ -14,14 +14,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes passages of documents; what needs a process, two at a time. Throws {@link Refusing} with
- * the cause.
+ * Extracts passages from documents, with at most two child processes at a time. Throws {@link
+ * Refusing} with the cause of a failure.
  */
 final class Readers {
   private final Semaphore free = new Semaphore(2, true);
   private final MemorySettings settings;
 
-  /** {@code otherwise} says why there are no passages, if there are none. */
+  /** The result of an extraction. {@code otherwise} is the reason if there are no passages. */
   record Result(List<Passages.Passage> passages, String otherwise) {}
 
   Readers(MemorySettings settings) {
@@ -34,7 +34,8 @@ final class Readers {
     }
     try {
       if (!free.tryAcquire(settings.readerTime().toMillis(), TimeUnit.MILLISECONDS)) {
-        throw Refusing.busy("too many documents are being read").withCode(ErrorCode.OVERLOADED);
+        throw Refusing.busy("Too many documents are being read. Try again later.")
+            .withCode(ErrorCode.OVERLOADED);
       }
       try {
         Result result = apart(name, content);
@@ -46,10 +47,11 @@ final class Readers {
         free.release();
       }
     } catch (IOException e) {
-      throw Refusing.busy("no reader could be started: " + e.getMessage());
+      throw Refusing.busy(
+          "The document extraction process could not be started: " + e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw Refusing.busy("the node is stopping");
+      throw Refusing.busy("The node is stopping. Try again later.");
     }
   }
 
@@ -75,7 +77,7 @@ final class Readers {
               name.replaceAll("[^\\w.]", "_"),
               result.toString(),
               Long.toString(millis));
-      reader.environment().clear(); // it has the gateway's keys
+      reader.environment().clear(); // The environment contains the gateway's keys.
       Process process =
           reader.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
       try {
@@ -83,7 +85,8 @@ final class Readers {
             ? Json.MAPPER.readValue(result.toFile(), Result.class)
             : new Result(
                 List.of(),
-                "it cannot be read within reader-time and reader-heap (signalbox.runtime.memories)");
+                "The document cannot be read within reader-time and reader-heap"
+                    + " (signalbox.runtime.memories). Split it or raise these limits.");
       } finally {
         process.destroyForcibly().waitFor();
       }

@@ -1,4 +1,4 @@
-/** Documents from folders, uploads and addresses, cut into passages that memory searches. */
+/** Indexes documents from folders, uploads and URLs as passages that the memory search can find. */
 @NullMarked
 package io.signalbox.runtime.knowledge;
 

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A turn as the DSL's lifecycle events (specification, "Lifecycle Events"), in order. Pure. Their
- * ids follow from run and history number, so that one that is told twice can be known again.
+ * Converts an event batch to the DSL's lifecycle events, in order (specification, "Lifecycle
+ * Events"). The conversion is pure. Ids derive from the run and history number, so receivers can
+ * detect duplicates.
  */
 final class LifecycleEvents {
   private static final String PREFIX = "io.serverlessworkflow.";
@@ -97,7 +98,7 @@ final class LifecycleEvents {
           results.put(it.id(), ok.result());
         }
       }
-      default -> {} // what is not in the DSL's life of runs and tasks
+      default -> {} // Other events are not part of the DSL's lifecycle of runs and tasks.
     }
   }
 
@@ -132,7 +133,7 @@ final class LifecycleEvents {
         of(task).put("status", status.text()).put("updatedAt", turn.at().toString()));
   }
 
-  /** A run's qualified name: {@code NAME-ID.NAMESPACE}. */
+  /** Returns the run's qualified name, {@code NAME-ID.NAMESPACE}. */
   private String name() {
     return workflow.name() + "-" + run.id() + "." + workflow.namespace();
   }

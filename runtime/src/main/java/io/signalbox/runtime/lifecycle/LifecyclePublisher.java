@@ -21,13 +21,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Tells each sink the lifecycle events of all runs, in the journal's order, at least once. Every
- * node has one; a lease lets one at a time tell a sink. An event that a sink does not take is tried
- * again, ever more rarely; after so many attempts it is kept in {@code lifecycle_dead_letter}, said
- * so in the log, and the next one's turn comes.
+ * Sends the lifecycle events of all runs to each sink, in journal order and at least once. Every
+ * node has a publisher, and a lease ensures that only one serves a sink at a time. A rejected event
+ * is retried with backoff. After the last attempt it is logged and stored in {@code
+ * lifecycle_dead_letter}, and delivery continues with the next event.
  */
 public final class LifecyclePublisher {
-  /** What the publisher tells itself. */
+  /** The messages that the publisher sends to itself. */
   public sealed interface Command {}
 
   private record Go(Sink sink) implements Command {}
@@ -36,7 +36,7 @@ public final class LifecyclePublisher {
 
   private record Failed(Sink sink, Throwable why) implements Command {}
 
-  /** The event at which a sink is stuck. */
+  /** The event that a sink is currently retrying. */
   private record Stuck(String event, int attempts, int skip) {}
 
   private final ActorContext<Command> context;
@@ -59,7 +59,7 @@ public final class LifecyclePublisher {
     this.settings = settings;
   }
 
-  /** A node's publisher; without sinks it does nothing. */
+  /** Creates a node's publisher, which does nothing if there are no sinks. */
   public static Behavior<Command> create(Database database, LifecycleSettings settings) {
     return Behaviors.setup(
         context ->
@@ -86,9 +86,11 @@ public final class LifecyclePublisher {
       case Go it -> go(it.sink());
       case Came it -> came(it.sink(), it.result());
       case Failed it -> {
-        // how far the row was told is no longer sure: rather twice than never
+        // Progress within the row is now unknown, so repeat the row rather than lose events.
         stuck.remove(it.sink().name());
-        context.getLog().warn("{} is told later: {}", it.sink(), it.why().toString());
+        context
+            .getLog()
+            .warn("Delivery to {} failed and will be retried: {}", it.sink(), it.why().toString());
         later(it.sink(), it.sink().longest());
       }
     }
@@ -130,12 +132,14 @@ public final class LifecyclePublisher {
         later(sink, told.more() ? Duration.ofMillis(1) : settings.interval());
       }
       case Round.Result.NotOurs _ -> {
-        // whoever has it by now begins that row anew
+        // The node that now holds the lease restarts that row.
         stuck.remove(sink.name());
         later(sink, settings.lease().dividedBy(2));
       }
       case Round.Result.Refused no when no.forGood() -> {
-        context.getLog().error("{} is never told event {}: {}", sink, no.event().id(), no.why());
+        context
+            .getLog()
+            .error("{} will never receive event {}: {}", sink, no.event().id(), no.why());
         stuck.put(sink.name(), new Stuck("", 0, no.skip()));
         later(sink, Duration.ofMillis(1));
       }
@@ -150,7 +154,12 @@ public final class LifecyclePublisher {
     stuck.put(sink.name(), new Stuck(no.event().id(), attempts, no.skip()));
     context
         .getLog()
-        .warn("{} does not take event {} ({}): {}", sink, no.event().id(), attempts, no.why());
+        .warn(
+            "{} did not accept event {} (attempt {}): {}",
+            sink,
+            no.event().id(),
+            attempts,
+            no.why());
     later(sink, new Backoff(sink.shortest(), sink.longest()).after(attempts));
   }
 

@@ -20,26 +20,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far each sink has been told of the journal. A row of the journal is read once every
- * transaction that began no later has ended, as the views do it: nothing can appear before it then.
+ * Tracks each sink's position in the journal. As in the views, a row is read only after every
+ * transaction that started no later has ended, so that no earlier row can still appear.
  */
 final class LifecycleRows {
-  /** Read at once; a single row may be larger. */
+  /** The number of bytes read at once. A single row may be larger. */
   private static final long MOST_BYTES = 16 << 20;
 
   private static final WorkflowRef NOBODY = new WorkflowRef("unknown", "unknown", "0.0.0");
 
   private LifecycleRows() {}
 
-  /** A place in the journal. */
+  /** A position in the journal. */
   record Place(String xid, long ordering) {}
 
-  /** What happened to a run, and where the journal has it. */
+  /** An event batch of a run and its journal position. */
   record Happened(Place place, RunId run, WorkflowRef workflow, Turn turn) {}
 
   /**
-   * Makes the sink this node's for the time of the lease; false while another node has it. A sink
-   * that is new is told what happens from now on.
+   * Acquires the sink's lease for this node, and returns false if another node holds it. A new sink
+   * starts at the current end of the journal.
    */
   static boolean hold(Connection c, String sink, String holder, Duration lease)
       throws SQLException {
@@ -64,7 +64,10 @@ final class LifecycleRows {
     }
   }
 
-  /** The next rows about runs; {@code behind} is the place of the last row looked at, if any. */
+  /**
+   * The next rows of runs. The {@code behind} value is the position of the last row examined, if
+   * any.
+   */
   record Next(List<Happened> rows, Optional<Place> behind, boolean full) {
     Next {
       rows = List.copyOf(rows);
@@ -116,7 +119,7 @@ final class LifecycleRows {
     return new Next(rows, behind, count == batch || bytes >= MOST_BYTES);
   }
 
-  /** Of which workflow a run is stands in its first row. */
+  /** Reads the run's workflow from its first row. */
   private static WorkflowRef first(Connection c, String persistenceId) throws SQLException {
     try (PreparedStatement statement =
         c.prepareStatement(
@@ -138,7 +141,7 @@ final class LifecycleRows {
         .findFirst();
   }
 
-  /** Told up to here; false when another node has the sink by now. */
+  /** Saves the sink's position and renews the lease. Returns false if another node now holds it. */
   static boolean told(Connection c, String sink, String holder, Place place, Duration lease)
       throws SQLException {
     try (PreparedStatement statement =

@@ -10,20 +10,22 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Who is told lifecycle events, and how patiently; reference.conf says what each key means.
+ * The sinks for lifecycle events and their retry settings. Each key is described in reference.conf.
  *
  * @param source the events' {@code source}
- * @param batch journal rows read at once
- * @param lease how long a node has a sink to itself without saying so again
+ * @param batch the number of journal rows read at once
+ * @param lease how long a node holds a sink without renewing
  */
 public record LifecycleSettings(
     List<Sink> sinks, String source, Duration interval, int batch, Duration lease) {
   /**
    * One HTTP endpoint.
    *
-   * @param binary events as headers and body; otherwise structured, as one JSON document
-   * @param types what it is told, such as {@code workflow.*} or {@code task.faulted}; empty for all
-   * @param attempts for one event before it is given up
+   * @param binary whether events use binary mode (headers and body) instead of structured mode (one
+   *     JSON document)
+   * @param types the event types to send, such as {@code workflow.*} or {@code task.faulted}; empty
+   *     for all
+   * @param attempts the number of attempts before an event becomes a dead letter
    */
   public record Sink(
       String name,
@@ -48,7 +50,10 @@ public record LifecycleSettings(
       }
     }
 
-    /** Whether it is to be told events of this type, given without the DSL's prefix and version. */
+    /**
+     * Returns whether the sink receives this event type, given without the DSL's prefix and
+     * version.
+     */
     boolean wants(String type) {
       return types.isEmpty()
           || types.stream()
@@ -83,7 +88,7 @@ public record LifecycleSettings(
     }
   }
 
-  /** From {@code signalbox.runtime.lifecycle-events}. */
+  /** Reads {@code signalbox.runtime.lifecycle-events}. */
   public static LifecycleSettings from(Config events) {
     Config standard = events.getConfig("sink");
     return new LifecycleSettings(

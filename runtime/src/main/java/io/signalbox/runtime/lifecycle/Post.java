@@ -7,14 +7,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Optional;
 
-/** Sends events to a sink over HTTP (CloudEvents HTTP binding). Blocks; for virtual threads. */
+/**
+ * Sends events to a sink with the CloudEvents HTTP binding. It blocks, so call it on a virtual
+ * thread.
+ */
 final class Post implements AutoCloseable {
   private final HttpClient client = HttpClient.newBuilder().build();
 
-  /** Why an event was not taken; {@code forGood} when trying again would not help. */
+  /**
+   * The reason why an event was not accepted. If {@code forGood} is true, a retry would not help.
+   */
   record Refusal(String why, boolean forGood) {}
 
-  /** Empty when the sink has taken it. */
+  /** Sends an event and returns nothing if the sink accepted it. */
   Optional<Refusal> send(LifecycleSettings.Sink sink, CloudEvent event)
       throws InterruptedException {
     try {

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One look at what a sink has not been told, and the telling of it, up to the first event that it
- * does not take. Blocks; for virtual threads.
+ * Reads the events that a sink has not received and sends them, up to the first that it does not
+ * accept. It blocks, so call it on a virtual thread.
  *
- * @param skip events of the first row that it has taken before
- * @param giveUp the event that has been tried often enough
+ * @param skip the number of events in the first row that the sink has already accepted
+ * @param giveUp the id of the event that is on its last attempt
  */
 record Round(
     Database database,
@@ -28,15 +28,18 @@ record Round(
     int skip,
     Optional<String> giveUp) {
 
-  /** What came of it. */
+  /** The result of a round. */
   sealed interface Result {
-    /** Everything was told; {@code more} when there may be more at once. */
+    /** All events were delivered. If {@code more} is true, further events may be ready. */
     record Told(boolean more) implements Result {}
 
-    /** Another node tells this sink. */
+    /** Another node holds the sink's lease. */
     record NotOurs() implements Result {}
 
-    /** The sink did not take this event; {@code skip} events of its row were taken before it. */
+    /**
+     * The sink did not accept this event. The next round skips the first {@code skip} events of its
+     * row.
+     */
     record Refused(CloudEvent event, String why, boolean forGood, int skip) implements Result {}
   }
 

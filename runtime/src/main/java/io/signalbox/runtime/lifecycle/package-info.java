@@ -1,4 +1,4 @@
-/** The DSL's lifecycle events, told from the journal to configured sinks. */
+/** Publishes the DSL's lifecycle events from the journal to the configured sinks. */
 @NullMarked
 package io.signalbox.runtime.lifecycle;
 

@@ -12,14 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a task listens for, as it is when the task begins. An expression in place of an attribute
- * that gives a text or a number is the value the attribute must have; any other is a condition on
- * the attribute and waits for the event, as those about the data always do.
+ * Resolves a task's event filters when the task starts. An attribute expression that yields a
+ * string or a number becomes the required value. Any other is a condition on the attribute and is
+ * evaluated when an event arrives, as are all expressions on the data.
  */
 public final class Evaluated {
   private Evaluated() {}
 
-  /** Fails with ExpressionFailed where an expected correlation value cannot be made. */
+  /**
+   * Resolves the filters. Throws {@link ExpressionFailed} if an expected correlation value cannot
+   * be computed.
+   */
   public static Consumption of(Consumption to, JsonNode input, Map<String, JsonNode> variables) {
     return new Consumption(
         to.mode(),
@@ -60,7 +63,7 @@ public final class Evaluated {
       }
       return value.isNumber() ? value : wanted;
     } catch (ExpressionFailed e) {
-      // it fails on the task's input because it is about the attribute
+      // The expression fails on the task's input because it is a condition on the attribute.
       return wanted;
     }
   }

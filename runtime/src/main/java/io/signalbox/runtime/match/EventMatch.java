@@ -11,18 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whether an event is one that a filter takes. Of an expression about an attribute, {@code .} is
- * that attribute; wherever it stands within {@code data} it is the event's data.
+ * Matches events against filters. In an expression on an attribute, {@code .} is that attribute.
+ * Anywhere within {@code data}, it is the event's data.
  */
 public final class EventMatch {
   private EventMatch() {}
 
-  /** Without the listening run's variables: what needs them is taken, for the run to look at. */
+  /**
+   * Matches without the listening run's variables. Conditions that need them pass, and the run
+   * checks them later.
+   */
   public static boolean may(EventFilter filter, JsonNode event) {
     return takes(filter, event, Optional.empty());
   }
 
-  /** All that there is to know is known. */
+  /** Matches with the run's variables, which gives the final decision. */
   public static boolean takes(EventFilter filter, JsonNode event, Map<String, JsonNode> variables) {
     return takes(filter, event, Optional.of(variables));
   }
@@ -49,7 +52,7 @@ public final class EventMatch {
     return leaf(wanted, actual, actual, variables);
   }
 
-  /** An object's fields must all be there, an array must be the same throughout. */
+  /** An object must contain all expected fields, and an array must match element by element. */
   private static boolean within(
       JsonNode wanted, JsonNode actual, JsonNode data, Optional<Map<String, JsonNode>> variables) {
     if (wanted.isObject()) {
@@ -100,16 +103,16 @@ public final class EventMatch {
           dot.isMissingNode() ? NullNode.getInstance() : dot,
           variables.orElse(Map.of()));
     } catch (ExpressionFailed e) {
-      // an expression that fails on this event does not take it
+      // An expression that fails on an event does not match it.
       return false;
     }
   }
 
   /**
-   * The event's correlation values by name, if it has all that the filter asks for and none is
-   * other than expected.
+   * Returns the event's correlation values by name, if all are present and equal the expected
+   * values.
    *
-   * @param learnt values that earlier events have shown
+   * @param learnt the values established by earlier events
    */
   public static Optional<Map<String, String>> correlated(
       EventFilter filter, JsonNode event, Map<String, String> learnt) {
@@ -136,7 +139,7 @@ public final class EventMatch {
     try {
       return Texts.plain(Expressions.expression(from, event, Map.of()));
     } catch (ExpressionFailed e) {
-      // an event without what the expression takes out correlates with nothing
+      // An event from which the value cannot be extracted does not correlate.
       return Optional.empty();
     }
   }

@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a filter is found by: the event's type, and a hash of everything else of which the filter
- * takes just one value. Whoever publishes takes the same things out of the event and so finds the
- * filters with its values among any number of others, by an index.
+ * The index key of an event filter: the event type and a hash of every other value that the filter
+ * fixes. A publisher extracts the same values from its event, and so finds the matching filters
+ * through an index, however many others exist.
  *
- * @param type the one event type taken; empty for any
- * @param shape a hash of what is taken out of the event: few filters differ in it
- * @param extractors what that is: {@code a:} and an attribute, or {@code c:} and an expression
+ * @param type the only event type accepted, or empty for any
+ * @param shape a hash of the extractors; there are few distinct shapes
+ * @param extractors the values to extract: {@code a:} and an attribute, or {@code c:} and an
+ *     expression
  * @param key a hash of the values
  */
 public record RoutingKey(String type, String shape, List<String> extractors, String key) {
@@ -50,7 +51,7 @@ public record RoutingKey(String type, String shape, List<String> extractors, Str
     return new RoutingKey(
         Optional.ofNullable(filter.with().get("type"))
             .flatMap(RoutingKey::single)
-            // PostgreSQL keeps no NUL; the filter itself is looked at anyway
+            // PostgreSQL cannot store NUL. The filter itself is still checked later.
             .filter(type -> type.indexOf('\0') < 0)
             .orElse(""),
         hash(extractors),
@@ -58,7 +59,10 @@ public record RoutingKey(String type, String shape, List<String> extractors, Str
         hash(List.copyOf(taken.values())));
   }
 
-  /** The key of the filters of this shape that could take the event; absent when none could. */
+  /**
+   * Returns the key of the filters with these extractors that could match the event, or empty if
+   * none could.
+   */
   public static Optional<String> of(List<String> extractors, JsonNode event) {
     List<String> values = new ArrayList<>();
     for (String extractor : extractors) {
@@ -97,7 +101,7 @@ public record RoutingKey(String type, String shape, List<String> extractors, Str
       }
       return HexFormat.of().formatHex(digest.digest(), 0, 16);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
     }
   }
 }

@@ -10,29 +10,34 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** Literals and regular expressions of filters, and values as they are compared. */
+/**
+ * Matches the literals and regular expressions of event filters, and converts values to a
+ * comparable form.
+ */
 final class Texts {
   private static final Pattern SIGNS = Pattern.compile("[\\\\^$*+?{}\\[\\]()|]");
   private static final int STEPS = 100_000;
 
   private Texts() {}
 
-  /** Whether a literal of a filter takes this text: it is the same, or a pattern of all of it. */
+  /** Returns whether the literal equals the text or, as a regular expression, matches all of it. */
   static boolean takes(String wanted, String actual) {
     return wanted.equals(actual) || (patterned(wanted) && matches(wanted, actual));
   }
 
-  /** Whether a literal could be meant as a regular expression; a dot alone stands for itself. */
+  /**
+   * Returns whether the literal could be a regular expression. A dot alone does not make it one.
+   */
   static boolean patterned(String wanted) {
     return SIGNS.matcher(wanted).find();
   }
 
-  /** A literal that takes this text and no other. */
+  /** Returns a literal that matches only this text. */
   static String exactly(String text) {
     return patterned(text) ? Pattern.quote(text) : text;
   }
 
-  /** The one text that the literal takes, if there is just one. */
+  /** Returns the only text that the literal matches, if there is exactly one. */
   static Optional<String> only(String wanted) {
     if (wanted.startsWith("\\Q") && wanted.indexOf("\\E") == wanted.length() - 2) {
       return Optional.of(wanted.substring(2, wanted.length() - 2));
@@ -44,12 +49,12 @@ final class Texts {
     try {
       return Pattern.compile(pattern).matcher(new Metered(actual)).matches();
     } catch (PatternSyntaxException | TooManySteps | StackOverflowError e) {
-      // no regular expression, so only itself; or one that does not come to an end on this text
+      // The literal is not a valid regular expression, or it exceeds the limits on this text.
       return false;
     }
   }
 
-  /** The same moment, whatever the offset it is written with. */
+  /** Returns whether both texts denote the same instant, regardless of their offsets. */
   static boolean sameTime(String wanted, String actual) {
     try {
       return OffsetDateTime.parse(wanted)
@@ -60,14 +65,17 @@ final class Texts {
     }
   }
 
-  /** A value as it is compared with another: 42, 42.0 and "42" are the same; null is none. */
+  /**
+   * Returns the comparable form of a value, in which 42, 42.0 and "42" are equal. It is empty for
+   * null.
+   */
   static Optional<String> plain(JsonNode value) {
     if (value.isMissingNode() || value.isNull()) {
       return Optional.empty();
     }
     if (value.isNumber() && Double.isFinite(value.doubleValue())) {
       BigDecimal number = value.decimalValue().stripTrailingZeros();
-      // written out only where that is short
+      // Use plain notation only if it is short.
       return Optional.of(
           Math.abs(number.scale()) > 64 ? number.toString() : number.toPlainString());
     }
@@ -89,16 +97,16 @@ final class Texts {
     return value.isNumber() ? plain(value).orElse("") : value.toString();
   }
 
-  /** More looks at the text than a match may take. */
+  /** Thrown when a match reads the text too many times. */
   private static final class TooManySteps extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     TooManySteps() {
-      super("too many steps", null, false, false);
+      super("The pattern exceeded its step limit.", null, false, false);
     }
   }
 
-  /** A text that lets itself be looked at only so often: no pattern can keep a thread busy. */
+  /** A text that allows a limited number of reads, so that no pattern can keep a thread busy. */
   private static final class Metered implements CharSequence {
     private final String text;
     private int left = STEPS;

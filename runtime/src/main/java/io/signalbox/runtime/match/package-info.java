@@ -1,4 +1,7 @@
-/** Which events are wanted: filters, correlations, and the keys they are found by. Pure. */
+/**
+ * Pure functions that match events against filters and correlations, and compute the keys that
+ * index filters.
+ */
 @NullMarked
 package io.signalbox.runtime.match;
 

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Of {@code signalbox.runtime.memories}; sizes in bytes, {@code folders} by tenant. */
+/**
+ * The settings in {@code signalbox.runtime.memories}. Sizes are in bytes, and {@code folders} is
+ * keyed by tenant.
+ */
 public record MemorySettings(
     long scopeSize,
     long cache,
@@ -21,7 +24,8 @@ public record MemorySettings(
     folders = Map.copyOf(folders);
     if (scopeSize < 1 || cache < scopeSize || !readerTime.isPositive()) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.memories: scope-size and reader-time must be positive, cache at least scope-size");
+          "In signalbox.runtime.memories, scope-size and reader-time must be positive, and cache"
+              + " must be at least scope-size.");
     }
   }
 

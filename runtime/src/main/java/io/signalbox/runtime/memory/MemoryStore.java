@@ -27,11 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Every search first takes in what any node has changed, and reads its hits from the table: an
- * index never tells anything by itself.
+ * Stores memories in PostgreSQL and searches them with per-node indexes. Every search first applies
+ * the changes made by any node and then reads its hits from the table, so no result comes from an
+ * index alone.
  */
 public final class MemoryStore implements Memories {
-  /** Characters of a text that its meaning is taken from. */
+  /** The number of leading characters of a text that are embedded. */
   private static final int EMBEDDED = 2_000;
 
   private static final int INDEX_ITSELF = 8_192;
@@ -42,7 +43,7 @@ public final class MemoryStore implements Memories {
   private final Map<MemoryScope, Held> indexes;
   private volatile boolean embedded;
 
-  /** A scope that was forgotten and begun anew has another id. */
+  /** The cached index of a scope. A scope that was deleted and recreated has a different id. */
   private static final class Held {
     ScopeIndex index = new ScopeIndex();
     volatile long id;
@@ -83,11 +84,15 @@ public final class MemoryStore implements Memories {
 
   private static void refuseDocuments(MemoryScope scope) {
     if (scope.ofDocuments()) {
-      throw Refusing.invalid("knowledge is changed by its documents, see /v1/knowledge");
+      throw Refusing.invalid(
+          "A knowledge scope can only be changed through its documents. Use /v1/knowledge.");
     }
   }
 
-  /** Embeds now; the work puts these in the place of a document's passages. */
+  /**
+   * Embeds the passages now, and returns the database work that replaces the document's passages
+   * with them.
+   */
   public Database.Work<?> replacing(MemoryScope scope, String document, List<Note> passages) {
     List<byte[]> vectors = vectors(passages.stream().map(Stems::spoken));
     return c -> {
@@ -112,7 +117,7 @@ public final class MemoryStore implements Memories {
   @Override
   public List<Memory> search(List<MemoryScope> scopes, Query query) {
     if (query.text().isBlank()) {
-      throw Refusing.invalid("the query is empty");
+      throw Refusing.invalid("The query is empty.");
     }
     byte[] vector = vectors(Stream.of(query.text())).getFirst();
     return scopes.stream()
@@ -124,7 +129,7 @@ public final class MemoryStore implements Memories {
 
   private List<Memory> search(MemoryScope scope, Query query, byte[] vector) {
     Held held = indexes.computeIfAbsent(scope, _ -> new Held());
-    // who waits for the index holds no connection
+    // Lock before taking a connection, so that a waiting thread does not hold one.
     synchronized (held) {
       return database.orBusy(
           c -> {
@@ -171,7 +176,10 @@ public final class MemoryStore implements Memories {
     }
     if (rows.changes() != held.seen) {
       held.bytes = rows.bytes();
-      indexes.put(scope, held); // weighed anew, so that others make room first
+      indexes.put(
+          scope,
+          held); // Reinsert to update the weight, so that other indexes are evicted before this one
+                 // grows.
       rows.tell(held.index, held.seen, meaning.model());
       held.seen = rows.changes();
     }
@@ -215,7 +223,7 @@ public final class MemoryStore implements Memories {
     return count;
   }
 
-  /** With its key; answers how many memories it had. */
+  /** Deletes the scope and its key. Returns the number of memories deleted. */
   public int forgetAll(Connection c, MemoryScope scope) throws SQLException {
     return ScopeRows.locked(c, keys, scope).forgetAll();
   }
@@ -226,7 +234,8 @@ public final class MemoryStore implements Memories {
         c ->
             Sql.all(
                 c,
-                "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name like 'knowledge:%') order by name limit ?",
+                "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name"
+                    + " like 'knowledge:%') order by name limit ?",
                 row -> row.getString(1),
                 tenant,
                 after,
@@ -234,8 +243,8 @@ public final class MemoryStore implements Memories {
   }
 
   /**
-   * Forgets what has expired, lets go of what other nodes have forgotten, and embeds some of what
-   * another model had.
+   * Deletes expired memories, drops from the indexes those that other nodes deleted, and re-embeds
+   * a batch that a different model embedded.
    */
   public void tidy() {
     for (MemoryScope scope : having("expires <= ?", OffsetDateTime.now(ZoneOffset.UTC))) {

@@ -15,9 +15,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks every memory of one scope: by meaning (cosine), by words (BM25), by its neighbours, since
- * an answer seldom repeats its question, and by the words of its whole episode. For one thread at a
- * time.
+ * Ranks all memories of one scope by embedding similarity (cosine), by terms (BM25), by the terms
+ * of their episode, and by the scores of their neighbours, because an answer seldom repeats its
+ * question. It is not thread-safe.
  */
 final class ScopeIndex {
   private static final float WORDS = 1.2f;
@@ -33,7 +33,8 @@ final class ScopeIndex {
   private final Map<String, Word> words = new HashMap<>();
   private final Map<String, Episode> episodes = new HashMap<>();
 
-  // by slot, and not in Slot: a search reads them all, and would follow a reference for each
+  // These are arrays by slot instead of fields of Slot, because a search reads them all and would
+  // otherwise follow a reference for each.
   private int[] episodeOf = new int[0];
   private int[] before = new int[0];
   private int[] lengths = new int[0];
@@ -46,13 +47,13 @@ final class ScopeIndex {
   private int live;
   private long length;
 
-  /** A memory and how well it fits. */
+  /** A memory and its score. */
   record Hit(long id, float score) {}
 
-  /** Without an episode it is gone. */
+  /** An index slot. It has no episode if its memory was removed. */
   private record Slot(long id, @Nullable Episode episode, List<Word> words) {}
 
-  /** The slots that have it, each as often as it does. */
+  /** A term and its posting list, in which a slot appears once per occurrence. */
   private static final class Word {
     final String text;
     int[] slots = new int[1];
@@ -77,12 +78,14 @@ final class ScopeIndex {
     }
   }
 
-  /** Whether so much is gone that it is better made anew. */
+  /** Returns whether so many memories were removed that the index should be rebuilt. */
   boolean sparse() {
     return slots.size() > 2 * live + 1_000;
   }
 
-  /** New ones come in the order of their ids; of one that is there only the vector can change. */
+  /**
+   * Adds a memory, in ascending order of id. For an existing memory, only the vector is updated.
+   */
   void put(long id, Note note, byte[] vector) {
     int known = find(id);
     if (known >= 0) {
@@ -115,7 +118,7 @@ final class ScopeIndex {
       grow(slot * 3 / 2 + 1);
     }
     episodeOf[slot] = episode.number;
-    before[slot] = episode.last; // itself, of the first
+    before[slot] = episode.last; // The first memory of an episode refers to itself.
     lengths[slot] = stems.size();
     scales[slot] = Vectors.scale(vector);
     weights[slot] = (float) (IMPORTANCE * (note.importance() - Note.USUAL));
@@ -138,7 +141,7 @@ final class ScopeIndex {
     episodeLengths = Arrays.copyOf(episodeLengths, size);
   }
 
-  /** Its vector is wiped, and the words that only it had go with it. */
+  /** Removes a memory. Its vector is wiped, and terms that no other memory has are dropped. */
   void remove(long id) {
     int slot = find(id);
     Episode episode = slot < 0 ? null : slots.get(slot).episode;
@@ -176,7 +179,7 @@ final class ScopeIndex {
     return Collections.binarySearch(Lists.transform(slots, Slot::id), id);
   }
 
-  /** The best first. */
+  /** Returns the best hits in descending order of score. */
   List<Hit> best(Memories.Query query, byte[] vector, Instant now) {
     int count = slots.size();
     float[] own = new float[count];
@@ -212,7 +215,10 @@ final class ScopeIndex {
     return best.stream().sorted(Comparator.comparingDouble(Hit::score).reversed()).toList();
   }
 
-  /** As shares of what the query could reach at most, so that scopes can be compared. */
+  /**
+   * Computes term scores as fractions of the query's maximum, so that scores from different scopes
+   * are comparable.
+   */
   private void byWords(List<String> query, float[] own, float[] around) {
     float most = 0;
     for (String stem : query) {

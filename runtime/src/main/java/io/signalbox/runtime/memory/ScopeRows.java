@@ -25,12 +25,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The rows of one scope within one transaction. Whoever changes them has got it by {@link #locked}.
+ * The rows of one memory scope within one transaction. To modify them, obtain the instance from
+ * {@link #locked}.
  */
 record ScopeRows(
     Connection c, String name, long id, long changes, long bytes, Optional<Seal> seal) {
   private static final String FIND =
-      "select s.id, s.changes, s.bytes, k.master, k.wrapped from memory_scope s left join content_key k on k.persistence_id = 'memory|' || s.id where s.tenant = ? and s.name = ?";
+      "select s.id, s.changes, s.bytes, k.master, k.wrapped from memory_scope s left join"
+          + " content_key k on k.persistence_id = 'memory|' || s.id where s.tenant = ? and s.name ="
+          + " ?";
   private static final String THERE =
       "scope = ? and note is not null and (expires is null or expires > now())";
   private static final String FORGET =
@@ -62,12 +65,13 @@ record ScopeRows(
         .findFirst();
   }
 
-  /** Made if it is not there. */
+  /** Locks the scope, creating it if it does not exist. */
   static ScopeRows locked(Connection c, ContentKeys keys, MemoryScope scope) throws SQLException {
-    // the first change tells a new scope from one that began without a key
+    // The change counter distinguishes a new scope from one that was created without a key.
     Sql.update(
         c,
-        "insert into memory_scope as s (tenant, name) values (?, ?) on conflict (tenant, name) do update set changes = s.changes + 1",
+        "insert into memory_scope as s (tenant, name) values (?, ?) on conflict (tenant, name) do"
+            + " update set changes = s.changes + 1",
         scope.tenant(),
         scope.name());
     ScopeRows rows = of(c, keys, scope).orElseThrow();
@@ -105,7 +109,9 @@ record ScopeRows(
               : it.note().about().map(this::topic).orElse("");
       Sql.update(
           c,
-          "insert into memory (scope, id, changed, key, note, vector, model, topic, run, document, expires) values (?, ?, ?, ?, ?, ?, ?, nullif(?, ''), nullif(?, ''), nullif(?, ''), now() + nullif(?, 0) * interval '1 millisecond')",
+          "insert into memory (scope, id, changed, key, note, vector, model, topic, run, document,"
+              + " expires) values (?, ?, ?, ?, ?, ?, ?, nullif(?, ''), nullif(?, ''), nullif(?,"
+              + " ''), now() + nullif(?, 0) * interval '1 millisecond')",
           id,
           next,
           next,
@@ -121,7 +127,8 @@ record ScopeRows(
     }
     if (Sql.all(
                     c,
-                    "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning bytes",
+                    "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning"
+                        + " bytes",
                     row -> row.getLong(1),
                     next,
                     more,
@@ -130,26 +137,31 @@ record ScopeRows(
             > most
         && more > 0) {
       throw Refusing.conflict(
-              "the scope " + name + " is full (signalbox.runtime.memories.scope-size)")
+              "The memory scope "
+                  + name
+                  + " is full. Delete memories or raise signalbox.runtime.memories.scope-size.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     return ids;
   }
 
-  /** Answers the topic that both have from now on. */
+  /** Marks a memory as corrected by another, and returns the topic that both now share. */
   private String correct(long old, long by, Note note) throws SQLException {
     Memory was =
         read("id = ?", old).stream()
             .findFirst()
-            .orElseThrow(() -> Refusing.missing("there is no memory " + old + " in " + name));
+            .orElseThrow(
+                () ->
+                    Refusing.missing("There is no memory " + old + " in the scope " + name + "."));
     if (was.supersededBy().isPresent()) {
       throw Refusing.conflict(
-          "memory %d is superseded by %d already".formatted(old, was.supersededBy().get()));
+          "Memory %d is superseded by %d already.".formatted(old, was.supersededBy().get()));
     }
     boolean may = note.trust().equals(Note.TRUSTED) || !was.note().trust().equals(Note.TRUSTED);
     return Sql.all(
             c,
-            "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic, ?) where scope = ? and id = ? returning topic",
+            "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic,"
+                + " ?) where scope = ? and id = ? returning topic",
             row -> row.getString(1),
             may ? by : 0,
             by,
@@ -168,7 +180,10 @@ record ScopeRows(
                     () -> Hashing.sha256().hashString(plain, StandardCharsets.UTF_8).asBytes()));
   }
 
-  /** Those that the condition with its one parameter means, and all that they have superseded. */
+  /**
+   * Deletes the memories that match the condition, which has one parameter, and all that they
+   * superseded.
+   */
   int forget(String condition, Object value) throws SQLException {
     List<Long> sizes =
         Sql.all(
@@ -236,11 +251,12 @@ record ScopeRows(
         .toList();
   }
 
-  /** Brings an index up to date that has seen so many changes. */
+  /** Applies to the index the changes that followed the given change count. */
   void tell(ScopeIndex index, long seen, String model) throws SQLException {
     try (PreparedStatement statement =
         c.prepareStatement(
-            "select id, note, vector, model, superseded_by from memory where scope = ? and changed > ? order by id")) {
+            "select id, note, vector, model, superseded_by from memory where scope = ? and changed"
+                + " > ? order by id")) {
       Sql.bind(statement, id, seen);
       statement.setFetchSize(500);
       try (ResultSet row = statement.executeQuery()) {
@@ -261,7 +277,8 @@ record ScopeRows(
   void embed(long memory, byte[] vector, String model) throws SQLException {
     Sql.update(
         c,
-        "update memory set vector = ?, model = ?, changed = ? where scope = ? and id = ? and note is not null",
+        "update memory set vector = ?, model = ?, changed = ? where scope = ? and id = ? and note"
+            + " is not null",
         close(vector),
         model,
         changes,

@@ -16,12 +16,13 @@ import org.apache.lucene.analysis.en.EnglishAnalyzer;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 
 /**
- * The words of a text in any script, English ones without their endings and without those that say
- * nothing.
+ * Splits text in any script into search terms. English words are stemmed, and stop words are
+ * dropped.
  */
 final class Stems {
   private static final String EMPTY_WORDS =
-      "what when where which who whom why how did do does has have had were would could i you he she we me my your his her our about from";
+      "what when where which who whom why how did do does has have had were would could i you he"
+          + " she we me my your his her our about from";
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("d MMMM uuuu", Locale.ENGLISH).withZone(ZoneOffset.UTC);
   private static final Analyzer ENGLISH = english();
@@ -34,7 +35,7 @@ final class Stems {
     return new EnglishAnalyzer(empty);
   }
 
-  /** A note is also found by who said it, and by its day. */
+  /** Returns a note's terms, including its author and its date. */
   static List<String> of(Note note) {
     return of(spoken(note) + " " + DAY.format(note.at()));
   }

@@ -6,15 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All vectors of a scope, compared with a query one and all. They lie by dimension, four to an int,
- * since the compiler makes vector instructions of a loop over such a column and not of a dot
- * product of bytes.
+ * Holds all vectors of a scope for an exhaustive comparison with a query. They are stored by
+ * dimension, four components per int, because the JIT compiler vectorizes a loop over such a column
+ * but not a dot product of bytes.
  */
 final class VectorBlocks {
   private static final int BLOCK = 1024;
   private final List<int[][]> blocks = new ArrayList<>();
 
-  /** Slots are first set in their order; an empty vector wipes one. */
+  /** Sets the vector of a slot. New slots must be set in order. An empty vector wipes the slot. */
   void set(int slot, byte[] vector) {
     if (slot / BLOCK == blocks.size()) {
       blocks.add(new int[0][]);
@@ -36,7 +36,7 @@ final class VectorBlocks {
     }
   }
 
-  /** The dot products, by slot. */
+  /** Returns the dot product of the query with each slot's vector. */
   int[] times(byte[] query, int slots) {
     int[] all = new int[slots];
     int[] sums = new int[Math.min(BLOCK, slots)];

@@ -1,6 +1,6 @@
 package io.signalbox.runtime.memory;
 
-/** Vectors with one byte for each number: a search is as fast as memory can be read. */
+/** Quantizes vectors to one byte per component, because a search is limited by memory bandwidth. */
 final class Vectors {
   private Vectors() {}
 
@@ -16,7 +16,7 @@ final class Vectors {
     return vector;
   }
 
-  /** What makes its length 1. */
+  /** Returns the factor that scales the vector to unit length. */
   static float scale(byte[] vector) {
     long square = 0;
     for (byte it : vector) {

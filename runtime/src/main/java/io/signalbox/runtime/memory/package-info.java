@@ -1,4 +1,7 @@
-/** Memories: PostgreSQL holds them, and each node an index of the scopes that it is asked about. */
+/**
+ * Long-term memory. PostgreSQL stores the memories, and each node indexes the scopes that are
+ * searched on it.
+ */
 @NullMarked
 package io.signalbox.runtime.memory;
 

@@ -21,8 +21,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Links that decide. A token is the link's id and a signature over all that the link is good for,
- * so that neither a made-up token nor a changed row opens anything.
+ * Creates and verifies links with which a person decides an approval. A token consists of the
+ * link's id and a signature over everything that the link permits, so neither a forged token nor a
+ * modified row is accepted.
  */
 final class Links {
   private static final int KEY_BYTES = 32;
@@ -59,7 +60,10 @@ final class Links {
     }
   }
 
-  /** The link's address; made once for a message, and the same whenever it is sent again. */
+  /**
+   * Returns the link's URL. It is created once per message and stays the same if the message is
+   * resent.
+   */
   String make(
       Connection c,
       String tenant,
@@ -86,11 +90,12 @@ final class Links {
       s.setTimestamp(8, Timestamp.from(Instant.ofEpochSecond(expires.getEpochSecond())));
       s.executeUpdate();
     }
-    Row row = row(c, id).orElseThrow(() -> new SQLException("the link " + id + " is gone"));
+    Row row =
+        row(c, id).orElseThrow(() -> new SQLException("The link " + id + " no longer exists."));
     return settings.publicUrl() + "/v1/links/" + id + "." + mac(c, row.signed());
   }
 
-  /** What the token opens at this moment. */
+  /** Returns the current status of the token's link. */
   Reply open(Connection c, String token, Instant now) throws SQLException {
     Optional<Row> genuine = genuine(c, token);
     if (genuine.isEmpty()) {
@@ -107,7 +112,7 @@ final class Links {
         : new Reply.Expired();
   }
 
-  /** The link opens nothing any more. */
+  /** Marks the link as used. */
   Reply use(Connection c, String token, String decision) throws SQLException {
     Optional<Row> genuine = genuine(c, token);
     if (genuine.isEmpty()) {
@@ -179,7 +184,7 @@ final class Links {
       mac.init(new SecretKeySpec(key(c), "HmacSHA256"));
       return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(utf8(text)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HmacSHA256", e);
+      throw new IllegalStateException("HmacSHA256 is not available in this Java runtime.", e);
     }
   }
 

@@ -19,8 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Has messages brought to people until they are taken or given up, and keeps the links in them.
- * Every node has one; they share the table, and a message belongs to one of them at a time.
+ * Sends notifications until they are accepted or become dead letters, and manages the links in
+ * them. Every node has a notifier. They share one table, in which each message is leased to one
+ * node at a time.
  */
 public final class Notifier {
   private static final Duration TRIM_EVERY = Duration.ofMinutes(10);
@@ -63,7 +64,7 @@ public final class Notifier {
     this.preparing = new Preparing(settings, links, reports);
   }
 
-  /** A node's notifier. */
+  /** Creates a node's notifier. */
   public static Behavior<LinkCommand> create(
       Database database, NotifySettings settings, InstantSource clock, ActorRef<Errand> courier) {
     return Behaviors.<Object>setup(
@@ -91,14 +92,16 @@ public final class Notifier {
                     Outbox.trim(c, settings.keep());
                     return false;
                   },
-                  "old messages stay for now");
+                  "Could not delete old notifications");
             }
             case Noted it -> {
               if (it.lookAgain()) {
                 look();
               }
             }
-            default -> throw new IllegalArgumentException("unknown message " + message);
+            default ->
+                throw new IllegalArgumentException(
+                    "The notifier received an unknown message: " + message);
           }
           return Behaviors.same();
         });
@@ -106,7 +109,7 @@ public final class Notifier {
 
   private void look() {
     Instant now = clock.instant();
-    // whoever carried these has fallen silent, and they are anybody's again
+    // These leases expired without a result, so any node may take the messages again.
     underWay.values().removeIf(it -> it.errand().leaseUntil().isBefore(now));
     int room = settings.atOnce() - underWay.size();
     if (looking || room < 1) {
@@ -117,7 +120,7 @@ public final class Notifier {
         database.call(c -> preparing.prepare(c, Outbox.take(c, room, settings.lease()), now)),
         (ready, failure) -> {
           if (failure != null) {
-            context.getLog().debug("messages are out of reach: {}", failure.toString());
+            context.getLog().debug("Could not read the due notifications: {}", failure.toString());
           }
           return new Found(failure == null ? ready : List.of());
         });
@@ -141,7 +144,7 @@ public final class Notifier {
                 Outbox.done(c, ready.due().tenant(), id, reference);
                 return true;
               },
-              "a delivered message may be sent again");
+              "Could not mark a notification as delivered, so it may be sent again");
         }
       }
       case Report.Failed(String id, String why, boolean forGood) -> {
@@ -158,8 +161,8 @@ public final class Notifier {
     context
         .getLog()
         .warn(
-            "{} of approval {} through {} ({}): {}",
-            over ? "gave up the message" : "later the message",
+            "{} for approval {} through {} (attempt {}): {}",
+            over ? "Giving up on the notification" : "Will retry the notification",
             due.approvalId(),
             due.channelName(),
             due.attempts(),
@@ -174,7 +177,7 @@ public final class Notifier {
           }
           return true;
         },
-        "a failed message is tried again when its lease is over");
+        "Could not record a failed notification, so it is retried when its lease expires");
   }
 
   private Duration pause(int attempts) {
@@ -194,7 +197,7 @@ public final class Notifier {
         database.call(work),
         (reply, failure) -> {
           if (failure != null) {
-            context.getLog().warn("links are out of reach: {}", failure.toString());
+            context.getLog().warn("Could not read an approval link: {}", failure.toString());
           }
           return new Answer(to, failure == null ? reply : new LinkCommand.Reply.Away());
         });

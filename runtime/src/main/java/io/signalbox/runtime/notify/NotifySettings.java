@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.net.URI;
 import java.time.Duration;
 
-/** How people are told; reference.conf says what each key means. */
+/** The settings of approval notifications. Each key is described in reference.conf. */
 public record NotifySettings(
     String publicUrl,
     String linkKey,
@@ -30,10 +30,11 @@ public record NotifySettings(
     }
     require(atOnce > 0 && attempts > 0, "at-once and attempts must be 1 or more");
     require(showMost >= 100 && showMost <= 2500, "show-most must be from 100 to 2500");
-    require(retryShortest.compareTo(retryLongest) <= 0, "retry-shortest is over retry-longest");
+    require(
+        retryShortest.compareTo(retryLongest) <= 0, "retry-shortest must not exceed retry-longest");
   }
 
-  /** From {@code signalbox.runtime.notifications}. */
+  /** Reads {@code signalbox.runtime.notifications}. */
   public static NotifySettings from(Config c) {
     return new NotifySettings(
         c.getString("public-url").replaceAll("/+$", ""),
@@ -55,7 +56,7 @@ public record NotifySettings(
     }
   }
 
-  /** Without the key. */
+  /** Omits the link key. */
   @Override
   public String toString() {
     return "NotifySettings[" + publicUrl + "]";

@@ -18,13 +18,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The table of messages. A row that somebody has taken is nobody else's until the lease is over;
- * what is tried too often becomes a dead letter. The database's clock is the only one that counts.
+ * The table of notifications. A claimed row belongs to one node until its lease expires, and a
+ * notification that fails too often becomes a dead letter. Only the database's clock is used.
  */
 final class Outbox {
   private Outbox() {}
 
-  /** A message that is due, with what it is about as the views have it. */
+  /** A due notification, with its approval as the views have it. */
   record Due(
       String tenant,
       String id,
@@ -39,7 +39,7 @@ final class Outbox {
       Optional<JsonNode> asked,
       boolean askedPending) {}
 
-  /** Takes what is due; each attempt is counted before it is made. */
+  /** Claims the due notifications. Each attempt is counted before it is made. */
   static List<Due> take(Connection c, int most, Duration lease) throws SQLException {
     List<Due> due = new ArrayList<>();
     try (PreparedStatement s =
@@ -94,7 +94,7 @@ final class Outbox {
     return due;
   }
 
-  /** One message for each of several people takes the place of the one for all. */
+  /** Replaces a notification for a whole channel with one per recipient. */
   static void divide(Connection c, Due due, List<String> recipients) throws SQLException {
     for (String recipient : recipients) {
       update(
@@ -131,7 +131,7 @@ final class Outbox {
         due.id());
   }
 
-  /** Given up, and visible as such. */
+  /** Gives up on a notification and records it as a dead letter. */
   static void bury(Connection c, Due due, String why) throws SQLException {
     update(
         c,
@@ -152,7 +152,7 @@ final class Outbox {
         due.id());
   }
 
-  /** Forgets what is long over. */
+  /** Deletes old notifications and expired links. */
   static void trim(Connection c, Duration keep) throws SQLException {
     update(
         c,
@@ -185,7 +185,7 @@ final class Outbox {
     try {
       return Optional.of(Json.MAPPER.readValue(json, type));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a table holds what is not a " + type, e);
+      throw new IllegalStateException("A stored value is not a valid " + type + ".", e);
     }
   }
 }

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Makes errands of what is due; what is not worth an errand any more is settled on the spot. */
+/**
+ * Turns due notifications into delivery requests, and immediately closes those that are no longer
+ * needed.
+ */
 final class Preparing {
   private final NotifySettings settings;
   private final Links links;
@@ -30,7 +33,7 @@ final class Preparing {
     this.reports = reports;
   }
 
-  /** A message on its way. */
+  /** A notification that is ready to be sent. */
   record Ready(Outbox.Due due, Errand errand) {}
 
   List<Ready> prepare(Connection c, List<Outbox.Due> all, Instant now) throws SQLException {
@@ -48,7 +51,7 @@ final class Preparing {
       return Optional.empty();
     }
     if (due.approval().isEmpty()) {
-      // its run was deleted meanwhile
+      // Its run has been deleted.
       Outbox.done(c, due.tenant(), due.id(), Optional.empty());
       return Optional.empty();
     }
@@ -67,7 +70,7 @@ final class Preparing {
     }
     Optional<Person> person = person(channel, due.recipient());
     if (channel.kind() == Kind.EMAIL && person.isEmpty()) {
-      Outbox.bury(c, due, due.recipient() + " is no longer reached by " + channel.name());
+      Outbox.bury(c, due, due.recipient() + " is no longer a recipient of " + channel.name());
       return Optional.empty();
     }
     Optional<String> link = Optional.empty();
@@ -90,7 +93,10 @@ final class Preparing {
             reports));
   }
 
-  /** Whether there is a message to change, or somebody who wants to hear of every end. */
+  /**
+   * Returns whether the channel has a message to update, or is notified whenever an approval
+   * closes.
+   */
   private boolean worth(Connection c, Outbox.Due due, Channel channel) throws SQLException {
     if (channel.kind() == Kind.WEBHOOK) {
       return true;
@@ -99,7 +105,11 @@ final class Preparing {
       return true;
     }
     if (channel.kind() == Kind.SLACK && due.askedPending()) {
-      Outbox.later(c, due, "the question itself is on its way", settings.retryShortest());
+      Outbox.later(
+          c,
+          due,
+          "the approval request itself has not been delivered yet",
+          settings.retryShortest());
     } else {
       Outbox.done(c, due.tenant(), due.id(), Optional.empty());
     }
@@ -110,7 +120,7 @@ final class Preparing {
     return switch (channel.kind()) {
       case EMAIL -> channel.person(recipient);
       case TEAMS, WEBHOOK -> channel.people().stream().findFirst();
-      case SLACK -> Optional.empty(); // its buttons tell who pressed them
+      case SLACK -> Optional.empty(); // Slack's buttons identify the user who pressed them.
     };
   }
 

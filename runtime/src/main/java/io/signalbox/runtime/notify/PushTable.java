@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells receivers how their tasks stand, at least once and from any node: a row is leased while it
- * is sent. A state that has passed by then is not told.
+ * Sends task status notifications to receivers, at least once and from any node. A row is leased
+ * while it is being sent. A status that is outdated by then is skipped.
  *
- * @param sender brings a state to a receiver, and says whether it was taken
+ * @param sender sends a status to a receiver and returns whether it was accepted
  */
 public record PushTable(Database database, BiPredicate<Pushes.Push, String> sender)
     implements Pushes {
@@ -28,18 +28,18 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
   private static final String ONE = " where tenant = ? and task = ? and id = ?";
   private static final String DUE =
       """
-    with due as (
-      select p.tenant, p.task, p.id, r.status, n.news
-      from a2a_push p join run_view r on r.tenant = p.tenant and r.id = p.task,
-        lateral (select case when r.ended_at is not null then r.status else (
-          select coalesce(string_agg(a.id, ' ' order by a.id), '') from approval_view a
-          where a.tenant = p.tenant and a.status = 'open' and starts_with(a.run, p.task)) end) n (news)
-      where not p.done and p.due_at <= now() and p.told <> n.news
-      order by p.due_at limit 200 for update of p skip locked)
-    update a2a_push p set due_at = now() + interval '30 s', attempts = attempts + 1 from due d
-    where (p.tenant, p.task, p.id) = (d.tenant, d.task, d.id)
-    returning p.tenant, p.task, p.id, p.push, p.attempts, d.status, d.news
-    """;
+      with due as (
+        select p.tenant, p.task, p.id, r.status, n.news
+        from a2a_push p join run_view r on r.tenant = p.tenant and r.id = p.task,
+          lateral (select case when r.ended_at is not null then r.status else (
+            select coalesce(string_agg(a.id, ' ' order by a.id), '') from approval_view a
+            where a.tenant = p.tenant and a.status = 'open' and starts_with(a.run, p.task)) end) n (news)
+        where not p.done and p.due_at <= now() and p.told <> n.news
+        order by p.due_at limit 200 for update of p skip locked)
+      update a2a_push p set due_at = now() + interval '30 s', attempts = attempts + 1 from due d
+      where (p.tenant, p.task, p.id) = (d.tenant, d.task, d.id)
+      returning p.tenant, p.task, p.id, p.push, p.attempts, d.status, d.news
+      """;
 
   private record Due(
       RunId task, String id, Push push, int attempts, RunStatus status, String news) {}
@@ -49,11 +49,12 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
     String id = push.config().path("id").asText();
     if (of(task).stream().filter(it -> !it.config().path("id").asText().equals(id)).count()
         >= MOST) {
-      throw Refusing.invalid("a task has at most " + MOST + " receivers")
+      throw Refusing.invalid("A task can have at most " + MOST + " receivers.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
     update(
-        "insert into a2a_push (tenant, task, id, push) values (?, ?, ?, ?) on conflict (tenant, task, id) do update set push = excluded.push",
+        "insert into a2a_push (tenant, task, id, push) values (?, ?, ?, ?) on conflict (tenant,"
+            + " task, id) do update set push = excluded.push",
         task.tenant(),
         task.id(),
         id,
@@ -78,12 +79,13 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
   }
 
   /**
-   * Begins to send what is due, and forgets receivers, with their credentials, an hour after their
-   * tasks.
+   * Starts sending the due notifications. Also deletes receivers and their credentials an hour
+   * after their tasks end.
    */
   public void look() {
     update(
-        "delete from a2a_push p where due_at < now() - interval '1 h' and (done or not exists (select 1 from run_view r where r.tenant = p.tenant and r.id = p.task))");
+        "delete from a2a_push p where due_at < now() - interval '1 h' and (done or not exists"
+            + " (select 1 from run_view r where r.tenant = p.tenant and r.id = p.task))");
     database
         .orBusy(
             c ->
@@ -115,7 +117,7 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
       }
       if (!taken) {
         LOG.warn(
-            "receiver {} of task {} is not told: it refused {} times",
+            "Receiver {} of task {} was not notified after {} failed attempts.",
             it.id(),
             it.task(),
             ATTEMPTS);
@@ -128,7 +130,7 @@ public record PushTable(Database database, BiPredicate<Pushes.Push, String> send
           it.task().id(),
           it.id());
     } catch (Refusing e) {
-      LOG.warn("task {} is told again: {}", it.task(), e.getMessage());
+      LOG.warn("The notification for task {} will be retried: {}", it.task(), e.getMessage());
     }
   }
 

@@ -1,4 +1,4 @@
-/** Telling people that they are asked: messages that are due, and links that decide. */
+/** Notifies approvers and A2A push receivers, and manages approval links. */
 @NullMarked
 package io.signalbox.runtime.notify;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One version of a policy, its conditions compiled. */
+/** One version of a policy with its conditions compiled. */
 public final class CompiledPolicy {
   private final Policy policy;
   private final List<Line> lines;
@@ -20,7 +20,7 @@ public final class CompiledPolicy {
     this.lines = List.copyOf(lines);
   }
 
-  /** What compiling came to: the policy, or every fault in it. */
+  /** The compiled policy, or all of its validation errors. */
   public record Compiling(Optional<CompiledPolicy> policy, List<Fault> faults) {
     public Compiling {
       faults = List.copyOf(faults);
@@ -52,13 +52,16 @@ public final class CompiledPolicy {
     return policy;
   }
 
-  /** Whether some rule allows this tool under some condition; elsewhere it is then denied. */
+  /**
+   * Returns whether any rule allows this tool under some condition. Other calls of the tool are
+   * then denied.
+   */
   boolean allows(String tool) {
     return lines.stream()
         .anyMatch(it -> it.rule().effect() == Policy.Effect.ALLOW && about(it.rule(), tool));
   }
 
-  /** What each rule about the tool says. */
+  /** Evaluates each rule that matches the tool. */
   List<Finding> look(String tool, Map<String, Object> variables) {
     return lines.stream()
         .filter(line -> about(line.rule(), tool))
@@ -76,7 +79,7 @@ public final class CompiledPolicy {
       boolean holds = line.when().get().holds(variables);
       return new Finding(named, rule, policy.enforced(), holds, Optional.empty());
     } catch (Condition.Unusable e) {
-      // nobody knows: what holds back applies, what lets through does not
+      // Fail closed: a restricting rule applies, and an allowing rule does not.
       boolean applies = rule.effect() != Policy.Effect.ALLOW;
       return new Finding(named, rule, policy.enforced(), applies, Optional.of(e.why()));
     }

@@ -14,14 +14,15 @@ import dev.cel.runtime.CelRuntimeFactory;
 import java.util.Map;
 
 /**
- * A CEL condition, compiled and type-checked once. CEL has no loops but over what is there; text,
- * nesting, iterations and regular expressions are bounded, so that no condition can hold a run up.
+ * A CEL condition that is compiled and type-checked once. CEL only loops over existing data, and
+ * length, nesting, iterations and regular expressions are bounded, so a condition cannot stall a
+ * run.
  */
 final class Condition {
   private static final int LONGEST = 4096;
   private static final CelOptions BOUNDS =
       CelOptions.current()
-          // an amount is a whole number today and has cents tomorrow
+          // An amount in JSON may be an integer in one call and a decimal in the next.
           .enableHeterogeneousNumericComparisons(true)
           .maxExpressionCodePointSize(LONGEST)
           .maxParseRecursionDepth(64)
@@ -61,7 +62,7 @@ final class Condition {
   /**
    * Compiles a condition.
    *
-   * @throws Unusable naming the place in the text
+   * @throws Unusable if it is invalid; the message names the position
    */
   static Condition compile(String text) throws Unusable {
     try {
@@ -72,18 +73,19 @@ final class Condition {
   }
 
   /**
-   * Whether it holds.
+   * Evaluates the condition.
    *
-   * @throws Unusable where it asks for what is not there, or takes too much
+   * @throws Unusable if it reads a missing value or exceeds a limit
    */
   boolean holds(Map<String, Object> variables) throws Unusable {
     try {
       if (program.eval(variables) instanceof Boolean holds) {
         return holds;
       }
-      throw new Unusable("it asks for what is not known");
+      throw new Unusable("it depends on a value that is not known");
     } catch (CelEvaluationException | RuntimeException e) {
-      // whatever a library throws for odd data: a condition that cannot be told decides nothing
+      // The library may throw anything for unusual data. The caller treats it as an evaluation
+      // error.
       throw new Unusable(String.valueOf(e.getMessage()));
     }
   }

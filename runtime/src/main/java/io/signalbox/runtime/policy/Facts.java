@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON as the plain values that conditions read. */
+/** Converts JSON into the plain values that CEL conditions read. */
 public final class Facts {
   private Facts() {}
 
-  /** The fields of an object; nothing for anything else. */
+  /** Returns the fields of an object, or an empty map for any other value. */
   public static Map<String, Object> of(JsonNode object) {
     Map<String, Object> fields = new LinkedHashMap<>();
     object.properties().forEach(it -> fields.put(it.getKey(), value(it.getValue())));

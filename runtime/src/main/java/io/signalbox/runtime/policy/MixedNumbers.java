@@ -8,8 +8,8 @@ import dev.cel.runtime.CelFunctionBinding;
 import java.util.List;
 
 /**
- * Arithmetic with a whole number and one that has decimals, which CEL itself has not: an amount
- * taken from JSON may be either, and whoever writes {@code amount * 2} means both.
+ * Adds arithmetic between integers and decimals, which CEL lacks. An amount from JSON may be
+ * either, and {@code amount * 2} must work for both.
  */
 final class MixedNumbers {
   private static final Class<Long> WHOLE = Long.class;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** All policies of a tenant, as they are now. */
+/** All current policies of a tenant. */
 public record Policies(List<CompiledPolicy> all) {
   public static final Policies NONE = new Policies(List.of());
 
@@ -14,7 +14,7 @@ public record Policies(List<CompiledPolicy> all) {
     all = all.stream().sorted(Comparator.comparing(it -> it.policy().name())).toList();
   }
 
-  /** With another policy in the place of the one of that name, or beside all others. */
+  /** Returns a copy in which the policy is added, or replaces the one of the same name. */
   public Policies with(CompiledPolicy other) {
     String name = other.policy().name();
     return new Policies(
@@ -23,9 +23,9 @@ public record Policies(List<CompiledPolicy> all) {
   }
 
   /**
-   * What every rule about the tool says.
+   * Evaluates every rule that matches the tool.
    *
-   * @param variables asked for only where there are policies
+   * @param variables only called if there are policies
    */
   public List<Finding> look(String tool, Supplier<Map<String, Object>> variables) {
     if (all.isEmpty()) {

@@ -1,4 +1,7 @@
-/** Policies compiled: what a rule's condition is, and which rules apply to a call. Pure. */
+/**
+ * Compiles the CEL conditions of policies and evaluates which rules apply to a call. All code is
+ * pure.
+ */
 @NullMarked
 package io.signalbox.runtime.policy;
 

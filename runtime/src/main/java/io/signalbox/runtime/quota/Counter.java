@@ -8,11 +8,11 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What was counted for one budget, one of its values and one period.
+ * The usage of one budget, for one of its values and one period.
  *
- * @param recovered when it will have recovered from the calls so far, for a rate
- * @param places until when calls under way hold their places, by key, for a concurrency limit
- * @param open reservations that count here and have not ended
+ * @param recovered for a rate limit, the time at which it has recovered from all calls so far
+ * @param places for a concurrency limit, the expiry of each permit, by call key
+ * @param open the number of reservations that have not ended
  */
 public record Counter(
     Amounts used,
@@ -41,18 +41,18 @@ public record Counter(
         open + 1);
   }
 
-  /** The reservation is over; {@code drawn} stays. */
+  /** Ends a reservation and adds {@code drawn} to the usage. */
   Counter end(String key, Amounts most, Amounts drawn) {
     return new Counter(
         used.plus(drawn), reserved.minus(most), recovered, persistent(places).minus(key), open - 1);
   }
 
-  /** A call that was counted turns out not to have happened. */
+  /** Refunds a counted call that turned out not to have happened. */
   Counter credit(Amounts back) {
     return new Counter(used.minus(back), reserved, recovered, places, open);
   }
 
-  /** Without places whose time is over. */
+  /** Returns a copy without expired permits. */
   Counter swept(Instant now) {
     PMap<String, Instant> map = persistent(places);
     for (Map.Entry<String, Instant> place : places.entrySet()) {
@@ -63,12 +63,12 @@ public record Counter(
     return new Counter(used, reserved, recovered, map, open);
   }
 
-  /** Calls that hold a place now. */
+  /** Returns the number of calls that currently hold a permit. */
   long underWay(Instant now) {
     return places.values().stream().filter(until -> until.isAfter(now)).count();
   }
 
-  /** All that is spoken for. */
+  /** Returns the sum of used and reserved amounts. */
   Amounts drawn() {
     return used.plus(reserved);
   }

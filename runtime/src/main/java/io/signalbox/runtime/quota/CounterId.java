@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which counter of which budget.
+ * Identifies one counter of a budget.
  *
  * @param value the values that are counted separately, or empty
- * @param since when the period began, or empty
+ * @param since the start of the period, or empty
  */
 record CounterId(String budget, String value, String since) {
   private static final String BETWEEN = "\u001f";
 
-  /** The counter in which a call with this path counts at this moment. */
+  /** Returns the counter that a call with this path is charged to at the given time. */
   static CounterId of(Budget budget, Map<String, String> path, Instant now) {
     String value =
         Budget.DIMENSIONS.stream()
@@ -40,7 +40,10 @@ record CounterId(String budget, String value, String since) {
     return since.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(since));
   }
 
-  /** Periods follow one another without gaps from the beginning of 1970. */
+  /**
+   * Returns the start of the current period. Periods follow each other without gaps from the Unix
+   * epoch.
+   */
   static Instant start(Duration period, Instant now) {
     long length = Math.max(1, period.toMillis());
     return Instant.ofEpochMilli(Math.floorDiv(now.toEpochMilli(), length) * length);

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides a batch of requests, one after the other; each sees what the ones before it drew. */
+/**
+ * Decides a batch of quota requests in order. Each request sees the reservations of the earlier
+ * ones.
+ */
 final class Deciding {
   private final List<Budget> budgets;
   private final Bounds bounds;
@@ -27,9 +30,9 @@ final class Deciding {
   private QuotaState state;
 
   /**
-   * How much is kept.
+   * The limits on a tenant's quota state.
    *
-   * @param counters at most; one more is refused
+   * @param counters the maximum number of counters; a call that needs another is refused
    */
   record Bounds(int counters, Duration remember) {}
 
@@ -91,8 +94,9 @@ final class Deciding {
   }
 
   /**
-   * Whether what is under way by this key lacks a counter of this bill. A call is counted while its
-   * run's turn is written: should that turn be lost, the next one may give the key to another call.
+   * Returns whether the open reservation under this key lacks one of the bill's counters. Quota is
+   * reserved while the run's event batch is written. If that batch is lost, the next one may give
+   * the key to a different call.
    */
   private boolean countedElsewhere(Bill bill) {
     Charge charge = state.calls().get(bill.key());
@@ -103,7 +107,10 @@ final class Deciding {
             .anyMatch(id -> !charge.counters().contains(id.text()));
   }
 
-  /** More than one where a run above it has another counter of the same budget. */
+  /**
+   * Returns the budget's counters for a bill. There are several if an ancestor run has its own
+   * counter.
+   */
   private static List<CounterId> counted(Budget budget, Bill bill, Instant at) {
     return bill.paths()
         .filter(budget::covers)
@@ -112,7 +119,7 @@ final class Deciding {
         .toList();
   }
 
-  /** Rather refused than not counted. */
+  /** Refuses a call that would need too many counters, so that no call goes uncounted. */
   private Optional<No> full(String id) {
     return state.counters().containsKey(id) || state.counters().size() < bounds.counters()
         ? Optional.empty()
@@ -150,7 +157,7 @@ final class Deciding {
     }
   }
 
-  /** Forgets what is over, so that a tenant's state stays small. */
+  /** Removes expired entries, so that a tenant's state stays small. */
   void sweep() {
     List<String> over = new ArrayList<>();
     for (Map.Entry<String, Counter> it : state.counters().entrySet()) {
@@ -166,7 +173,7 @@ final class Deciding {
         over.add(it.getKey());
       }
     }
-    // whoever made the call has died before it could say: it stays counted
+    // The caller died before it could settle, so the call stays counted.
     Instant lost = now.minus(bounds.remember().multipliedBy(24));
     state.calls().entrySet().stream()
         .filter(it -> it.getValue().stage() == Stage.OPEN && it.getValue().at().isBefore(lost))

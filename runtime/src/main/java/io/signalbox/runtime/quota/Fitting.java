@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Whether a call fits into one budget. Pure. */
+/** Checks whether a call fits into one budget. All methods are pure. */
 final class Fitting {
-  /** When to ask again where nobody can know when there will be room. */
+  /** The retry delay for a budget without a period, where it is unknown when capacity returns. */
   private static final Duration SOMETIME = Duration.ofSeconds(60);
 
   private static final Duration SOON = Duration.ofSeconds(1);
 
   private Fitting() {}
 
-  /** Why it does not fit, and when that may be different. */
+  /** The reason that a call does not fit, and the delay after which it may. */
   record No(String why, Duration retryAfter) {}
 
   static Optional<No> objection(
@@ -53,7 +53,7 @@ final class Fitting {
                     later));
   }
 
-  /** When the counter will have recovered from one more call. */
+  /** Returns the time at which the counter will have recovered from one more call. */
   static Instant recovered(Budget.Rate rate, Counter counter, Instant now) {
     Instant from = counter.recovered().filter(it -> it.isAfter(now)).orElse(now);
     return from.plusNanos(rate.interval());
@@ -75,7 +75,7 @@ final class Fitting {
   private static Optional<No> tooMany(Budget budget, Counter counter, Instant now) {
     return budget
         .concurrency()
-        // most calls of a limit that is not reached need no counting
+        // Comparing the size first avoids counting permits while the limit is not reached.
         .filter(most -> counter.places().size() >= most && counter.underWay(now) >= most)
         .map(
             most ->

@@ -13,8 +13,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * Keys of calls by the minute in which they were made. There are a hundred thousand where a tenant
- * makes some hundred a second, so that each is but its key, and forgetting takes whole minutes.
+ * The keys of completed calls, grouped by minute. A tenant with a few hundred calls per second has
+ * about a hundred thousand, so only the keys are stored, and they expire a whole minute at a time.
  */
 record MadeCalls(PSortedMap<Instant, PSet<String>> byMinute) {
   static final MadeCalls NONE = new MadeCalls(TreePMap.empty());
@@ -42,7 +42,7 @@ record MadeCalls(PSortedMap<Instant, PSet<String>> byMinute) {
     return byMinute.values().stream().anyMatch(it -> it.contains(key));
   }
 
-  /** Without the minutes that were over before then. */
+  /** Returns a copy without the minutes that ended before the given time. */
   MadeCalls since(Instant moment) {
     Instant first = moment.truncatedTo(ChronoUnit.MINUTES);
     return new MadeCalls(byMinute.minusAll(byMinute.headMap(first).keySet()));

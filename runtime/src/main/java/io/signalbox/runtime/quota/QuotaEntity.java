@@ -29,15 +29,16 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * A tenant's keeper of quotas: what arrives while it writes is decided as one batch and journalled
- * as one row, and only then answered. What was granted is therefore known wherever it lives next.
+ * Holds the quotas of one tenant. Requests that arrive during a write are decided as one batch,
+ * journalled as one row and only then answered. A granted reservation therefore survives a move to
+ * another node.
  */
 public final class QuotaEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
         QuotaCommand, JournalRow<QuotaTurn>, QuotaEntity.Kept> {
   private static final Duration SETTLES_WAIT = Duration.ofMillis(20);
 
-  /** The state, and the digest of the last stored row. */
+  /** The state and the digest of the last stored row. */
   public record Kept(QuotaState state, String head) {}
 
   private record Owed(ActorRef<QuotaReply> to, QuotaReply reply) {}
@@ -64,7 +65,7 @@ public final class QuotaEntity
   private boolean flushing;
   private Instant sweepAt;
 
-  /** The keeper of one tenant's quotas. */
+  /** Creates the quota entity of one tenant. */
   public static Behavior<QuotaCommand> create(
       String tenant,
       Rulebooks rulebooks,
@@ -75,7 +76,7 @@ public final class QuotaEntity
         context -> new QuotaEntity(tenant, rulebooks, settings, clock, context, shard));
   }
 
-  /** What the shard sends when the entity has to leave. */
+  /** Returns the message with which the shard stops the entity. */
   public static QuotaCommand stop() {
     return Own.STOP;
   }
@@ -145,11 +146,14 @@ public final class QuotaEntity
         yield Effect().noReply();
       }
       case Own.STOP -> Effect().stop().thenNoReply();
-      default -> throw new IllegalArgumentException("unknown command " + command.getClass());
+      default -> throw new IllegalArgumentException("Unknown quota command: " + command.getClass());
     };
   }
 
-  /** What came in before the flush is decided together; what comes later makes the next batch. */
+  /**
+   * Queues a request. Requests that arrive before the flush are decided together, and later ones
+   * form the next batch.
+   */
   private ReplyEffect<JournalRow<QuotaTurn>, Kept> take(
       QuotaCommand command, ActorRef<QuotaReply> replyTo) {
     if (arrived.size() >= settings.maxArrived()) {
@@ -163,7 +167,7 @@ public final class QuotaEntity
     return Effect().noReply();
   }
 
-  /** Nobody waits for how a call ended: that shares a row with the next thing asked. */
+  /** Queues a settlement. No caller waits for it, so it can share a row with the next request. */
   private ReplyEffect<JournalRow<QuotaTurn>, Kept> later(QuotaCommand.Settle command) {
     if (arrived.size() >= settings.maxArrived()) {
       return Effect().reply(command.replyTo(), new QuotaReply.Busy(Duration.ofSeconds(1)));
@@ -229,7 +233,7 @@ public final class QuotaEntity
   private ReplyEffect<JournalRow<QuotaTurn>, Kept> notReady(NotReady it) {
     loading = false;
     flushing = false;
-    context.getLog().warn("the quotas of a tenant cannot read its budgets", it.why());
+    context.getLog().warn("The quota entity could not load its tenant's budgets.", it.why());
     QuotaReply busy = new QuotaReply.Busy(Duration.ofSeconds(2));
     for (QuotaCommand command : arrived) {
       switch (command) {

@@ -4,14 +4,15 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How a tenant's keeper of quotas behaves.
+ * The settings of a tenant's quota entity.
  *
- * @param maxArrived requests held while it writes; one more is answered "busy"
- * @param counters of one tenant at most
- * @param remember how long a call that ended is still known by its key
- * @param sweepEvery how often what is over is forgotten
- * @param snapshotEvery turns between snapshots
- * @param idle leaves memory after this time without a message
+ * @param maxArrived the number of requests queued during a write; further ones are answered with
+ *     "busy"
+ * @param counters the maximum number of counters per tenant
+ * @param remember how long the key of an ended call is remembered
+ * @param sweepEvery the interval at which expired entries are removed
+ * @param snapshotEvery the number of event batches between snapshots
+ * @param idle the time without a message after which the entity is passivated
  */
 public record QuotaSettings(
     int maxArrived,

@@ -3,7 +3,7 @@ package io.signalbox.runtime.quota;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.journal.JsonSnapshots;
 
-/** Keeps snapshots of quotas as JSON under a logical name. */
+/** Serializes quota snapshots as JSON under a logical name. */
 public final class QuotaSnapshots extends JsonSnapshots {
 
   public QuotaSnapshots() {

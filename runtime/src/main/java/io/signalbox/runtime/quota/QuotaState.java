@@ -12,18 +12,20 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * A tenant's counters and the calls that count in them, as the fold of its facts. Pure and total.
+ * A tenant's counters and the calls charged to them, folded from its quota events. All methods are
+ * pure and total.
  *
- * @param calls by key: those under way, and for a while those of which nobody knows whether they
- *     were made
- * @param made those that were, for a while, so that asking again does not count again
+ * @param calls the calls in flight and, for a while, those with an unknown outcome, by key
+ * @param made the keys of recently completed calls, so that a repeated request is not counted twice
  */
 public record QuotaState(
     Map<String, Counter> counters, Map<String, Charge> calls, Optional<MadeCalls> made) {
   static final QuotaState EMPTY =
       new QuotaState(HashTreePMap.empty(), HashTreePMap.empty(), Optional.empty());
 
-  /** How much longer a call is known of which somebody may yet say that it did not happen. */
+  /**
+   * The extra retention of a call with an unknown outcome, which may still be reported as not made.
+   */
   private static final Duration IN_DOUBT = Duration.ofHours(1);
 
   public QuotaState {
@@ -31,10 +33,10 @@ public record QuotaState(
     calls = persistent(calls);
   }
 
-  /** How far a call has come. */
+  /** The stage of a granted call. */
   enum Stage {
     OPEN,
-    /** Only in snapshots of before, which kept those calls here. */
+    /** Only occurs in old snapshots, which stored completed calls here. */
     MADE,
     UNKNOWN
   }
@@ -88,7 +90,7 @@ public record QuotaState(
         made);
   }
 
-  /** Without {@code drawn} all that was reserved stays counted. */
+  /** Ends a call. Without {@code drawn}, the whole reservation stays counted. */
   private QuotaState end(String key, Optional<Amounts> drawn, Stage stage, Instant at) {
     Charge charge = calls.get(key);
     if (charge == null) {
@@ -97,7 +99,7 @@ public record QuotaState(
     PMap<String, Counter> next = persistent(counters);
     if (charge.stage() == Stage.OPEN) {
       for (String id : charge.counters()) {
-        // a counter that was dropped meanwhile counts nothing any more
+        // The counter may have been dropped in the meantime.
         if (counters.containsKey(id)) {
           next = next.plus(id, counter(id).end(key, charge.most(), drawn.orElse(charge.most())));
         }
@@ -106,7 +108,8 @@ public record QuotaState(
     return stage == Stage.MADE
         ? new QuotaState(
             next,
-            persistent(calls).minus(key), // never given back: its key is enough
+            persistent(calls)
+                .minus(key), // A completed call is never refunded, so its key is enough.
             Optional.of(made.orElse(MadeCalls.NONE).plus(key, at)))
         : new QuotaState(
             next,

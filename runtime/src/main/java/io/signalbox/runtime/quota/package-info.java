@@ -1,6 +1,6 @@
 /**
- * One keeper of quotas per tenant: it gathers requests while it writes, decides them together, and
- * journals what it grants before it grants it.
+ * One quota entity per tenant. It batches the requests that arrive during a write, and journals
+ * each reservation before it grants it.
  */
 @NullMarked
 package io.signalbox.runtime.quota;

@@ -29,16 +29,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One run in memory, decided by the interpreter and the tenant's rules as any other, while
- * stand-ins answer for the outside and time jumps. It stops where it lacks a stand-in, so that
- * nothing is made up.
+ * Executes one run in memory with the real interpreter and the tenant's rules. Stubs answer its
+ * external calls, and the clock skips ahead to timers. The run stops where a stub is missing, so no
+ * result is invented.
  */
 public final class Rehearsal {
   private static final int MOST_EVENTS = 5_000;
   private static final long MOST_BYTES = 8 << 20;
   private static final long LONGEST = Duration.ofSeconds(5).toNanos();
 
-  /** Markers of secrets that bear it are no real run's, so nobody puts values in their place. */
+  /** No real run has this tag, so its secret markers are never replaced by values. */
   private static final String TAG = "0000000000000000";
 
   private final long began = System.nanoTime();
@@ -64,8 +64,8 @@ public final class Rehearsal {
   }
 
   /**
-   * Plays within these bounds of a run, on the caller's thread and for seconds at most; every
-   * secret is taken to be there.
+   * Returns an executor for the given run limits. It runs on the caller's thread for a few seconds
+   * at most, and assumes that every secret exists.
    */
   public static Stage within(Interpreter.Bounds bounds) {
     Interpreter interpreter = new Interpreter(bounds, _ -> true);
@@ -113,7 +113,10 @@ public final class Rehearsal {
       long seq = state.nextSeq();
       state = state.after(fact, now);
       if (!tooMuch()) {
-        bytes += Weight.of(fact); // each by itself: what facts share is written out each time
+        bytes +=
+            Weight.of(
+                fact); // Each event is measured separately, because shared values are written out
+                       // each time.
         history.addAll(
             HistoryEvents.of(
                 new Turn(seq, now, "", List.of(fact), RunStatus.RUNNING, Optional.empty())));

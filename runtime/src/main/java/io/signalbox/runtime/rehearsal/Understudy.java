@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Answers a run in the place of tools, agents, people and events, and notes what it was asked. */
+/**
+ * Answers a dry run in place of tools, agents, approvers and event sources, and records each
+ * request.
+ */
 final class Understudy {
   private static final int MOST_VOTES = 100;
 
@@ -37,12 +40,12 @@ final class Understudy {
     return List.copyOf(asked.values());
   }
 
-  /** Whether the run still waits for something that has no stand-in. */
+  /** Returns whether the run still waits for something that has no stub. */
   boolean lacksAny(RunState state) {
     return unanswered.stream().anyMatch(state.live()::containsKey);
   }
 
-  /** What the outside says to this. */
+  /** Returns the stubbed responses to an event. */
   List<? extends Stimulus> answer(Fact fact) {
     return switch (fact) {
       case Fact.CallDispatched it -> call(it);
@@ -52,7 +55,7 @@ final class Understudy {
           List.of(
               new Stimulus.Performed(
                   run.id() + "-" + it.id(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE)));
-      default -> List.of(); // asks nothing of the outside
+      default -> List.of(); // Other events make no external request.
     };
   }
 
@@ -66,7 +69,7 @@ final class Understudy {
                     new Outcome.Failed(
                         "communication",
                         status,
-                        "the stand-in answers " + status,
+                        "the stub returned status " + status,
                         Optional.empty()))
             .or(() -> given.result().map(it -> new Outcome.Succeeded(it, Usage.NONE)));
     note(
@@ -96,13 +99,13 @@ final class Understudy {
     };
   }
 
-  /** By somebody who has a say in every question, as the local administrator has. */
+  /** Votes as a principal who may decide every approval, like the local administrator. */
   private Stimulus.Decided vote(Fact.ApprovalRequested question, String decision, int voter) {
     return new Stimulus.Decided(
         question.approvalId(),
         decision,
         new Principal(run.tenant(), "user:stand-in-" + voter, Set.of(), true),
-        Optional.of("only tried"));
+        Optional.of("dry run"));
   }
 
   private List<Stimulus.Delivered> events(Fact.ListenStarted listen) {

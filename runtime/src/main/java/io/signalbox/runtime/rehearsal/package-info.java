@@ -1,4 +1,4 @@
-/** Workflows that are only tried: the real interpreter, and stand-ins for all that is outside. */
+/** Dry runs of workflows, which use the real interpreter and stubs for everything external. */
 @NullMarked
 package io.signalbox.runtime.rehearsal;
 

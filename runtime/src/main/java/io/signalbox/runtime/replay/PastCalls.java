@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads from a run's journal which tool calls it wanted and how each was decided. Pure. */
+/** Reads a run's tool calls and their policy decisions from its journal. It has no side effects. */
 final class PastCalls {
   private final String run;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
@@ -28,10 +28,10 @@ final class PastCalls {
   }
 
   /**
-   * One call as it was decided when it was wanted first.
+   * One call with its first decision.
    *
    * @param was {@code allow}, {@code ask} or {@code deny}
-   * @param rules those that led to it, as far as they are journalled
+   * @param rules the journalled rules that led to the decision
    */
   record Call(
       Question.Run run,
@@ -52,7 +52,7 @@ final class PastCalls {
     for (Turn turn : turns) {
       RunState before = past.state;
       past.state = before.after(turn);
-      // its first turn begins it; what it has drawn is what it had drawn before this one
+      // The first batch starts the run. Later batches use the usage from before the batch.
       past.read(turn, before.begun().isPresent() ? before : past.state);
     }
     return new ArrayList<>(past.calls.values());
@@ -121,7 +121,7 @@ final class PastCalls {
   }
 
   /**
-   * A workflow's own call that was refused; old journals tell its arguments of direct calls only.
+   * Reads a refused call of a workflow task. Old journals only have the arguments of direct calls.
    */
   private void judged(Fact.CallJudged it, Question.Run about, Begun begun, Instant at) {
     judged.putIfAbsent(it.id(), it.rule());
@@ -145,7 +145,7 @@ final class PastCalls {
     }
   }
 
-  /** Only the first question counts: those after it follow from the first answer. */
+  /** Only the first approval counts, because later ones follow from its decision. */
   private void held(Fact.ApprovalRequested it, Question.Run about, Instant at) {
     List<String> rules = it.terms().map(terms -> terms.rules()).orElseGet(List::of);
     Call known = calls.get(it.id());

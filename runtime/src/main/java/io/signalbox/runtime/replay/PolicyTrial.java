@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Judges the calls of a tenant's past runs once more; bounded in runs, rows, bytes and differences.
+ * Evaluates the calls of a tenant's past runs again. The numbers of runs, rows, bytes and
+ * differences are bounded.
  */
 public final class PolicyTrial {
   private static final int MOST_ROWS = 2_000;
@@ -28,7 +29,7 @@ public final class PolicyTrial {
 
   private PolicyTrial() {}
 
-  /** What would have been decided otherwise, newest runs first. */
+  /** Returns the calls that would have been decided differently, newest runs first. */
   public static ObjectNode of(
       OpenRows open, Connection c, String tenant, PolicyReplay wanted, Rulebook rules)
       throws SQLException {
@@ -89,7 +90,7 @@ public final class PolicyTrial {
     }
   }
 
-  /** Whether all of the run's turns are there now. */
+  /** Reads a run's event batches and returns whether all of them were read. */
   private static boolean read(OpenRows open, Connection c, RunId run, List<Turn> turns)
       throws SQLException {
     String id = "run|" + run.text();

@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One past call under rules of now. What an agent had read is not known any more, so what was held
- * or refused because of that, or by anything else that is no policy and no permission, stays so.
- * Pure.
+ * Evaluates one past call under the current rules. The content that an agent had read is no longer
+ * known. A call therefore stays held or refused if taint caused that, or any other rule that is
+ * neither a policy nor a permission. All methods are pure.
  */
 final class Rejudged {
   private static final List<String> STRICTNESS = List.of("allow", "ask", "deny");
 
   private Rejudged() {}
 
-  /** What would be different, if anything. */
+  /** Returns the difference, if the decision would change. */
   static Optional<ObjectNode> difference(PastCalls.Call call, Rulebook rules) {
     Verdict verdict =
         Judge.judge(

@@ -1,4 +1,4 @@
-/** Past tool calls, judged once more under other policies. */
+/** Replays past tool calls against other policies. */
 @NullMarked
 package io.signalbox.runtime.replay;
 

@@ -15,14 +15,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Moves the journals of runs that ended long ago out of the live partition, each into that of the
- * quarter it ended in: all rows but the last, which keeps the run known and its number taken. See
- * decision 24.
+ * Moves the journals of runs that ended long ago from the live partition to the partition of the
+ * quarter in which they ended. The last row stays, so that the run remains known and its sequence
+ * number stays taken (decision 24).
  */
 final class Archive {
   private static final int RUNS = 200;
 
-  /** While the views are further behind than the runs are old, a late one would be passed over. */
+  /**
+   * If the views lag by more than the archive age, a run that they have not seen yet would be
+   * skipped.
+   */
   private static final String CAUGHT_UP =
       """
       select o.fault is null
@@ -35,7 +38,7 @@ final class Archive {
   private static final String PROGRESS =
       "select status, ended_at, tenant, id from archive_progress for update skip locked";
 
-  /** The bound on the time alone is what the index can find. */
+  /** The index can use only the condition on the time alone. */
   private static final String ENDED =
       """
       select tenant, id, ended_at, cast(ended_at at time zone 'UTC' as date) from run_view
@@ -45,8 +48,8 @@ final class Archive {
       """;
 
   /**
-   * The views have read up to the head; it and what is behind it stay. Snapshots go: from one a run
-   * would wake although its archive is elsewhere.
+   * The views have read up to the head, so the head and later rows stay. Snapshots are deleted,
+   * because a run could otherwise recover from one although its archive has been detached.
    */
   private static final String MOVE =
       """
@@ -65,7 +68,7 @@ final class Archive {
   private static final String PASSED =
       "update archive_progress set ended_at = ?, tenant = ?, id = ? where status = ?";
 
-  /** How far runs that ended so have been archived. */
+  /** The position up to which runs with this status have been archived. */
   private record Progress(String status, String at, String tenant, String id) {}
 
   private record Ended(String tenant, String id, Timestamp at, LocalDate day) {}
@@ -73,9 +76,9 @@ final class Archive {
   private Archive() {}
 
   /**
-   * Moves up to so many rows of runs that ended before that time.
+   * Moves a limited number of rows of runs that ended more than the given time ago.
    *
-   * @return whether there may be more; false also while another node is at it
+   * @return whether there may be more; false also while another node is archiving
    */
   static boolean some(Connection connection, Duration after, int most) throws SQLException {
     Timestamp before = new Timestamp(System.currentTimeMillis() - after.toMillis());
@@ -149,7 +152,10 @@ final class Archive {
     }
   }
 
-  /** Made apart and then attached, which keeps nobody from reading or writing the journal. */
+  /**
+   * Creates the partition separately and then attaches it, which does not block reads or writes of
+   * the journal.
+   */
   private static void open(Connection connection, LocalDate quarter) throws SQLException {
     String name =
         "event_archive_%d_q%d".formatted(quarter.getYear(), quarter.get(IsoFields.QUARTER_OF_YEAR));
@@ -159,7 +165,7 @@ final class Archive {
     try (Statement statement = connection.createStatement()) {
       statement.execute(
           "set local lock_timeout = '2s'; lock table event_archive in share update exclusive mode");
-      if (isThere(connection, name)) { // another node had the lock
+      if (isThere(connection, name)) { // Another node created it while holding the lock.
         return;
       }
       statement.execute(

@@ -20,17 +20,17 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Deletes in time what need not be kept: asks ended runs that have outlived their rule to delete
- * themselves, one after the other, purges the journals of deleted runs, and collects values that
- * nothing refers to, moves old journals to archives, thins out checkpoints, and wraps content keys
- * anew after a change of the master key. One runs on every node; doing a thing twice does no harm.
+ * Performs the periodic cleanup. It asks expired runs to delete themselves one at a time, purges
+ * the journals of deleted runs, collects unreferenced blobs, archives old journals, prunes
+ * checkpoints, and rewraps content keys after a master key change. Every node runs one, and all of
+ * its work is idempotent.
  */
 public final class Housekeeper {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration PURGE_EVERY = Duration.ofSeconds(2);
   private static final Duration THIN_EVERY = Duration.ofMinutes(10);
 
-  /** What the housekeeper tells itself. */
+  /** The messages that the actor sends to itself. */
   public sealed interface Command {}
 
   private record Look() implements Command {}
@@ -86,7 +86,7 @@ public final class Housekeeper {
     this.ledger = ledger;
     this.keys = ContentKeys.of(Adapter.toClassic(context.getSystem()));
     later(new Thin(), THIN_EVERY);
-    later(new Rewrap(), PURGE_EVERY); // the master key changes with a restart only
+    later(new Rewrap(), PURGE_EVERY); // The master key changes only with a restart.
     later(new PurgeSome(), PURGE_EVERY);
     later(new Collect(), blobs.collectEvery());
     settings.archiveAfter().ifPresent(after -> later(new MoveSome(after), settings.checkEvery()));
@@ -154,18 +154,22 @@ public final class Housekeeper {
         }
       }
       case Failed failed -> {
-        context.getLog().warn("housekeeping is tried again: {}", failed.why().toString());
+        context
+            .getLog()
+            .warn("A cleanup step failed and will be retried: {}", failed.why().toString());
         later(failed.again(), failed.pause());
       }
     }
     return Behaviors.same();
   }
 
-  /** The next run is asked once the one before has answered; what fails is found again. */
+  /**
+   * Asks the next run after the previous one has replied. A run that fails is found again later.
+   */
   private void next() {
     Optional<Outlived.Run> one = Optional.ofNullable(waiting.poll());
     if (one.isEmpty()) {
-      // the views need a moment to forget the last ones
+      // The views need a moment to remove the runs that were just deleted.
       later(new Look(), full ? PURGE_EVERY : settings.checkEvery());
       return;
     }

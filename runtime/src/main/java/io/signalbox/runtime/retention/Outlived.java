@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ended runs that are older than their rule lets them become, as the views know them; without those
- * whose archive was taken out of the database.
+ * Finds ended runs in the views that are older than their retention rule allows. Runs whose archive
+ * has been removed from the database are excluded.
  */
 public final class Outlived {
   /**
-   * Looks at what is not archived yet, and at the quarters whose archive is there: the others may
-   * have millions of runs, which would be read each time. A run that was archived and then retried
-   * ended in another quarter than that of its first row, so each is asked for that row too.
+   * Searches the runs that are not archived yet and the quarters whose archive is attached. Other
+   * quarters may have millions of runs, which would be read every time. A run that was archived and
+   * then retried ended in a different quarter than its first row, so each run is also checked for
+   * that row.
    */
   private static final String FIND =
       """
@@ -43,10 +44,10 @@ public final class Outlived {
 
   private Outlived() {}
 
-  /** A run and why it goes. */
+  /** A run and the reason for its deletion. */
   public record Run(RunId run, String reason) {}
 
-  /** As many as are looked for at a time, or all that there are. */
+  /** Returns up to one batch of expired runs. */
   public static List<Run> find(Connection connection, RetentionSettings settings)
       throws SQLException {
     List<Run> found = new ArrayList<>();

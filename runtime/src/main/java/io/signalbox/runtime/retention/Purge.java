@@ -5,11 +5,11 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
- * Deletes what is left of deleted runs, a bounded number of rows in one transaction: all of a
- * journal but the row that says that the run was deleted, and its snapshots.
+ * Removes the remains of deleted runs, a bounded number of rows per transaction. It deletes the
+ * snapshots and all journal rows except the one that records the deletion.
  */
 final class Purge {
-  // the tombstone is put up by the views' reader, so the reader is past all these rows
+  // The journal reader writes the tombstone, so it has already processed all of these rows.
   private static final String TURNS =
       """
       with dead as (
@@ -38,7 +38,7 @@ final class Purge {
 
   private Purge() {}
 
-  /** Deletes up to so many rows; answers how many were there. */
+  /** Deletes up to the given number of rows and returns how many it deleted. */
   static int some(Connection connection, int most) throws SQLException {
     int rows;
     try (PreparedStatement statement = connection.prepareStatement(TURNS)) {

@@ -9,18 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How long ended runs are kept; reference.conf says what each key means.
+ * The retention settings for ended runs. Each key is described in reference.conf.
  *
- * @param batch runs looked for, and journal rows deleted, at a time
- * @param rules the first that fits a run holds; without one it is kept
- * @param archiveAfter when the journal of an ended run goes to an archive; absent: never
+ * @param batch the number of runs found, and of journal rows deleted, at a time
+ * @param rules the first matching rule applies; a run that matches none is kept
+ * @param archiveAfter when the journal of an ended run is archived; never if absent
  */
 public record RetentionSettings(
     Duration checkEvery, int batch, List<Rule> rules, Optional<Duration> archiveAfter) {
   private static final Set<String> STATUSES = Set.of("completed", "faulted", "cancelled");
 
   /**
-   * Ended runs of this status, in this namespace or in those without a rule, go after this time.
+   * Deletes runs with this status after the given time. A rule without a namespace applies to
+   * namespaces that have no rule of their own.
    */
   public record Rule(Optional<String> namespace, String status, Duration keep) {}
 
@@ -30,14 +31,14 @@ public record RetentionSettings(
       throw new IllegalArgumentException(
           "signalbox.runtime.retention: check-every must be at least 1 s and batch at least 1");
     }
-    // by then nobody writes any more who does not know how the run ended
+    // After an hour, no writer remains that is unaware of how the run ended.
     if (archiveAfter.filter(it -> it.compareTo(Duration.ofHours(1)) < 0).isPresent()) {
       throw new IllegalArgumentException(
           "signalbox.runtime.retention: archive-after must be at least 1 h, or never");
     }
   }
 
-  /** From {@code signalbox.runtime.retention}. */
+  /** Reads {@code signalbox.runtime.retention}. */
   public static RetentionSettings from(Config retention) {
     List<Rule> rules = new ArrayList<>();
     Config namespaces = retention.getConfig("namespaces");
@@ -58,7 +59,10 @@ public record RetentionSettings(
     for (String status : keep.root().keySet()) {
       if (!STATUSES.contains(status)) {
         throw new IllegalArgumentException(
-            "signalbox.runtime.retention: there is no status " + status + ", but " + STATUSES);
+            "signalbox.runtime.retention: there is no status "
+                + status
+                + "; use one of "
+                + STATUSES);
       }
       if (!keep.getString(status).equals("forever")) {
         rules.add(new Rule(namespace, status, keep.getDuration(status)));
@@ -66,7 +70,7 @@ public record RetentionSettings(
     }
   }
 
-  /** The namespaces that have a rule of their own for this status. */
+  /** Returns the namespaces that have their own rule for this status. */
   List<String> named(String status) {
     return rules.stream()
         .filter(rule -> rule.status().equals(status))

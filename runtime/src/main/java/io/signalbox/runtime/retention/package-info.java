@@ -1,4 +1,4 @@
-/** What is deleted in time: ended runs, their journals, and values nothing refers to. */
+/** Archives and deletes ended runs, their journals and unreferenced values. */
 @NullMarked
 package io.signalbox.runtime.retention;
 

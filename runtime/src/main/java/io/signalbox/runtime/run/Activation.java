@@ -14,17 +14,17 @@ import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
 /**
- * One carrying-out of a task.
+ * One execution of a task.
  *
- * @param id history number of the fact that began it; the root is 1
- * @param parent the enclosing activation; 0 for the root
- * @param task the task's pointer; empty for the root
+ * @param id the history number of the event that started it; 1 for the root
+ * @param parent the enclosing execution; 0 for the root
+ * @param task the task's JSON pointer; empty for the root
  * @param input the task's transformed input
- * @param children the activations below it, oldest first
- * @param raw what flowed in, where {@code input.from} made something else of it
- * @param extensions those that apply to the task
- * @param asked set when an agent asked for it as a tool call
- * @param unsettled calls of tasks below it that were given up, by where these stand
+ * @param children the child executions, oldest first
+ * @param raw the raw input, if {@code input.from} changed it
+ * @param extensions the extensions that apply to the task
+ * @param asked present if an agent requested it as a tool call
+ * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
  */
 public record Activation(
     long id,
@@ -45,7 +45,7 @@ public record Activation(
     unsettled = unsettled.filter(it -> !it.isEmpty()).map(Activation::persistent);
   }
 
-  /** One whose input was not transformed, with nothing below it yet. */
+  /** Creates an execution without children whose input was not transformed. */
   static Activation fresh(
       long id,
       long parent,
@@ -80,14 +80,14 @@ public record Activation(
         : TreePSet.from(Comparator.naturalOrder(), children);
   }
 
-  /** What flowed into the task, before {@code input.from}. */
+  /** Returns the task's input before {@code input.from}. */
   JsonNode rawInput() {
     return raw.orElse(input);
   }
 
   /**
-   * The agent's session and the model's id of the tool call; in a job, what the call is known by
-   * and who was told of it.
+   * The agent's session and the model's id of the tool call. In a job, it holds the call's identity
+   * and the processes that received its result.
    */
   public record Asked(
       SessionId session, String callId, String tool, JsonNode arguments, Optional<Told> told) {
@@ -115,7 +115,7 @@ public record Activation(
         unsettled);
   }
 
-  /** What tasks below it left open. */
+  /** Returns the calls that abandoned subtasks left open. */
   PMap<String, Unsettled> open() {
     return unsettled.isEmpty() ? HashTreePMap.empty() : persistent(unsettled.get());
   }
@@ -144,13 +144,13 @@ public record Activation(
     return copy(children, next, Optional.of(by));
   }
 
-  /** The same below another activation, which may be due at another time. */
+  /** Returns a copy with another parent and deadline. */
   Activation moved(long above, Optional<Instant> due, Work doing) {
     return new Activation(
         id, above, task, input, startedAt, due, children, asked, doing, raw, extensions, unsettled);
   }
 
-  /** The same with other input. */
+  /** Returns a copy with another input. */
   Activation taking(JsonNode other, Work doing) {
     return new Activation(
         id,

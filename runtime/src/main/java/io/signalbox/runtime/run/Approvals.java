@@ -9,13 +9,14 @@ import io.signalbox.protocol.run.ApprovalView.Delegation;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The rules of who may decide, and when a question is settled. Pure. */
+/** The rules that determine who may decide an approval. All methods are pure. */
 public final class Approvals {
   private Approvals() {}
 
   /**
-   * Why this person may not decide, if so. The one person of local mode holds every role and may
-   * answer its own questions, or a single-user installation could never go on (decision 0003).
+   * Returns a refusal if the principal may not decide now. The single user of local mode holds
+   * every role and may decide their own requests; otherwise a single-user installation could never
+   * continue (decision 0003).
    */
   public static Optional<Refusal> objection(ApprovalView approval, Principal by, Instant now) {
     Optional<Refusal> stranger = stranger(approval, by);
@@ -26,47 +27,48 @@ public final class Approvals {
     if (claim.isPresent()) {
       return Optional.of(
           new Refusal.Conflict(
-                  "%s looks after %s until %s"
+                  "%s has claimed %s until %s."
                       .formatted(claim.get().by(), approval.id(), claim.get().until()))
               .withCode(ErrorCode.APPROVAL_CONFLICT));
     }
     return voted(approval, by);
   }
 
-  /** Why this person has no say in the question at all, if so. */
+  /** Returns a refusal if the principal is not eligible to decide at all. */
   static Optional<Refusal> stranger(ApprovalView approval, Principal by) {
     if (by.localAdmin()) {
       return Optional.empty();
     }
     if (by.id().equals(approval.requestedBy())) {
-      return no("the requester may not decide on its own request", "approval-four-eyes");
+      return no("The requester may not decide on its own request.", "approval-four-eyes");
     }
     if (approval.bound().neverBy().stream().anyMatch(by::matches)) {
-      return no(by.id() + " is kept from deciding on this request", "approval-four-eyes");
+      return no(by.id() + " is excluded from deciding on this request.", "approval-four-eyes");
     }
     if (approval.approvers().stream().noneMatch(by::matches) && delegator(approval, by).isEmpty()) {
       return no(
-          by.id() + " is none of the approvers " + String.join(", ", approval.approvers()),
+          by.id() + " is not one of the approvers " + String.join(", ", approval.approvers()) + ".",
           "approval-approvers");
     }
     return Optional.empty();
   }
 
-  /** A person has one voice, and so have those together of whom one handed it to the other. */
+  /** Each person has one vote. An approver and their delegate share one vote. */
   private static Optional<Refusal> voted(ApprovalView approval, Principal by) {
     if (approval.decisions().stream()
         .anyMatch(vote -> vote.by().equals(by.id()) && approval.current(vote))) {
-      return no(by.id() + " has voted already", "approval-one-voice");
+      return no(by.id() + " has voted already.", "approval-one-voice");
     }
     for (Delegation it : approval.delegated()) {
       if (it.by().equals(by.id()) && !by.localAdmin()) {
-        return no(by.id() + " has handed the question to " + it.to(), "approval-one-voice");
+        return no(
+            by.id() + " has delegated the decision to " + it.to() + ".", "approval-one-voice");
       }
     }
     return Optional.empty();
   }
 
-  /** On whose behalf this person decides: who handed the question over, if they are none else. */
+  /** Returns the approver who delegated the decision to this principal, if any. */
   static Optional<String> delegator(ApprovalView approval, Principal by) {
     return approval.delegated().stream()
         .filter(it -> it.to().equals(by.id()))
@@ -74,7 +76,7 @@ public final class Approvals {
         .findFirst();
   }
 
-  /** Who looks after the question now, if anybody. */
+  /** Returns the unexpired claim on the approval, if any. */
   static Optional<Claimed> claim(ApprovalView approval, Instant now) {
     return approval.claim().filter(it -> it.until().isAfter(now));
   }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Questions to people. */
+/** Requests approvals and continues their tasks once they are decided. */
 final class Asking {
   private final Deciding turn;
 
@@ -27,9 +27,9 @@ final class Asking {
     this.turn = turn;
   }
 
-  /** A {@code call: approval} task. */
+  /** Starts a {@code call: approval} task. */
   void ask(Activation a, JsonNode with) {
-    // an answer is no permission: who began the run may give it
+    // A question grants no permission, so the principal that started the run may answer it.
     boolean question = with.path("question").asBoolean(false);
     List<Escalation> steps = new ArrayList<>();
     for (JsonNode step : with.path("escalate")) {
@@ -68,17 +68,19 @@ final class Asking {
                     Optional.empty()))));
   }
 
-  /** The id of the question that an activation asks. */
+  /** Returns the id of the approval that a task execution requests. */
   String id(Activation a) {
     return turn.run.id() + "-" + a.id();
   }
 
-  /** On whose behalf the run acts. */
+  /** Returns the principal on whose behalf the run acts. */
   String requester() {
     return turn.state().begun().map(Begun::startedBy).orElse("unknown");
   }
 
-  /** Whom the run acts for has asked as much as who began it. */
+  /**
+   * Returns the excluded approvers. A principal that the caller acts for counts as a requester too.
+   */
   List<String> never(List<String> others) {
     return Stream.concat(
             others.stream(),
@@ -94,7 +96,7 @@ final class Asking {
     return texts;
   }
 
-  /** The question is answered: the task goes on, or the held call is sent or refused. */
+  /** Continues after a decision: the task completes, or the held call is sent or refused. */
   void settled(Activation a, ApprovalView approval) {
     if (approval.status().equals("open")) {
       return;
@@ -131,7 +133,8 @@ final class Asking {
       refused(a, notApproved(approval), "tool-approvers");
       return;
     }
-    // the rules may have changed while people thought, and the arguments with what they decided
+    // The rules may have changed while the approval was open, and approvers may have edited the
+    // arguments.
     Set<String> granted = new TreeSet<>(approval.bound().rules());
     granted.addAll(approval.bound().granted());
     switch (turn.judging.again(a, approval.tool().orElseThrow(), arguments, granted)) {
@@ -150,12 +153,15 @@ final class Asking {
             + approval.decisions().getLast().reason().map(r -> " (" + r + ")").orElse("");
   }
 
-  /** The held call is not made: the rules have changed since. */
+  /** Refuses a held call because the rules have changed. */
   void refused(Activation a, Verdict.Refused no) {
     refused(a, no.why() + " (rule " + no.rule() + ")", no.rule());
   }
 
-  /** The gateway's own no to an agent, which names its rule and so is told from others' words. */
+  /**
+   * Returns the gateway's own refusal for an agent. It names its rule, which distinguishes it from
+   * a remote error.
+   */
   static Outcome.Failed refusal(String why, String task, String rule) {
     return new Outcome.Failed(
         "authorization",

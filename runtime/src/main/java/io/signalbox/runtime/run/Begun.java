@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a run began. Moving, forking and labelling it change some of that.
+ * The data with which a run started. Migration, forking and labelling change some of it.
  *
- * @param secretTag what marks the run's markers of secrets as its own
- * @param caller whose credential began it, and with what roles
+ * @param secretTag the tag that identifies the run's secret markers
+ * @param caller the credential that started the run, with its roles
  * @param forkedFrom the run whose history this one shares
- * @param trace the span below which it is told, unless it has a trace of its own
- * @param spoken how far it has come in its conversations and named sessions, which a fork goes on
- *     from
+ * @param trace the parent span, unless the run has its own trace
+ * @param spoken the run's progress in its conversations and named sessions, from which a fork
+ *     continues
  */
 public record Begun(
     WorkflowRef workflow,
@@ -42,12 +42,12 @@ public record Begun(
     labels = Map.copyOf(labels);
   }
 
-  /** The span of the whole run. */
+  /** Returns the span of the whole run. */
   public SpanId span(RunId run) {
     return span(run, "");
   }
 
-  /** The span of the run's message to an agent, by the key of that call. */
+  /** Returns the span of the run's message to an agent, given the key of that call. */
   public SpanId span(RunId run, String key) {
     return SpanId.named(trace.map(SpanId::trace).orElseGet(run::trace), run.text() + "|" + key);
   }

@@ -1,14 +1,14 @@
 package io.signalbox.runtime.run;
 
 /**
- * What one run may take of what goes beyond the DSL; reference.conf says what each key means.
+ * The per-run limits of the features that extend the DSL. Each key is described in reference.conf.
  *
- * @param mapItems items of one map
- * @param mapConcurrency items at once, where the definition does not say
- * @param mostConcurrency items at once, whatever the definition says
- * @param compensations tasks that one run can have to undo
- * @param labels of one run
- * @param labelLength characters of a label's key or value
+ * @param mapItems the maximum number of items in one map
+ * @param mapConcurrency the default number of concurrent items
+ * @param mostConcurrency the maximum number of concurrent items, whatever the definition says
+ * @param compensations the maximum number of registered compensations per run
+ * @param labels the maximum number of labels per run
+ * @param labelLength the maximum length of a label's key or value
  */
 public record BeyondBounds(
     int mapItems,

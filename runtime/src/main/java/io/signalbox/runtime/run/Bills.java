@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who pays for a call, and how much at most. Where the tenant has no budget that the call falls
- * under there is no bill, and nobody is asked. Pure.
+ * Computes the maximum consumption of a call and the scopes that pay for it. A call that no budget
+ * covers has no bill, so the quota entity is not contacted. All methods are pure.
  */
 final class Bills {
   private Bills() {}
 
   static Optional<Bill> of(RunId run, Rulebook rules, RunState state, Fact.CallDispatched call) {
-    // which model answers, and so what it may cost, only the hands find out
+    // Only the executor knows which model answers, and therefore what the call may cost.
     if (rules.curbs().budgets().isEmpty() || call.kind() == CallKind.MODEL) {
       return Optional.empty();
     }
@@ -46,7 +46,7 @@ final class Bills {
   }
 
   /**
-   * Plain calls have no tool's name: {@code call:http}, {@code call:openapi}, {@code run:shell}.
+   * Calls without a tool are named {@code call:http}, {@code call:openapi} or {@code run:shell}.
    */
   private static String target(Fact.CallDispatched call) {
     return switch (call.kind()) {

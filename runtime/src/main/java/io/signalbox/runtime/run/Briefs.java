@@ -25,13 +25,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a session is told of a call of its agent: the message, its tools, and where it stands among
- * others. Pure.
+ * Builds the message that a session receives for an agent call: its text, its tools and its
+ * relation to other messages. All methods are pure.
  */
 final class Briefs {
   private Briefs() {}
 
-  /** Harmless to repeat; none where this is no call of an agent that there is. */
+  /**
+   * Returns the idempotent effect that sends the message. It is empty unless the execution calls an
+   * existing agent.
+   */
   static Stream<Effect> converse(RunId run, Rulebook rules, RunState state, long id) {
     Activation a = state.live().get(id);
     if (a == null || !(a.work() instanceof Work.Calling call) || call.kind() != CallKind.AGENT) {
@@ -72,13 +75,13 @@ final class Briefs {
                             .filter(it -> !it.equals(Brief.NONE)))));
   }
 
-  /** A call without a session of its own gets a fresh one. */
+  /** Returns the call's session. A call that names none gets a new one. */
   static SessionId session(RunId run, long id, Work.Calling call) {
     return new SessionId(
         run.tenant(), call.target(), text(call.arguments(), "session").orElse(run.id() + "-" + id));
   }
 
-  /** The arguments with the session that they mean in this run. */
+  /** Returns the arguments with the session name resolved for this run. */
   static JsonNode placed(RunId run, RunState state, JsonNode with) {
     return text(with, "session")
         .map(it -> Spoken.session(run, state, it))
@@ -138,7 +141,7 @@ final class Briefs {
             new Question.Asker.Agent(agent.name()),
             tools.stream().map(ToolDefinition::name).toList());
     tools.removeIf(it -> barred.contains(it.name()));
-    // the session answers these two by itself
+    // The session handles these two tools itself.
     if (call.arguments().hasNonNull("finish")) {
       OwnTools.named(OwnTools.FINISH)
           .ifPresent(it -> tools.add(OwnTools.taking(it, call.arguments().get("finish"))));
@@ -166,8 +169,8 @@ final class Briefs {
   }
 
   /**
-   * Whom the agent may message: those that its definition names, and the members that the workflow
-   * does.
+   * Returns the agents that this agent may message: those in its definition and the members that
+   * the workflow names.
    */
   static List<String> receivers(Rulebook rules, Work.Calling call) {
     return Stream.concat(
@@ -183,7 +186,7 @@ final class Briefs {
         .toList();
   }
 
-  /** Whom it may hand off to. Those that a workflow names need not be agents. */
+  /** Returns the agent's handoff targets. Targets that a workflow names need not be agents. */
   static List<String> successors(Rulebook rules, Work.Calling call) {
     return (call.arguments().has("handoffs")
             ? texts(call.arguments(), "handoffs")

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What facts about calls and approvals do to the state. Pure and total. */
+/** Applies call and approval events to the run state. All methods are pure and total. */
 public final class CallFacts {
   private CallFacts() {}
 
@@ -70,7 +70,7 @@ public final class CallFacts {
     return kind == CallKind.TOOL ? Optional.ofNullable(s.tools().get(target)) : Optional.empty();
   }
 
-  /** Nobody knows whether it took effect; a call that was held then waits for a person, too. */
+  /** Marks the outcome as unknown. A held call then also waits for a person. */
   static RunState unknown(RunState s, Fact.CallUnknown f) {
     return calling(
         s,
@@ -87,7 +87,7 @@ public final class CallFacts {
     return calling(s, f.id(), w -> w.come(f.attempt(), Stage.PROBING, f.leaseUntil()));
   }
 
-  /** A person has looked: what was sent before is no longer in doubt. */
+  /** A person has checked, so earlier attempts no longer count as unknown. */
   static RunState resolved(RunState s, long id) {
     return calling(s, id, w -> w.doubted(0));
   }
@@ -96,7 +96,9 @@ public final class CallFacts {
     return own(s, id).map(w -> s.working(id, change.apply(w))).orElse(s);
   }
 
-  /** The same call as it was before, also where its task was given up meanwhile. */
+  /**
+   * Returns the previous state of the same call, even if its task was abandoned in the meantime.
+   */
   private static Optional<Work.Calling> earlier(RunState s, long id, String key) {
     return own(s, id)
         .or(
@@ -123,7 +125,10 @@ public final class CallFacts {
         : Optional.empty();
   }
 
-  /** Whether a look has shown that it did not happen: an operation is only harmless to repeat. */
+  /**
+   * Returns whether a probe showed that the call did not happen. For an OpenAPI operation, a probe
+   * only shows that repeating it is harmless.
+   */
   private static boolean absent(Work.Calling w) {
     return w.stage() == Stage.PROBING && w.kind() == CallKind.TOOL;
   }
@@ -144,7 +149,10 @@ public final class CallFacts {
         w.sentUntil());
   }
 
-  /** Old snapshots do not tell of doubts: there are some where a call was sent more than once. */
+  /**
+   * Old snapshots do not count unknown outcomes. A call that was sent more than once is assumed to
+   * have one.
+   */
   public static Work remembered(Work work) {
     if (work instanceof Work.Calling w
         && w.sentUntil().isEmpty()
@@ -177,7 +185,7 @@ public final class CallFacts {
     return ApprovalFacts.asked(f, "", at);
   }
 
-  /** The question that the activation asks has changed. */
+  /** Updates the approval that the task execution waits for. */
   static RunState asking(RunState s, long id, UnaryOperator<ApprovalView> change) {
     Activation a = s.get(id);
     return s.put(a.with(new Work.Approving(change.apply(((Work.Approving) a.work()).approval()))));

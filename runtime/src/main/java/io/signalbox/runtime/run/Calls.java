@@ -25,10 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Calls to the outside: dispatched under a key, settled by an answer, a probe or a person. A new
- * key after a known failure, the same key after an unknown outcome.
+ * Dispatches external calls under a key, and settles them from an answer, a probe or a person's
+ * resolution. A retry uses a new key after a known failure, and the same key after an unknown
+ * outcome.
  *
- * <p>Longer than 300 lines because every way a call can begin and end stands together.
+ * <p>Longer than 300 lines because it keeps every way in which a call can begin and end in one
+ * place.
  */
 final class Calls {
   private final Deciding turn;
@@ -37,7 +39,7 @@ final class Calls {
     this.turn = turn;
   }
 
-  // -- beginning ---------------------------------------------------------------------------------
+  // Starting calls
 
   void begin(Activation a, Task.Call task, Map<String, JsonNode> variables) {
     switch (task.kind()) {
@@ -77,16 +79,16 @@ final class Calls {
                     404,
                     new Verdict.Refused(
                         "mcp-server",
-                        "no federated server is reached by this transport and offers this;"
-                            + " see /v1/mcp-servers",
+                        "No federated server uses this transport and offers this operation."
+                            + " See /v1/mcp-servers.",
                         List.of())));
   }
 
-  /** Nothing shows afterwards whether a process ran, so a person says when nobody knows. */
+  /** Starts a process. It cannot be probed afterwards, so a person resolves an unknown outcome. */
   private void process(Activation a, JsonNode spec, Map<String, JsonNode> variables) {
     ObjectNode with = Expressions.evaluate(spec, a.input(), variables).deepCopy();
     if (with.path("arguments") instanceof ObjectNode given) {
-      // the names of arguments may be expressions too
+      // The names of arguments may be expressions too.
       ObjectNode arguments = Json.object();
       given
           .properties()
@@ -110,7 +112,7 @@ final class Calls {
     if (with.has("conversation")
         && !with.get("conversation").asText().matches(ConversationId.FORM)) {
       throw new IllegalArgumentException(
-          "the name of a conversation must fit " + ConversationId.FORM);
+          "The name of a conversation must match " + ConversationId.FORM + ".");
     }
     if (!turn.rules.agents().containsKey(name)) {
       fail(
@@ -129,7 +131,7 @@ final class Calls {
         OnUnknownOutcome.IDEMPOTENT);
   }
 
-  /** A workflow's own tool call ({@code agent} empty), or one that an agent wants. */
+  /** Starts a tool call of the workflow itself ({@code agent} is empty) or of an agent. */
   private void tool(Activation a, String name, JsonNode arguments, String agent) {
     Verdict verdict = turn.judging.verdict(agent, name, arguments);
     turn.judging.tell(a, agent, name, arguments, verdict);
@@ -175,9 +177,9 @@ final class Calls {
   }
 
   /**
-   * The same once more.
+   * Sends the call, unless a freeze holds it.
    *
-   * @param cleared the approval that let it pass the guardrails, if one had to
+   * @param cleared the approval that let it pass the guardrails, if one was needed
    */
   void dispatch(
       Activation a,
@@ -200,7 +202,7 @@ final class Calls {
             kind,
             target,
             arguments,
-            // what the journal holds already need not be written again
+            // A definition that is already in the journal is not written again.
             tool.filter(t -> !t.equals(turn.state().tools().get(t.name()))),
             policy,
             Leases.until(turn, kind, tool),
@@ -209,7 +211,7 @@ final class Calls {
             cleared));
   }
 
-  /** Sends the same call once more, under its key. */
+  /** Sends the same call again under its key. */
   void send(Activation a, Work.Calling call, String why) {
     send(a, call, why, Optional.empty());
   }
@@ -245,7 +247,7 @@ final class Calls {
     turn.faults.raise(a, error.by(no.rule()), Optional.empty());
   }
 
-  // -- an agent wants a tool ---------------------------------------------------------------------
+  // Tool requests from agents
 
   Decision wanted(Stimulus.ToolWanted want) {
     Optional<Activation> asking = find(want.agentKey());
@@ -253,7 +255,7 @@ final class Calls {
         || !(asking.get().work() instanceof Work.Calling call)
         || call.kind() != CallKind.AGENT) {
       return Decision.no(
-          new Refusal.NotFound("no agent call " + want.agentKey() + " is under way"));
+          new Refusal.NotFound("No agent call " + want.agentKey() + " is in progress."));
     }
     Activation agent = asking.get();
     boolean known =
@@ -307,7 +309,7 @@ final class Calls {
     return turn.drive();
   }
 
-  /** A guardrail may say how often an agent may want the very same for one message. */
+  /** A guardrail may limit how often an agent repeats the same call for one message. */
   private Optional<Verdict> repeated(
       Activation agent, Work.Calling call, Stimulus.ToolWanted want) {
     var wish = new GuardRules.Wish(call.target(), want.tool(), want.arguments());
@@ -330,7 +332,7 @@ final class Calls {
         : turn.judging.wanted(agent, call, want);
   }
 
-  // -- settling ----------------------------------------------------------------------------------
+  // Settling calls
 
   Decision performed(Stimulus.Performed p) {
     Optional<Activation> found = find(p.key());
@@ -387,7 +389,7 @@ final class Calls {
           turn.unknowns.failed(a, call, f, "answer");
       case Outcome.Unknown u when current && call.stage() == Stage.SENT ->
           turn.answers.heard(a, call, u);
-      // a probe that could not look is repeated when its time is over; late news changes nothing
+      // A failed probe is repeated when its lease expires. Late answers change nothing.
       case Outcome.Failed _, Outcome.Unknown _, Outcome.Absent _ -> {}
     }
   }
@@ -413,8 +415,8 @@ final class Calls {
   }
 
   /**
-   * The activation a key belongs to: keys are {@code RUN-NUMBER}, but for a call that another
-   * activation has taken up.
+   * Finds the task execution of a key. Keys have the form {@code RUN-NUMBER}, except that another
+   * execution may have adopted the call.
    */
   Optional<Activation> find(String key) {
     int dash = key.lastIndexOf('-');

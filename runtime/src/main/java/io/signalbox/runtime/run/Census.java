@@ -14,17 +14,17 @@ import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
 /**
- * What a run's live activations add up to, kept along as they change, so that no turn has to look
- * at all of them: a fork of n branches costs n times the logarithm of n and not n squared. Derived:
- * it is never stored, and {@link #of} the same activations always gives an equal census.
+ * An index over a run's live task executions. It is updated incrementally so that no decision has
+ * to scan them all, and a fork of n branches costs O(n log n) instead of O(n^2). It is never
+ * stored, and {@link #of} always returns an equal index for the same executions.
  *
- * @param dues moments at which time alone makes an activation do something, earliest first
- * @param movable activations that can go on by themselves, oldest first
- * @param holding by agent call, how many of its tool calls wait for a person
- * @param busy activations at work, agent calls left out
- * @param agents agent calls under way
- * @param outside activations that wait for something other than time or an answer
- * @param children child runs that are waited for, or still have to be told to end
+ * @param dues the times at which executions must be woken, earliest first
+ * @param movable the executions that can continue without external input, oldest first
+ * @param holding for each agent call, the number of its tool calls that wait for a person
+ * @param busy the number of active executions, excluding agent calls
+ * @param agents the number of agent calls in progress
+ * @param outside the number of executions that wait for something other than time or an answer
+ * @param children the number of child runs that are awaited or still have to be cancelled
  */
 public record Census(
     TreePSet<Due> dues,
@@ -44,7 +44,7 @@ public record Census(
           0,
           0);
 
-  /** A moment that one activation waits for. */
+  /** A time that one task execution waits for. */
   record Due(Instant at, long id) implements Comparable<Due> {
     @Override
     public int compareTo(Due other) {
@@ -65,7 +65,10 @@ public record Census(
     return busy > 0 || agents > holding.size();
   }
 
-  /** Whether at most one answer is awaited, and no events: no other news is on its way then. */
+  /**
+   * Returns whether at most one answer and no events are awaited, so that no other input is on its
+   * way.
+   */
   public boolean lone() {
     return outside == 0 && busy + agents + children <= 1;
   }
@@ -74,7 +77,7 @@ public record Census(
     return dues.isEmpty() ? Optional.empty() : Optional.of(dues.first().at());
   }
 
-  /** Activations of which a moment has come, oldest first. */
+  /** Returns the executions that are due, oldest first. */
   List<Long> due(Instant now) {
     List<Long> ids = new ArrayList<>();
     for (Due due : dues) {
@@ -86,7 +89,10 @@ public record Census(
     return ids.stream().distinct().sorted().toList();
   }
 
-  /** With one activation changed, come ({@code was} is null) or gone ({@code is} is null). */
+  /**
+   * Returns the index after one execution was changed, added ({@code was} is null) or removed
+   * ({@code is} is null).
+   */
   Census changed(@Nullable Activation was, @Nullable Activation is) {
     Census without = was == null ? this : this.plus(was, -1);
     return is == null ? without : without.plus(is, 1);
@@ -123,7 +129,7 @@ public record Census(
     return found.size() == 2 && found.get(0).equals(found.get(1)) ? found.subList(0, 1) : found;
   }
 
-  /** Whether {@link Deciding} would take it further without the outside. */
+  /** Returns whether the interpreter can advance the execution without external input. */
   private static boolean movable(Activation a) {
     return switch (a.work()) {
       case Work.Sequence _, Work.Loop _, Work.Extending _ -> a.children().isEmpty();
@@ -148,14 +154,14 @@ public record Census(
       case Work.Trying w -> a.children().isEmpty() && w.backoff().isEmpty();
       case Work.Mapping _, Work.Item _, Work.Undoing _, Work.Undo _ -> a.children().isEmpty();
       case Work.Returned _ -> a.asked().isEmpty();
-      // the end of a freeze is looked for as long as it takes
+      // The run keeps checking for the end of a freeze for as long as it lasts.
       case Work.Held w -> w.until().isEmpty();
       case Work.Consuming w -> a.children().isEmpty() && !HearingFacts.idle(w);
       case Work.Waiting _, Work.Listening _, Work.Approving _, Work.Leaving _ -> false;
     };
   }
 
-  /** An agent that waits for a held tool call is not busy; the tool call speaks for itself. */
+  /** An agent that waits for a held tool call is not busy. The tool call is counted separately. */
   private static boolean agent(Work work) {
     return work instanceof Work.Calling w && w.kind() == CallKind.AGENT;
   }

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What facts about child runs and parents mean for the world outside. Pure. */
+/** Derives the effects of events that concern child and parent runs. All methods are pure. */
 final class ChildEffects {
-  /** The label by which a run's children are found. */
+  /** The label that identifies a run's children. */
   static final String LABEL = "parent";
 
   private ChildEffects() {}
 
-  /** What a task that runs a workflow still has to say, as often as it is asked. */
+  /** Returns the idempotent effect that a task still needs in order to run its child workflow. */
   static Effect standing(RunId run, RunState state, Activation a, Work.Calling w) {
     JsonNode with = w.arguments();
     return with.has("run")
@@ -32,7 +32,8 @@ final class ChildEffects {
   private static Effect start(
       RunId run, RunState state, Activation a, Work.Calling w, boolean retry) {
     JsonNode with = w.arguments();
-    Begun begun = state.begun().orElseThrow(() -> new IllegalStateException("not started"));
+    Begun begun =
+        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
     JsonNode input = with.path("input");
     Parent parent =
         new Parent(
@@ -62,7 +63,7 @@ final class ChildEffects {
         retry);
   }
 
-  /** Which run carries the task out is known. */
+  /** Starts the child run once its version is pinned. */
   static Stream<Effect> pinned(RunId run, long id, RunState after, boolean retry) {
     Activation a = after.live().get(id);
     return a != null && a.work() instanceof Work.Calling w
@@ -70,7 +71,7 @@ final class ChildEffects {
         : Stream.of();
   }
 
-  /** A task was abandoned: the child run it waited for is ended with it. */
+  /** Cancels the child run that an abandoned task waited for. */
   static Optional<Effect> giveUp(RunId run, Work.Calling w) {
     return ChildFacts.awaited(w).map(child -> cancel(run, w.key(), child));
   }
@@ -79,7 +80,7 @@ final class ChildEffects {
     return new Effect.CancelChild(new RunId(run.tenant(), child), key);
   }
 
-  /** The run has ended: who waits for it is told. */
+  /** Reports the end of the run to a waiting parent. */
   static Stream<Effect> report(RunId run, RunState after) {
     return after.begun().flatMap(Begun::parent).filter(Parent::awaited).stream()
         .flatMap(

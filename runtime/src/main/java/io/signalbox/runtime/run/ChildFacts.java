@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What facts about child runs do to the state. Pure and total. */
+/** Applies child run events to the run state. All methods are pure and total. */
 final class ChildFacts {
   private ChildFacts() {}
 
-  /** From here on the call says which run carries it out, of which version of the workflow. */
+  /** Records the child's run id and workflow version in the call. */
   static RunState pinned(RunState s, Fact.ChildPinned f) {
     Activation a = s.live().get(f.id());
     if (a == null || !(a.work() instanceof Work.Calling w)) {
@@ -25,7 +25,9 @@ final class ChildFacts {
     return s.put(a.with(w.with(arguments)));
   }
 
-  /** Without the activation and all below it; the child runs it awaited stay to be ended. */
+  /**
+   * Removes a task execution and its descendants. Awaited child runs stay until they are cancelled.
+   */
   static RunState abandon(RunState s, long id) {
     Activation gone = s.live().get(id);
     if (gone == null || gone.work() instanceof Work.Leaving) {
@@ -41,7 +43,7 @@ final class ChildFacts {
     return Unsettled.kept(s, family.reversed().stream().map(s::get).toList(), rest);
   }
 
-  /** What outlasts the run's end. */
+  /** Returns the executions that outlive the end of the run. */
   static List<Activation> leaving(Map<Long, Activation> live) {
     return live.values().stream().flatMap(a -> leaving(a).stream()).toList();
   }
@@ -55,12 +57,12 @@ final class ChildFacts {
         : Optional.empty();
   }
 
-  /** Whether messages to or from a child run may have to be said again. */
+  /** Returns whether messages to or from a child run may have to be resent. */
   static boolean concern(Work work) {
     return work instanceof Work.Leaving || awaited(work).isPresent();
   }
 
-  /** The child run that this work waits for, once it is pinned. */
+  /** Returns the child run that the task waits for, once it is pinned. */
   static Optional<String> awaited(Work work) {
     return work instanceof Work.Calling w
             && w.kind() == CallKind.WORKFLOW

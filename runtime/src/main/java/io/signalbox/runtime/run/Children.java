@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tasks that run a workflow ({@code run: workflow}): another run carries them out, under an id that
- * follows from this run's and the activation's number, so that beginning it twice is harmless.
+ * Executes {@code run: workflow} tasks as child runs. The child's id is derived from this run's id
+ * and the task execution's number, so starting it twice is harmless.
  */
 public final class Children {
-  /** Who settled the call: the child, by its end. */
+  /** The {@code settledBy} value of a call that a child run settled by ending. */
   static final String BY = "child";
 
-  /** Ids longer than this would no longer fit where ids are kept. */
+  /** The maximum length of a run id that can be stored. */
   private static final int LONGEST_ID = 120;
 
   private final Deciding turn;
@@ -41,7 +41,8 @@ public final class Children {
     int depth = turn.state().begun().flatMap(Begun::parent).map(Parent::depth).orElse(0);
     if (depth >= turn.bounds.nesting() && a.asked().isPresent()) {
       turn.asking.refused(
-          a, new Verdict.Refused("nesting", "crews stand " + depth + " deep already", List.of()));
+          a,
+          new Verdict.Refused("nesting", "crews are already nested " + depth + " deep", List.of()));
       return;
     }
     if (depth >= turn.bounds.nesting()) {
@@ -49,10 +50,10 @@ public final class Children {
           a,
           turn.faults
               .runtime(
-                  "runs stand "
+                  "Runs are already nested "
                       + depth
-                      + " deep below one another, and more are not allowed"
-                      + " (signalbox.runtime.runs.nesting)",
+                      + " deep, which is the limit"
+                      + " (signalbox.runtime.runs.nesting).",
                   a.task())
               .withCode(ErrorCode.LIMIT_EXCEEDED),
           Optional.empty());
@@ -98,12 +99,12 @@ public final class Children {
     return turn.drive();
   }
 
-  /** The child has ended, or has begun where nobody waits for its end. */
+  /** Handles the end of a child run, or its start if it is not awaited. */
   void told(Activation a, Work.Calling call, Outcome outcome) {
     if (outcome instanceof Outcome.Absent) {
       ObjectNode arguments = call.arguments().deepCopy();
       arguments.remove(List.of("run", "digest"));
-      turn.calls.send(a, call.with(arguments), "its child run cannot go on");
+      turn.calls.send(a, call.with(arguments), "its child run cannot continue");
     } else if (outcome instanceof Outcome.Succeeded ok) {
       boolean awaited = call.arguments().path("await").asBoolean(true);
       boolean silent = call.arguments().path("return").asText().equals("none");
@@ -129,7 +130,7 @@ public final class Children {
     return turn.drive();
   }
 
-  /** A child that takes the place of one that is spent needs an id of its own. */
+  /** A child that replaces one that cannot continue needs a new id. */
   private static String id(Work.Calling call) {
     String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
     return key.length() <= LONGEST_ID
@@ -137,7 +138,7 @@ public final class Children {
         : "run-" + Hashes.of(TextNode.valueOf(key)).substring(7, 47);
   }
 
-  /** Another run's error as that of a task here. */
+  /** Returns another run's error as the error of a task in this run. */
   static WorkflowError here(WorkflowError error, String task) {
     return new WorkflowError(
         error.type(),
@@ -150,7 +151,7 @@ public final class Children {
         error.code());
   }
 
-  /** What the end of a run is to the task that waited for it; empty while it has not ended. */
+  /** Returns the outcome of a run for the task that awaits it; empty until the run has ended. */
   public static Optional<Outcome> outcome(RunView run) {
     return switch (run.status()) {
       case COMPLETED ->

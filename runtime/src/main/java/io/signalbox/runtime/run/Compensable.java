@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**
- * A task that is done and could be undone.
+ * A completed task that can be compensated.
  *
- * @param id of the activation that did it
- * @param task its pointer
- * @param variables of the loops and handlers it was in
- * @param within the activations it was in, nearest first
+ * @param id the id of its task execution
+ * @param task its JSON pointer
+ * @param variables the variables of its enclosing loops and handlers
+ * @param within its enclosing executions, nearest first
  */
 public record Compensable(
     long id, String task, JsonNode input, JsonNode output, JsonNode variables, List<Long> within) {

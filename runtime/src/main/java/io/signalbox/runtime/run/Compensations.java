@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes what a run has done: compensations one by one, of the task done last first. One that fails
- * for good is recorded, and the others go on (decision 10).
+ * Runs compensations one at a time, in reverse order of completion. A compensation that fails
+ * permanently is recorded, and the others continue (decision 10).
  */
 final class Compensations {
   private final Deciding turn;
@@ -25,19 +25,19 @@ final class Compensations {
     this.turn = turn;
   }
 
-  // -- what is kept ------------------------------------------------------------------------------
+  // Registering compensations
 
-  /** Fails where the task could not be kept for being undone any more. */
+  /** Fails if the run cannot register another compensation. */
   void room(Step step) {
     int most = turn.bounds.beyond().compensations();
     if (step.beyond().compensation().isPresent() && turn.state().saga().kept().size() >= most) {
       throw new IllegalArgumentException(
-          "the run has %d tasks to undo already, which is as many as it may have".formatted(most)
-              + " (signalbox.runtime.runs.beyond.compensations)");
+          "The run already has %d tasks to undo, which is the limit".formatted(most)
+              + " (signalbox.runtime.runs.beyond.compensations).");
     }
   }
 
-  /** What a compensation of this task will want to know; absent where it declares none. */
+  /** Returns the variables that the task's compensation will need; empty if it declares none. */
   Optional<JsonNode> compensable(Step step, Activation a) {
     if (step.beyond().compensation().isEmpty()) {
       return Optional.empty();
@@ -49,7 +49,7 @@ final class Compensations {
     return Optional.of(bound);
   }
 
-  /** The variables of a compensation. */
+  /** Binds the variables of a compensation. */
   static void bind(Compensable entry, Map<String, JsonNode> variables) {
     entry.variables().properties().forEach(v -> variables.putIfAbsent(v.getKey(), v.getValue()));
     ObjectNode compensated = Json.object().put("task", entry.task());
@@ -58,9 +58,9 @@ final class Compensations {
     variables.putIfAbsent("compensated", compensated);
   }
 
-  // -- the whole run -----------------------------------------------------------------------------
+  // Compensating the whole run
 
-  /** Whether the run has anything to undo before it may end, or is at it. */
+  /** Returns whether the run must compensate before it ends, or has a compensation in progress. */
   boolean wanted() {
     RunState state = turn.state();
     return state.saga().cause().isEmpty()
@@ -80,7 +80,7 @@ final class Compensations {
         "the run was cancelled");
   }
 
-  /** Everything but compensations that are under way already is given up. */
+  /** Cancels everything except compensations that are already in progress. */
   private void begin(Fact.RunCompensating why, String reason) {
     List<Activation> over =
         turn.state().live().values().stream()
@@ -95,13 +95,13 @@ final class Compensations {
     turn.ready(RunState.ROOT);
   }
 
-  /** What is around a compensation under way goes only once that stands for itself. */
+  /** A task that encloses a running compensation is only cancelled after that has been detached. */
   private boolean holdsNone(Activation a) {
     return turn.state().below(a.id()).stream()
         .noneMatch(id -> turn.state().get(id).work() instanceof Work.Undo);
   }
 
-  /** The compensation the activation is within, or is. */
+  /** Returns the compensation that is or encloses the task execution. */
   @Nullable Activation undo(Activation a) {
     for (Activation at = a; at != null; at = turn.state().live().get(at.parent())) {
       if (at.work() instanceof Work.Undo) {
@@ -111,7 +111,7 @@ final class Compensations {
     return null;
   }
 
-  // -- one after the other -----------------------------------------------------------------------
+  // Running compensations in order
 
   void advance(Activation a, Work.Undoing w) {
     if (!a.children().isEmpty()) {
@@ -136,7 +136,7 @@ final class Compensations {
     }
   }
 
-  /** What is to be undone: all, or what was done in the body of a try. */
+  /** The tasks to compensate: all of them, or those in the body of a try. */
   private record Reach(Optional<Activation> attempt) {
     boolean covers(Compensable entry) {
       return attempt
@@ -145,7 +145,7 @@ final class Compensations {
     }
   }
 
-  /** A compensate in the handler of a try is about the body of that try. */
+  /** A compensate task in the handler of a try covers the body of that try. */
   private Reach within(Activation a) {
     for (Activation at = a; at != null; at = turn.state().live().get(at.parent())) {
       if (at.work() instanceof Work.Trying trying && trying.handling().isPresent()) {
@@ -155,7 +155,7 @@ final class Compensations {
     return new Reach(Optional.empty());
   }
 
-  /** The last task of a compensation is done. */
+  /** Completes a compensation after its last task. */
   void done(Activation a) {
     turn.record(new Fact.CompensationCompleted(a.id(), a.task()));
     turn.ready(a.parent());
@@ -167,17 +167,19 @@ final class Compensations {
     turn.ready(a.parent());
   }
 
-  /** Nothing is left to undo: the run ends as it would have before. */
+  /** Ends the run as originally intended, once nothing is left to compensate. */
   private void end() {
     Saga saga = turn.state().saga();
     Saga.Cause cause =
-        saga.cause().orElseThrow(() -> new IllegalStateException("undone for no reason"));
+        saga.cause()
+            .orElseThrow(
+                () -> new IllegalStateException("The run compensated without a recorded cause."));
     if (cause.error().isPresent()) {
       turn.record(new Fact.RunFaulted(cause.error().get()));
     } else if (saga.failures().isEmpty()) {
       turn.record(new Fact.RunCancelled(cause.by().orElse("unknown"), cause.reason()));
     } else {
-      // a run that could not be undone is not merely cancelled: somebody has to see it
+      // A run whose compensation failed is faulted and not cancelled, so that a person notices it.
       var first = saga.failures().getFirst();
       turn.record(
           new Fact.RunFaulted(

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** How tasks with sub-tasks go on: lists, loops, forks, and the end of the workflow. */
+/** Advances tasks that have subtasks (lists, loops and forks), and ends the workflow. */
 final class Composites {
   private final Deciding turn;
 
@@ -38,7 +38,7 @@ final class Composites {
     }
   }
 
-  /** One step further in a list that stands in a task of another kind. */
+  /** Advances a list that belongs to a task of another kind by one step. */
   void further(Activation a, Steps steps, Cursor cursor, Consumer<Boolean> done) {
     switch (next(steps, cursor)) {
       case Next.Run(Step step) -> turn.start(a, step, cursor.value());
@@ -47,17 +47,17 @@ final class Composites {
     }
   }
 
-  /** Where control goes in a list. */
+  /** The next move of control in a list. */
   sealed interface Next {
     record Run(Step step) implements Next {}
 
-    /** The list is done; {@code left} when it was left on purpose. */
+    /** The list is done. {@code left} is true if it was exited explicitly. */
     record Done(boolean left) implements Next {}
 
     record Stop() implements Next {}
   }
 
-  /** The same for the list that the activation is at. */
+  /** Returns the next move in the execution's current list. */
   Next next(Activation a, Cursor cursor) {
     return next(stepsOf(a, cursor), cursor);
   }
@@ -121,7 +121,10 @@ final class Composites {
     }
   }
 
-  /** Looks at all branches only while some have not begun; else it costs the same however wide. */
+  /**
+   * Advances a fork. It only scans all branches while some have not started; afterwards the cost is
+   * independent of their number.
+   */
   void fork(Activation a, Work.Forking w) {
     Task.Fork task = (Task.Fork) turn.step(a.task()).task();
     if (task.compete() && !w.results().isEmpty()) {
@@ -160,7 +163,10 @@ final class Composites {
     }
   }
 
-  /** Control reached {@code end}: the workflow is done with this value, or the compensation is. */
+  /**
+   * Handles {@code end}, which finishes the workflow with this value, or the enclosing
+   * compensation.
+   */
   void end(Activation a, JsonNode value) {
     Activation undo = turn.compensations.undo(a);
     if (undo != null) {
@@ -196,7 +202,7 @@ final class Composites {
       return turn.step(undo.entry().task())
           .beyond()
           .compensation()
-          .orElseThrow(() -> new IllegalStateException("no compensation"));
+          .orElseThrow(() -> new IllegalStateException("The task declares no compensation."));
     }
     String task = a.work() instanceof Work.Item ? turn.state().get(a.parent()).task() : a.task();
     return stepsOf(turn.step(task).task(), a, cursor);

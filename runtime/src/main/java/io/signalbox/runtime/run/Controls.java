@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Suspend, resume, cancel, retry, delete, erase. */
+/** Handles the commands that suspend, resume, cancel, retry, delete and erase a run. */
 final class Controls {
   private Controls() {}
 
@@ -29,15 +29,16 @@ final class Controls {
     if (!allowed) {
       return Decision.no(
           new Refusal.Conflict(
-                  "a run that is "
+                  "A run that is "
                       + Summaries.status(turn.state()).text()
                       + " cannot be asked to "
-                      + c.verb().name().toLowerCase(Locale.ROOT))
+                      + c.verb().name().toLowerCase(Locale.ROOT)
+                      + ".")
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (c.verb() == Verb.RETRY && c.task().isPresent() && !open(turn.state(), c.task().get())) {
       return Decision.no(
-          new Refusal.Conflict("task " + c.task().get() + " is not where the run failed")
+          new Refusal.Conflict("Task " + c.task().get() + " is not where the run failed.")
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<String> undone = undone(turn.state(), c.verb());
@@ -58,30 +59,32 @@ final class Controls {
     return turn.drive();
   }
 
-  /** Whether nothing will happen to it any more by itself. */
+  /** Returns whether the run has ended and has no child runs left to cancel. */
   private static boolean over(RunState state) {
     return Summaries.status(state).ended()
         && state.census().children() == 0
         && !(state.phase() instanceof Phase.Deleted);
   }
 
-  /** Whether the task was begun and not finished when the run faulted. */
+  /** Returns whether the task had started but not finished when the run faulted. */
   private static boolean open(RunState state, String task) {
     return state.live().values().stream()
         .flatMap(a -> a.work().list().stream())
         .anyMatch(c -> !c.settled() && c.current().equals(Optional.of(task)));
   }
 
-  /** What cannot be asked of a run that undoes what it did, or has. */
+  /** Returns the reason that a compensating or compensated run refuses the command, if it does. */
   private static Optional<String> undone(RunState state, Verb verb) {
     if (state.saga().cause().isEmpty()) {
       return Optional.empty();
     }
     return switch (verb) {
       case SUSPEND, RESUME, DELETE, ERASE -> Optional.empty();
-      case CANCEL -> Optional.of("the run is undoing what it did already, and ends then");
+      case CANCEL -> Optional.of("The run is already compensating and will end afterwards.");
       case RETRY ->
-          Optional.of("the run has undone what it did; start a new one, or fork an earlier turn");
+          Optional.of(
+              "The run has compensated its tasks. Start a new run, or fork this one from an earlier"
+                  + " point.");
     };
   }
 

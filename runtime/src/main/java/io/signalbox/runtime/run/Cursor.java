@@ -5,13 +5,13 @@ import io.signalbox.protocol.definition.Flow;
 import java.util.Optional;
 
 /**
- * Where a list of steps stands.
+ * The position in a list of steps.
  *
- * @param steps pointer of the list
- * @param current the step under way, or the last one done
- * @param value what flows: the input of the current step, or once settled its output
- * @param settled whether the current step is done
- * @param then where a switch sent control
+ * @param steps the JSON pointer of the list
+ * @param current the step in progress, or the last completed one
+ * @param value the input of the current step, or its output once it is settled
+ * @param settled whether the current step has completed
+ * @param then the flow directive that a switch chose
  */
 public record Cursor(
     String steps, Optional<String> current, JsonNode value, boolean settled, Optional<Flow> then) {

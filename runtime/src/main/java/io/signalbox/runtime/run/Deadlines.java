@@ -12,13 +12,13 @@ import java.util.function.UnaryOperator;
 import org.pcollections.PMap;
 
 /**
- * Time limits of a run that stood still, or that goes on after it had faulted. What waits for a
- * moment of the world outside, as a timer or an approval does, is not moved.
+ * Adjusts the deadlines of a run that continues after a pause or a fault. Timers and approvals wait
+ * for a wall-clock time, so they are not moved.
  */
 final class Deadlines {
   private Deadlines() {}
 
-  /** The limits of all that a faulted run goes on with, counted from now. */
+  /** Returns the deadlines with which a faulted run continues, counted from now. */
   static Map<Long, Instant> anew(Deciding turn) {
     Map<Long, Instant> deadlines = new HashMap<>();
     for (Activation a : turn.state().live().values()) {
@@ -36,11 +36,12 @@ final class Deadlines {
       return declared.map(
           it -> turn.duration(it, a.input(), Scope.of(turn.run, turn.definition, turn.state(), a)));
     } catch (ExpressionFailed | IllegalArgumentException e) {
-      return a.deadline().map(at -> Duration.between(a.startedAt(), at)); // as long as before
+      return a.deadline()
+          .map(at -> Duration.between(a.startedAt(), at)); // Fall back to the previous duration.
     }
   }
 
-  /** As long to go as there was when the run came to stand still. */
+  /** Shifts the deadlines so that each has as much time left as when the run paused. */
   static RunState moved(RunState s, Optional<Instant> since, Instant at) {
     if (since.isEmpty()) {
       return s;
@@ -57,7 +58,7 @@ final class Deadlines {
                     : a.work()));
   }
 
-  /** These instead; the time for all retries of a try begins anew as well. */
+  /** Replaces the deadlines. The total retry time of each try restarts as well. */
   static RunState set(RunState s, Map<Long, Instant> deadlines, Instant at) {
     return each(
         s,

@@ -33,12 +33,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * One decision being made: the state so far, the facts so far, and the activations to look at.
- * Lives no longer than the decision; composites advance in {@link Composites}, leaves in {@link
- * Leaves}.
+ * Holds one decision in progress: the current state, the events so far, and the task executions to
+ * advance. It lives only as long as the decision. {@link Composites} advances composite tasks, and
+ * {@link Leaves} advances leaf tasks.
  *
- * <p>Longer than 300 lines because a task's whole way, from what flows in to where control goes
- * next, is to be read in one place.
+ * <p>Longer than 300 lines because it keeps the whole life cycle of a task, from its input to the
+ * next flow directive, in one place.
  */
 final class Deciding {
   final RunId run;
@@ -115,19 +115,22 @@ final class Deciding {
     ready.add(id);
   }
 
-  /** Whether the turn is long enough; what is left goes on in the next. */
+  /** Returns whether the event batch is full. Remaining work continues in the next batch. */
   boolean full() {
     return facts.size() >= bounds.factsPerTurn()
         || bytes >= bounds.limits().turnBytes()
         || enough.getAsBoolean();
   }
 
-  /** Every activation that can go on by itself; used when a run goes on after a stop. */
+  /**
+   * Schedules every execution that can continue without external input, for a run that continues
+   * after a stop.
+   */
   void readyAll() {
     state.census().movable().forEach(this::ready);
   }
 
-  /** Takes every activation that is ready as far as it goes without the outside. */
+  /** Advances all scheduled executions as far as they can go without external input. */
   Decision drive() {
     while (!ready.isEmpty() && state.phase() instanceof Phase.Running) {
       if (full()) {
@@ -236,14 +239,15 @@ final class Deciding {
     return Character.toUpperCase(kind.charAt(0)) + kind.substring(1) + " error";
   }
 
-  // -- one task ----------------------------------------------------------------------------------
+  // The life cycle of one task
 
   void start(Activation parent, Step step, JsonNode raw) {
     Map<String, JsonNode> variables =
         Scope.starting(run, definition, state, parent, step, raw, now);
     try {
       if (step.when().isPresent() && !Expressions.holds(step.when().get(), raw, variables)) {
-        Flow onward = new Flow.Continue(); // a directive is that of a task that was executed
+        Flow onward =
+            new Flow.Continue(); // A task's flow directive only applies if the task was executed.
         record(new Fact.TaskSkipped(parent.id(), step.pointer(), Optional.of(onward)));
         goOn(parent.id(), onward, raw);
         return;
@@ -344,9 +348,9 @@ final class Deciding {
   }
 
   /**
-   * The task is done with this raw output.
+   * Completes the task with this raw output.
    *
-   * @param known the raw output is what the call returned, and need not be stored again
+   * @param known whether the output is the call's result, which need not be stored again
    */
   void complete(Activation a, JsonNode raw, boolean known, Optional<Flow> then) {
     if (a.id() == RunState.ROOT) {
@@ -364,7 +368,7 @@ final class Deciding {
     }
   }
 
-  /** Nothing follows any more: output, then context, each shaped and then checked. */
+  /** Finishes the task. The output and then the context are transformed and validated. */
   void settle(Activation a, JsonNode raw, boolean known, Optional<Flow> then) {
     Step step = step(a.task());
     Map<String, JsonNode> variables = Scope.returned(run, definition, state, a, raw);
@@ -385,7 +389,9 @@ final class Deciding {
     }
   }
 
-  /** After a step; a fork looks at once, so that the branch that is first is so by itself. */
+  /**
+   * Continues after a step. A fork is advanced at once, so that only one branch can finish first.
+   */
   private void goOn(long parent, Flow flow, JsonNode value) {
     Activation a = state.live().get(parent);
     if (a == null || !(a.work() instanceof Work.Forking)) {
@@ -397,7 +403,7 @@ final class Deciding {
     }
   }
 
-  /** Fails if the value does not fit the schema that stands there, if one does. */
+  /** Fails if a schema is declared at this place and the value violates it. */
   void require(String pointer, String place, JsonNode value) {
     DataSchemas.of(definition)
         .fault(pointer, place, value)
@@ -414,7 +420,7 @@ final class Deciding {
     record(new Fact.TaskCancelled(a.id(), a.task(), reason));
   }
 
-  /** A call that is given up in flight may have taken effect all the same: history says so. */
+  /** Records that a call which is abandoned in flight may still have taken effect. */
   void doubt(Activation a, String reason) {
     if (a.work() instanceof Work.Calling call
         && !call.kind().durable()
@@ -444,14 +450,17 @@ final class Deciding {
   Step step(String pointer) {
     Step step = definition.steps().get(pointer);
     if (step == null) {
-      throw new IllegalStateException("the definition has no step at " + pointer);
+      throw new IllegalStateException("The definition has no step at " + pointer + ".");
     }
     return step;
   }
 
-  // -- expressions -------------------------------------------------------------------------------
+  // Expressions
 
-  /** {@code from} and {@code as}: a text is an expression, anything else a template. */
+  /**
+   * Evaluates {@code from} or {@code as}. A string is an expression, and any other value is a
+   * template.
+   */
   JsonNode shape(JsonNode spec, JsonNode dot, Map<String, JsonNode> variables) {
     return Expressions.filter(spec, dot, variables);
   }
@@ -460,7 +469,7 @@ final class Deciding {
     return span(Expressions.evaluate(spec, dot, variables));
   }
 
-  /** How long that is from now on. */
+  /** Parses a duration relative to the current time. */
   Duration span(JsonNode value) {
     return duration(value, now);
   }

@@ -5,18 +5,18 @@ import io.signalbox.protocol.definition.Retry;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** How long a retry policy waits before a retry, without jitter. */
+/** Computes the delays of a retry policy, without jitter. */
 final class Delays {
-  /** The longest duration of the DSL that is read; no delay grows beyond it. */
+  /** The longest duration that the DSL parser accepts. No delay grows beyond it. */
   private static final Duration LONGEST = Duration.ofDays(3650);
 
   private Delays() {}
 
   /**
-   * The delay before a retry.
+   * Returns the delay before a retry.
    *
-   * @param attempt counts retries from 1
-   * @param durations reads a duration of the policy
+   * @param attempt the retry's number, counted from 1
+   * @param durations parses a duration of the policy
    */
   static Duration before(int attempt, Retry policy, Function<JsonNode, Duration> durations) {
     Duration first = policy.delay().map(durations).orElse(Duration.ZERO);

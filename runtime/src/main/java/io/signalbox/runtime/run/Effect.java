@@ -10,16 +10,16 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.StartRun;
 import java.util.List;
 
-/** Something to do outside the run once the journal has its reason. */
+/** Describes an external action that is executed after the event that causes it is journalled. */
 public sealed interface Effect {
   record Send(Perform perform) implements Effect {}
 
   record Tell(SessionId session, SessionCommand command) implements Effect {}
 
-  /** Published under {@code key}; the run is told with {@code Performed} once it is kept. */
+  /** Publishes an event under {@code key}. The run receives {@code Performed} once it is stored. */
   record Publish(String key, CloudEvent event) implements Effect {}
 
-  /** The filters take the place of what was subscribed to before. */
+  /** Subscribes to events. The filters replace those of an earlier subscription. */
   record Subscribe(String subscription, List<EventFilter> filters) implements Effect {
     public Subscribe {
       filters = List.copyOf(filters);
@@ -28,19 +28,19 @@ public sealed interface Effect {
 
   record Unsubscribe(String subscription) implements Effect {}
 
-  /** Look for the workflow a task runs; {@code version} may be {@code latest}. */
+  /** Looks up the workflow that a task runs. {@code version} may be {@code latest}. */
   record FindChild(String key, String namespace, String name, String version) implements Effect {}
 
   /**
-   * Begin a child run, or hear from it if it has begun already.
+   * Starts a child run, or gets its outcome if it has already started.
    *
-   * @param retry whether it has failed, and its parent is tried again
+   * @param retry whether the child has failed and its parent is being retried
    */
   record StartChild(RunId child, String key, StartRun order, boolean retry) implements Effect {}
 
-  /** End a child run whose task was abandoned. */
+  /** Cancels a child run whose task was abandoned. */
   record CancelChild(RunId child, String key) implements Effect {}
 
-  /** Tell the parent how this run ended. */
+  /** Reports this run's outcome to its parent. */
   record Report(RunId parent, String key, Outcome outcome) implements Effect {}
 }

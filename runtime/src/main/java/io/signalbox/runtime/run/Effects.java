@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a turn's facts mean for the world outside. Pure. */
+/** Derives the external effects of an event batch. All methods are pure. */
 public final class Effects {
   private Effects() {}
 
-  /** Effects of facts just journalled, given the state before and after them. */
+  /** Returns the effects of newly journalled events, given the state before and after them. */
   public static List<Effect> of(
       RunId run, Rulebook rules, List<Fact> facts, RunState before, RunState after) {
     List<Effect> effects = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class Effects {
     return effects;
   }
 
-  /** What must be said again after the entity came back: all of it is harmless to repeat. */
+  /** Returns the effects that must be repeated after recovery. All of them are idempotent. */
   public static List<Effect> standing(RunId run, Rulebook rules, RunState state) {
     return state.live().values().stream()
         .sorted(Comparator.comparingLong(Activation::id))
@@ -118,7 +118,7 @@ public final class Effects {
       case Fact.CallSettled f -> settled(run, rules, f, before, after);
       case Fact.ToolRefused f -> answerAgent(run, rules, f.id(), after).stream();
       case Fact.RunFrozen _, Fact.CallHeld _ -> Stream.of();
-      // what the run's agents were not told while it stood still
+      // Deliver the tool results that were withheld from agents during the freeze.
       case Fact.RunThawed _ ->
           after.live().keySet().stream().flatMap(id -> answerAgent(run, rules, id, after).stream());
       case Fact.TaskFaulted f -> giveUp(run, f.id(), before).stream();
@@ -147,7 +147,7 @@ public final class Effects {
     };
   }
 
-  /** An agent's tool call that has returned is told to its session; harmless to repeat. */
+  /** Returns the idempotent effect that sends a tool call's outcome to the agent's session. */
   public static Optional<Effect> answerAgent(RunId run, Rulebook rules, long id, RunState state) {
     Activation a = state.live().get(id);
     if (a == null
@@ -189,7 +189,7 @@ public final class Effects {
     };
   }
 
-  /** The span of who wants the call: an agent at work on a message, or the run itself. */
+  /** Returns the span of the caller, which is an agent's message or the run itself. */
   private static SpanId caller(RunId run, RunState state, long id) {
     Activation a = state.live().get(id);
     Activation above = a == null ? null : state.live().get(a.parent());
@@ -235,7 +235,7 @@ public final class Effects {
       giveUp(run, f.id(), before).ifPresent(effects::add);
     }
     answerAgent(run, rules, f.id(), after).ifPresent(effects::add);
-    // a session lets a message go by that has overtaken this one
+    // Resend the next message, because a session ignores one that overtook this message.
     Hops.pair(after, a)
         .filter(it -> before.live().containsKey(it.id()))
         .limit(1)
@@ -244,7 +244,10 @@ public final class Effects {
     return effects.stream();
   }
 
-  /** A session that works on what its run has given up never heard so, and would wait for ever. */
+  /**
+   * Stops a session that still works on a call which its run has abandoned. It missed the notice
+   * and would wait forever.
+   */
   public static Optional<Effect> orphaned(RunState state, SessionId session, String key) {
     Long id = Longs.tryParse(key.substring(key.lastIndexOf('-') + 1));
     return id != null

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The CloudEvent that an {@code emit} task makes of its template. Pure. */
+/** Builds the CloudEvent of an {@code emit} task from its template. All methods are pure. */
 final class Emission {
   private static final int LONGEST = 1024;
   private static final Pattern EXTENSION = Pattern.compile("[a-z0-9]{1,40}");
@@ -26,9 +26,9 @@ final class Emission {
   private Emission() {}
 
   /**
-   * The event; where the template names none, its id is the run's and the task's, which makes
-   * publishing it again harmless, and its time is now. Fails with IllegalArgumentException for what
-   * is no CloudEvent.
+   * Builds the event. The time defaults to now. The id defaults to that of the run and the task
+   * execution, which makes publishing idempotent. Throws IllegalArgumentException if the result is
+   * not a valid CloudEvent.
    */
   static CloudEvent of(
       RunId run, Activation a, Task.Emit task, Map<String, JsonNode> variables, Instant now) {
@@ -47,7 +47,9 @@ final class Emission {
         text(with, "id").orElse(run.id() + "-" + a.id()),
         text(with, "source").orElse("urn:signalbox:run:" + run.id()),
         text(with, "type")
-            .orElseThrow(() -> new IllegalArgumentException("an event needs a type, as text")),
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException("An event needs a type, which must be a string.")),
         text(with, "subject"),
         text(with, "time").map(Emission::time).orElse(now),
         Optional.of(text(with, "datacontenttype").orElse("application/json")),
@@ -67,7 +69,7 @@ final class Emission {
         || given.length() > LONGEST
         || given.indexOf('\0') >= 0) {
       throw new IllegalArgumentException(
-          "an event's %s must be text of 1 to %d characters".formatted(name, LONGEST));
+          "An event's %s must be text of 1 to %d characters.".formatted(name, LONGEST));
     }
     return Optional.of(given);
   }
@@ -75,9 +77,9 @@ final class Emission {
   private static String extension(String name, JsonNode value) {
     if (!EXTENSION.matcher(name).matches() || value.isContainerNode()) {
       throw new IllegalArgumentException(
-          "'%s' is no extension attribute: its name may have small letters and digits, its value is"
+          "'%s' is not a valid extension attribute. Its name may contain lowercase letters and digits,"
                   .formatted(name)
-              + " text, a number or a boolean");
+              + " and its value must be a string, a number or a boolean.");
     }
     return value.asText();
   }
@@ -86,7 +88,7 @@ final class Emission {
     try {
       return OffsetDateTime.parse(given).toInstant();
     } catch (DateTimeException e) {
-      throw new IllegalArgumentException("an event's time is not RFC 3339: " + given, e);
+      throw new IllegalArgumentException("An event's time is not RFC 3339: " + given, e);
     }
   }
 }

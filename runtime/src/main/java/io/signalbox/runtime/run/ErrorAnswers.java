@@ -5,9 +5,9 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 
 /**
- * Calls that were answered, though not so that anybody could tell whether they took effect: a 502,
- * a result of no use. Their policy decides. To the definition of a call of HTTP or of a process
- * that declares none, such an answer is an error like others, which it may catch.
+ * Handles responses that do not show whether the call took effect, such as a 502 or an unusable
+ * result. The call's unknown-outcome policy decides. If an HTTP or process call declares no policy,
+ * the response becomes an ordinary error that the workflow may catch.
  */
 final class ErrorAnswers {
   private final Deciding turn;
@@ -54,8 +54,8 @@ final class ErrorAnswers {
   }
 
   /**
-   * What a server of the Model Context Protocol says of a failure is written for whoever called, to
-   * do better: nobody is asked first, unless an operator has said so for the tool.
+   * An MCP server's error is meant for the caller, so that it can correct the call. No person is
+   * asked first, unless an operator configured that for the tool.
    */
   private static boolean forTheModel(Work.Calling call, Outcome.Unknown unknown) {
     return unknown.answer().isPresent()

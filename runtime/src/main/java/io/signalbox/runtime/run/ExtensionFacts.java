@@ -6,7 +6,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What facts about extensions do to the state. Pure and total. */
+/** Applies extension events to the run state. All methods are pure and total. */
 final class ExtensionFacts {
   private ExtensionFacts() {}
 
@@ -45,14 +45,14 @@ final class ExtensionFacts {
                 Cursor.start("", output))));
   }
 
-  /** The raw output that the state knows already and that facts need not repeat. */
+  /** Returns the raw output that the state already holds, which events therefore omit. */
   static JsonNode known(Activation done) {
     return switch (done.work()) {
       case Work.Returned(Outcome.Succeeded ok) -> ok.result();
       case Work.Extending w -> w.result().map(Work.Extending.Result::output).orElse(done.input());
       case Work.Consuming w -> HearingFacts.output(w);
       case Work.Mapping w -> MapFacts.output(w);
-      case Work _ -> done.input(); // what flows in flows on
+      case Work _ -> done.input(); // The input passes through as the output.
     };
   }
 }

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tasks around a task ({@code use.extensions}). They run within the extended task's activation:
- * their errors are its errors, its time limit is theirs. What their lists put out is dropped,
- * unless a list is left by {@code exit}: then that is the task's raw output (see
+ * Runs the tasks that {@code use.extensions} places around a task. They run inside the extended
+ * task's execution, so they share its errors and its timeout. Their output is discarded unless a
+ * list ends with {@code exit}, in which case it becomes the task's raw output (see
  * docs/decisions/0008).
  */
 final class Extensions {
@@ -30,7 +30,10 @@ final class Extensions {
     this.turn = turn;
   }
 
-  /** The extensions of a task about to begin; extensions are not extended themselves. */
+  /**
+   * Returns the extensions of a task that is about to start. Extensions are not extended
+   * themselves.
+   */
   List<String> of(Step step, Map<String, JsonNode> variables) {
     if (turn.definition.extensions().isEmpty() || step.pointer().startsWith(OWN)) {
       return List.of();
@@ -48,7 +51,7 @@ final class Extensions {
         .toList();
   }
 
-  /** Whether tasks follow this one, which has its raw output. */
+  /** Returns whether extension tasks must run after this task, which has its raw output. */
   boolean follow(Activation a) {
     return !(a.work() instanceof Work.Extending) && lists(a, true).findAny().isPresent();
   }

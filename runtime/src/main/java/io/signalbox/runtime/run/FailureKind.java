@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The standard kinds of the DSL's errors, and what a failure of each says of the call before. */
+/**
+ * The standard error kinds of the DSL, and what a failure of each kind shows about an earlier
+ * attempt.
+ */
 enum FailureKind {
   COMMUNICATION,
   TIMEOUT,
@@ -14,12 +17,12 @@ enum FailureKind {
   VALIDATION,
   CONFIGURATION,
   RUNTIME,
-  /** A journal may hold what nobody has a name for. */
+  /** Any other kind that a journal may hold. */
   OTHER;
 
   /**
-   * Refusals that tell of the moment, the caller or another attempt, and not of the request. 409 is
-   * what a service says that is still busy with the key
+   * Statuses that concern the timing, the caller or another attempt, and not the request itself. A
+   * service returns 409 while it still processes the key
    * (draft-ietf-httpapi-idempotency-key-header).
    */
   private static final Set<Integer> NOT_NOW = Set.of(401, 403, 407, 408, 409, 425, 429);
@@ -32,7 +35,8 @@ enum FailureKind {
   }
 
   /**
-   * Whether it leaves open what became of an earlier attempt; a result that is no good does not.
+   * Returns whether the failure leaves the outcome of an earlier attempt open. An invalid result
+   * does not.
    */
   boolean saysNothing(int status) {
     return switch (this) {

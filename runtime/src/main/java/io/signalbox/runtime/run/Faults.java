@@ -22,9 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What an error does: it climbs to the nearest try that catches it, or faults the run. */
+/** Propagates an error to the nearest try that catches it, or else faults the run. */
 final class Faults {
-  /** The DSL has moved its standard error types, and was itself renamed. */
+  /**
+   * Matches all URIs of the standard error types, because the DSL moved them and was itself
+   * renamed.
+   */
   private static final Pattern STANDARD =
       Pattern.compile(
           "https://(serverlessworkflow\\.io|open-workflow-specification\\.org)"
@@ -41,12 +44,12 @@ final class Faults {
   }
 
   /**
-   * The activation failed.
+   * Fails a task execution.
    *
-   * @param retryAfter no retry before this much time, as the other side asked
+   * @param retryAfter the minimum delay before a retry, as the remote side requested
    */
   void raise(Activation failed, WorkflowError error, Optional<Duration> retryAfter) {
-    turn.cancelBelow(failed.id(), "the task around it failed");
+    turn.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
       turn.doubt(failed, "the task failed");
       turn.record(new Fact.TaskFaulted(failed.id(), failed.task(), error));
@@ -54,7 +57,7 @@ final class Faults {
     climb(failed.parent(), error, retryAfter);
   }
 
-  /** A retry of the try's body takes too long. */
+  /** Fails an attempt of a try's body that exceeded its timeout. */
   void late(Activation trying) {
     turn.cancelBelow(trying.id(), "the time for this attempt is over");
     climb(
@@ -98,10 +101,10 @@ final class Faults {
     faultRun(current);
   }
 
-  /** The run holds more data than it may; no try of its own could mend that. */
+  /** Faults a run that exceeds a memory limit. No try can catch this error. */
   Decision overgrown(Stimulus.Overgrown it) {
     if (turn.state().phase() instanceof Phase.Running) {
-      // one that gives way to others keeps what it has done, for a retry
+      // A run that only exceeds a shared limit keeps its progress for a retry.
       if (it.bound() == Bound.RUN && !turn.compensations.wanted()) {
         turn.cancelBelow(RunState.ROOT, "the run holds too much data");
       }
@@ -124,11 +127,14 @@ final class Faults {
 
   private static String crowd(String whose, long most, String key) {
     return ("and %s on this node together more than %d MiB (signalbox.runtime.runs.memory.%s);"
-            + " retry it when fewer are under way")
+            + " retry it when fewer runs are active")
         .formatted(whose, most >> 20, key);
   }
 
-  /** The run faults; what waits or is in flight is given up, composites stay for a retry. */
+  /**
+   * Faults the run. Waiting and in-flight tasks are cancelled, and composite tasks stay for a
+   * retry.
+   */
   void faultRun(WorkflowError error) {
     if (turn.compensations.wanted()) {
       turn.compensations.fault(error);
@@ -151,16 +157,16 @@ final class Faults {
     return turn.state().live().get(id);
   }
 
-  /** What is left of the failed branch below the catching try goes. */
+  /** Removes the rest of the failed branch below the catching try. */
   private void clear(Activation trying, long inner, WorkflowError error) {
     Activation branch = at(inner);
     if (branch != null && branch.id() != trying.id()) {
       for (long id : turn.state().below(branch.id()).reversed()) {
-        turn.cancel(turn.state().get(id), "the task around it failed");
+        turn.cancel(turn.state().get(id), "the enclosing task failed");
       }
       turn.record(new Fact.TaskFaulted(branch.id(), branch.task(), error));
     }
-    turn.cancelBelow(trying.id(), "the task around it failed");
+    turn.cancelBelow(trying.id(), "the enclosing task failed");
   }
 
   private void caught(
@@ -180,7 +186,7 @@ final class Faults {
       turn.record(new Fact.ErrorCaught(a.id(), a.task(), error));
       turn.ready(a.id());
     } else if (spec.retry().isPresent()) {
-      // all retries are used up and nothing handles the error: it must not vanish
+      // The retries are exhausted and there is no handler, so the error must propagate.
       raise(turn.state().get(a.id()), error, after);
     } else {
       turn.record(new Fact.ErrorCaught(a.id(), a.task(), error));
@@ -188,7 +194,7 @@ final class Faults {
     }
   }
 
-  /** The pause before another try is over. */
+  /** Retries a try whose backoff has elapsed. */
   void retry(Activation a) {
     Work.Trying trying = (Work.Trying) a.work();
     Task.Try task = (Task.Try) turn.step(a.task()).task();
@@ -211,7 +217,7 @@ final class Faults {
     Map<String, JsonNode> variables = variables(a, spec.as(), tree);
     JsonNode with = Expressions.evaluate(spec.with(), a.input(), variables);
     for (Map.Entry<String, JsonNode> wanted : with.properties()) {
-      // the DSL's schema says "details" where its errors have "detail"
+      // The DSL's schema says "details" where its errors have "detail".
       String name = wanted.getKey().equals("details") ? "detail" : wanted.getKey();
       if (!same(name, wanted.getValue(), tree.path(name))) {
         return false;
@@ -231,7 +237,7 @@ final class Faults {
     return wanted.equals(actual);
   }
 
-  /** All spellings of a standard type mean the same error. */
+  /** Maps all spellings of a standard error type to the same value. */
   private static String plain(String type) {
     Matcher standard = STANDARD.matcher(type);
     return standard.matches() ? "standard " + standard.group(3) : type;
@@ -270,7 +276,10 @@ final class Faults {
     return late ? Optional.empty() : Optional.of(at);
   }
 
-  /** Random, and yet the same whenever this turn is decided again: the seed is the history. */
+  /**
+   * Returns a random jitter. It is seeded from the history, so deciding the same batch again gives
+   * the same value.
+   */
   private Duration jitter(Retry policy, Activation a, Map<String, JsonNode> variables) {
     if (policy.jitterTo().isEmpty()) {
       return Duration.ZERO;

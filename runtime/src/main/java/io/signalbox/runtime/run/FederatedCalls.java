@@ -7,19 +7,22 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Which of the tenant's tools a workflow's {@code call: mcp} means. Pure. */
+/** Resolves a workflow's {@code call: mcp} to one of the tenant's tools. All methods are pure. */
 final class FederatedCalls {
   private FederatedCalls() {}
 
-  /** A tool and what it is called with. */
+  /** A tool and its arguments. */
   record Meant(String tool, JsonNode arguments) {}
 
-  /** Whether a call of a tool is written so. */
+  /** Returns whether a tool call is written in the {@code call: mcp} form. */
   static boolean is(JsonNode with) {
     return with.has("transport");
   }
 
-  /** Nothing where no federated server is reached that way, or it has nothing of that name. */
+  /**
+   * Resolves the call. The result is empty if no federated server uses that transport and offers
+   * that name.
+   */
   static Optional<Meant> of(Collection<ToolDefinition> tools, JsonNode with) {
     JsonNode parameters = with.path("parameters");
     String method = with.path("method").asText();

@@ -8,13 +8,16 @@ import java.time.Instant;
 import java.util.Optional;
 import org.pcollections.PMap;
 
-/** What it means for the state that a run goes on by itself from here. Pure and total. */
+/**
+ * Applies the event that turns a copied run into an independent fork. All methods are pure and
+ * total.
+ */
 final class ForkFacts {
   private ForkFacts() {}
 
   /**
-   * What the run has done up to here stays the other run's to undo; a run that was held up or had
-   * faulted goes on. Deadlines and timers have as long to go as they had when the turn was made.
+   * Forks the state. Earlier compensations stay with the source run, and a paused or faulted run
+   * continues. Deadlines and timers have as much time left as they had at the copied batch.
    */
   static RunState fork(RunState s, Fact.RunForked f, Instant at) {
     Duration later = f.since().map(since -> Duration.between(since, at)).orElse(Duration.ZERO);
@@ -30,7 +33,7 @@ final class ForkFacts {
                     f.by(),
                     begun.at(),
                     begun.deadline().map(deadline -> deadline.plus(later)),
-                    Optional.empty(), // nobody waits for a fork
+                    Optional.empty(), // A fork has no parent.
                     begun.secretTag(),
                     Optional.of(new ForkedFrom(f.run(), f.atSeq())),
                     f.caller(),
@@ -46,7 +49,7 @@ final class ForkFacts {
     PMap<Long, Activation> moved = live;
     for (Activation a : live.values()) {
       if (a.work() instanceof Work.Leaving) {
-        moved = moved.minus(a.id()); // a child of the other run's
+        moved = moved.minus(a.id()); // This child run belongs to the source run.
         continue;
       }
       moved =
@@ -75,7 +78,7 @@ final class ForkFacts {
         : work;
   }
 
-  /** Another value flows into what the run does first. */
+  /** Replaces the input of the run's first task. */
   private static RunState flow(RunState s, JsonNode value) {
     Activation root = s.get(RunState.ROOT);
     return s.put(root.taking(value, new Work.Sequence(Cursor.start("/do", value))));

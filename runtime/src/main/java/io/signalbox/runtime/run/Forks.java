@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A run goes on by itself from where it was copied. Nothing of the other run's is touched: what
- * waits gets ids of this run, and of calls in flight nobody knows here what became of them, so
- * their policy decides (decision 10).
+ * Continues a forked run from the point where it was copied, without affecting the source run.
+ * Waiting tasks get ids of the new run. The outcome of calls in flight is unknown here, so their
+ * policy decides (decision 10).
  */
 final class Forks {
   private final Deciding turn;
@@ -44,7 +44,7 @@ final class Forks {
     try {
       value = f.order().input().filter(_ -> untouched()).map(this::shaped);
     } catch (ExpressionFailed e) {
-      return Decision.no(new Refusal.Conflict("the input does not fit: " + e.getMessage()));
+      return Decision.no(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
     }
     turn.record(
         new Fact.RunForked(
@@ -65,7 +65,7 @@ final class Forks {
           .filter(it -> emitting(it.id()).isEmpty())
           .forEach(it -> turn.hearing.own(it.id(), it.event()));
       renewAll();
-      // these could be published before the new subscriptions are there
+      // These events could be published before the new subscriptions exist.
       f.emitted()
           .forEach(it -> emitting(it.id()).ifPresent(event -> turn.hearing.own(it.id(), event)));
     }
@@ -78,18 +78,21 @@ final class Forks {
         state.saga().cause().isPresent()
             || state.live().values().stream().anyMatch(a -> a.work() instanceof Work.Undo);
     if (undoing) {
-      return Optional.of("the run was undoing what it did at that point; fork an earlier one");
+      return Optional.of("The run was compensating at that point. Fork from an earlier point.");
     }
     return switch (state.phase()) {
       case Phase.Running _, Phase.Suspended _, Phase.Frozen _, Phase.Faulted _ -> Optional.empty();
       case Phase.Completed _, Phase.Cancelled _ ->
-          Optional.of("the run had ended at that point; fork an earlier one");
+          Optional.of("The run had ended at that point. Fork from an earlier point.");
       case Phase.Unstarted _, Phase.Deleted _, Phase.Erased _ ->
-          Optional.of("there is nothing to fork");
+          Optional.of("There is nothing to fork.");
     };
   }
 
-  /** Whether what flows is the run's input still: the first task is not done. */
+  /**
+   * Returns whether the first task has not completed, so that the current value is still the run's
+   * input.
+   */
   private boolean untouched() {
     Activation root = turn.state().get(RunState.ROOT);
     return root.work()
@@ -118,7 +121,7 @@ final class Forks {
             .toList();
     for (Activation then : waiting) {
       Activation a = turn.state().live().get(then.id());
-      // what agents had told each other is delivered here too, unless its sender begins anew
+      // One-way messages between agents are delivered here too, unless their sender restarts.
       if (a != null && (a.asked().isEmpty() || Hops.told(a))) {
         renew(a);
       }
@@ -153,7 +156,7 @@ final class Forks {
     }
   }
 
-  /** An agent or a child run begins anew, under a key of this run's own. */
+  /** Restarts an agent call or a child run under a key of this run. */
   private void anew(Activation a, Work.Calling w) {
     turn.cancelBelow(a.id(), "the run was forked");
     turn.record(
@@ -170,11 +173,11 @@ final class Forks {
             Optional.empty(),
             w.onUnknownOutcome(),
             w.leaseUntil(),
-            Optional.of("the run was forked while this was under way"),
+            Optional.of("the run was forked while this call was in progress"),
             Optional.empty()));
   }
 
-  /** Without the child run that the other run waits for. */
+  /** Returns the arguments without the child run that the source run waits for. */
   private static JsonNode unpinned(Work.Calling w) {
     if (w.kind() != CallKind.WORKFLOW) {
       return w.arguments();
@@ -184,7 +187,7 @@ final class Forks {
     return arguments;
   }
 
-  /** Whoever was asked has not answered for this run. */
+  /** Requests the approval again, because earlier votes were for the source run. */
   private void ask(Activation a, ApprovalView v) {
     Duration lived = Duration.between(v.requestedAt(), turn.now);
     turn.record(
@@ -232,14 +235,14 @@ final class Forks {
         : was;
   }
 
-  /** What a task has made of the run's id is made again of the fork's. */
+  /** Evaluates a value again if it depends on the run's id. */
   private <T> T again(Activation a, T was, Function<Map<String, JsonNode>, T> make) {
     try {
       return turn.step(a.task()).source().toString().contains("$workflow.id")
           ? make.apply(Scope.of(turn.run, turn.definition, turn.state(), a))
           : was;
     } catch (ExpressionFailed | IllegalArgumentException _) {
-      return was; // the context that it needs is gone
+      return was; // The context that the expression needs no longer exists.
     }
   }
 

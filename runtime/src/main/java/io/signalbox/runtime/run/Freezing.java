@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The kill switch as a run obeys it: a frozen run records what arrives and begins nothing; a call
- * to a frozen tool or agent, or of a frozen agent, waits. Pure.
+ * Applies the kill switch to a run. A frozen run records incoming results but starts no work. A
+ * call to a frozen tool or agent, or from a frozen agent, waits.
  */
 public final class Freezing {
   private Freezing() {}
 
-  /** The run stands still or goes on, as the orders now are. */
+  /** Freezes or thaws the run according to the current freezes. */
   static void look(Deciding turn) {
     RunState state = turn.state();
     Optional<Freeze> freeze = state.begun().flatMap(begun -> of(turn.rules, begun));
@@ -28,7 +28,7 @@ public final class Freezing {
     }
   }
 
-  /** The order that holds this run: one for its namespace, or for one that it was started from. */
+  /** Returns the freeze on the run's namespace or on the namespace of an ancestor run. */
   static Optional<Freeze> of(Rulebook rules, Begun begun) {
     if (rules.curbs().freezes().isEmpty()) {
       return Optional.empty();
@@ -38,7 +38,7 @@ public final class Freezing {
         .findFirst();
   }
 
-  /** The run's own namespace and those of the runs above it. */
+  /** Returns the namespaces of the run and its ancestors. */
   static List<String> namespaces(Begun begun) {
     List<String> all = new ArrayList<>();
     all.add(begun.workflow().namespace());
@@ -47,9 +47,9 @@ public final class Freezing {
   }
 
   /**
-   * The order that holds this call.
+   * Returns the freeze that holds this call.
    *
-   * @param agent who wants it, or empty
+   * @param agent the requesting agent, or empty
    */
   static Optional<Freeze> of(Rulebook rules, CallKind kind, String target, String agent) {
     if (rules.curbs().freezes().isEmpty()) {
@@ -65,18 +65,18 @@ public final class Freezing {
         () -> agent.isEmpty() ? Optional.empty() : rules.curbs().freeze(Freeze.AGENT, agent));
   }
 
-  /** The agent whose tool call this activation is; empty for a workflow's own. */
+  /** Returns the agent that requested this tool call; empty for a workflow's own call. */
   static String agent(Activation a) {
     return a.asked().map(it -> it.session().agent()).orElse("");
   }
 
-  /** Whether the agent that asked for this call is not to hear of it now. */
+  /** Returns whether the call's result must currently be withheld from the requesting agent. */
   static boolean silent(Rulebook rules, RunState state, Activation a) {
     return state.phase() instanceof Phase.Frozen
         || of(rules, CallKind.AGENT, agent(a), "").isPresent();
   }
 
-  /** Whether only the end of a freeze will move something in this run. */
+  /** Returns whether some part of the run waits for a freeze to end. */
   public static boolean waits(Rulebook rules, RunState state) {
     return state.phase() instanceof Phase.Frozen
         || (!rules.curbs().freezes().isEmpty()

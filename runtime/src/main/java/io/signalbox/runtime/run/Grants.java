@@ -9,11 +9,17 @@ import io.signalbox.runtime.definition.Hashes;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Standing grants: approvals given in advance. Each use is recorded before the call. */
+/**
+ * Matches calls against standing grants, which are approvals given in advance. Each use is recorded
+ * before the call.
+ */
 final class Grants {
   private Grants() {}
 
-  /** The grant that covers the call, if one does; nobody's grant covers their own requests. */
+  /**
+   * Returns the grant that covers the call, if any. By default, a grant does not cover its author's
+   * own requests.
+   */
   static Optional<StandingGrant> covering(
       Deciding turn, String requester, String agent, ToolDefinition tool, JsonNode arguments) {
     return turn.rules.grants().values().stream()

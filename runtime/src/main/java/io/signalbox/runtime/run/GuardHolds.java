@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What guardrails found is written down; what they held back waits for a person. A call held before
- * it was sent is sent afterwards, marked as cleared; what came back is never fetched again.
+ * Records guardrail findings, and requests approval for content that a guardrail held. A call that
+ * was held before sending is sent after approval and marked as cleared. A held result is never
+ * fetched again.
  */
 final class GuardHolds {
   private static final String HELD = "heldByGuardrail";
@@ -34,7 +35,7 @@ final class GuardHolds {
     this.turn = turn;
   }
 
-  /** Writes the findings down; true if the call now waits for a person. */
+  /** Records the findings and returns whether the call now waits for approval. */
   boolean hold(Activation a, Work.Calling call, Guarded guarded, Outcome outcome) {
     turn.record(new Fact.CallGuarded(a.id(), a.task(), call.key(), guarded));
     if (guarded.verdict() != Guarded.Verdict.HELD) {
@@ -44,7 +45,7 @@ final class GuardHolds {
     return true;
   }
 
-  /** Findings in what goes on all the same. */
+  /** Records findings in a message that was allowed to continue. */
   Decision noticed(Stimulus.Noticed n) {
     turn.calls
         .find(n.key())
@@ -71,7 +72,7 @@ final class GuardHolds {
     details.set(HELD, held);
     List<String> rules =
         guarded.findings().stream().map(Finding::guardrail).distinct().sorted().toList();
-    String what = outcome instanceof Outcome.Succeeded ? "what came back from " : "";
+    String what = outcome instanceof Outcome.Succeeded ? "the result of " : "";
     turn.record(
         new Fact.ApprovalRequested(
             a.id(),
@@ -95,7 +96,7 @@ final class GuardHolds {
     return approval.details().path(HELD).isObject();
   }
 
-  /** The call that is held back, if an earlier attempt of it may have taken effect. */
+  /** Returns the held call if an earlier attempt of it may have taken effect. */
   static Optional<Work.Calling> doubted(RunState s, ApprovalView approval) {
     JsonNode held = approval.details().path(HELD);
     if (!held.has("doubts") || held.has("result")) {
@@ -119,7 +120,7 @@ final class GuardHolds {
             Optional.of(approval.requestedAt())));
   }
 
-  /** A person has let it pass. */
+  /** Continues a held call after approval. */
   void release(Activation a, ApprovalView approval) {
     JsonNode held = approval.details().path(HELD);
     if (held.has("result")) {
@@ -139,7 +140,7 @@ final class GuardHolds {
               "tool-known", "there is no tool named " + target + " any more", List.of()));
       return;
     }
-    // the rules may have changed while people thought
+    // The rules may have changed while the approval was open.
     if (kind == CallKind.TOOL
         && turn.judging.again(
                 a,
@@ -152,11 +153,11 @@ final class GuardHolds {
     }
     Optional<Work.Calling> again = doubted(turn.state(), approval);
     if (again.isPresent()) {
-      turn.calls.send(a, again.get(), "a person has let it pass");
+      turn.calls.send(a, again.get(), "an approver released it");
       return;
     }
     JsonNode arguments = approval.arguments().orElseGet(Json::object);
-    // who changes arguments does not choose scopes or trust
+    // An approver who edits the arguments must not be able to choose scopes or trust.
     tool.filter(OwnTools::is)
         .map(it -> OwnCalls.prepared(turn, a, it, arguments))
         .orElse(Optional.of(arguments))
@@ -173,8 +174,8 @@ final class GuardHolds {
   }
 
   /**
-   * Whether people keep back what came from a call that has had its effect: that is not told as a
-   * failure, or it would be done again.
+   * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
+   * call is not reported as failed, because it would then be repeated.
    */
   boolean withheld(Activation a, ApprovalView approval, String why) {
     JsonNode held = approval.details().path(HELD);

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Which guardrails a call or message meets. Pure. */
+/** Selects the guardrails that apply to a call or message. All methods are pure. */
 final class GuardRules {
   private GuardRules() {}
 
-  /** Those of a message to this agent, and of its reply. */
+  /** Returns the guardrails for a message to this agent and for its reply. */
   static Optional<Guards> ofMessage(Rulebook rules, RunState state, String agent, boolean cleared) {
     return at(rules, new Guardrail.Where(namespace(state), agent, ""), cleared);
   }
 
-  /** Those of a call to the outside. */
+  /** Returns the guardrails for an external call. */
   static Optional<Guards> ofCall(
       Rulebook rules, RunState state, long id, String target, boolean cleared) {
     return at(rules, new Guardrail.Where(namespace(state), agent(state, id), target), cleared);
@@ -46,7 +46,7 @@ final class GuardRules {
     return state.begun().map(it -> it.workflow().namespace()).orElse("");
   }
 
-  /** The agent that wants the call, if one does. */
+  /** Returns the requesting agent, or an empty string. */
   private static String agent(RunState state, long id) {
     Activation a = state.live().get(id);
     if (a == null || a.asked().isEmpty()) {
@@ -61,8 +61,8 @@ final class GuardRules {
   }
 
   /**
-   * The rule against an agent that wants the same again and again: {@code loop} says how often it
-   * may, in the answer to one message.
+   * Returns the guardrail whose {@code loop} check the call violates. That check limits how often
+   * an agent repeats a call for one message.
    */
   static Optional<String> loop(Rulebook rules, RunState state, Activation agent, Wish wish) {
     Optional<Guards> guards =
@@ -88,6 +88,6 @@ final class GuardRules {
         .count();
   }
 
-  /** A tool call that an agent would like. */
+  /** A tool call that an agent requests. */
   record Wish(String agent, String tool, JsonNode arguments) {}
 }

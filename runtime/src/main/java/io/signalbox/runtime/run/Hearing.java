@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Listening: which events are consumed, what each passes through, and when it is enough. */
+/**
+ * Executes listen tasks. It matches incoming events, runs the tasks for each event, and decides
+ * when listening ends.
+ */
 final class Hearing {
   private final Deciding turn;
 
@@ -62,20 +65,21 @@ final class Hearing {
           if (w.queue().size() >= turn.bounds.eventsQueued()) {
             return Decision.no(
                 new Refusal.TooBusy(
-                        a.task() + " has too many events to process", Duration.ofSeconds(1))
+                        "Task " + a.task() + " has too many events to process.",
+                        Duration.ofSeconds(1))
                     .withCode(ErrorCode.OVERLOADED));
           }
           receive(a, w, d.event());
         }
-        default -> {} // listens for something else, or for nothing
+        default -> {} // This execution does not listen for the event.
       }
     }
     return turn.drive();
   }
 
   /**
-   * An event of the run's own goes to all that were listening when its task began, and have not had
-   * it.
+   * Delivers one of the run's own events to every listener that started before the emitting task
+   * and has not received it.
    */
   void own(long emitter, CloudEvent event) {
     for (long id : new TreeSet<>(turn.state().live().keySet()).headSet(emitter)) {
@@ -111,11 +115,11 @@ final class Hearing {
   }
 
   private String tooMany() {
-    return "a listen task consumes at most %d events (signalbox.runtime.runs.events-per-listen); end it earlier and begin it again"
+    return "A listen task consumes at most %d events (signalbox.runtime.runs.events-per-listen). End it earlier and start it again."
         .formatted(turn.bounds.eventsPerListen());
   }
 
-  /** Which filter takes the event: one that ends the listening comes before the others. */
+  /** Finds the filter that matches the event. Filters that end the listening take precedence. */
   private Optional<Heard> heard(
       Work.Consuming w, CloudEvent event, JsonNode whole, Map<String, JsonNode> variables) {
     List<EventFilter> all = HearingFacts.all(w.listening());
@@ -148,7 +152,7 @@ final class Hearing {
     return Optional.empty();
   }
 
-  /** Where every filter gets one event, one that had its event takes no other. */
+  /** In mode ALL, a filter that has matched one event accepts no other. */
   private static boolean open(Work.Consuming w, int slot) {
     Consumption to = w.listening().to();
     Mode mode =
@@ -178,7 +182,7 @@ final class Hearing {
         }
         List<JsonNode> done = new ArrayList<>(w.done());
         done.add(HearingFacts.read(event, w.listening().read()));
-        // with tasks for each event, one counts as consumed when they are done
+        // With tasks for each event, an event only counts as consumed after they finish.
         yield !w.listening().each() && enough(w, done, variables);
       }
     };
@@ -196,7 +200,7 @@ final class Hearing {
         .orElse(false);
   }
 
-  /** Goes on with the event that is being processed, or the next one, or ends. */
+  /** Continues with the current event, starts the next one, or completes the task. */
   void advance(Activation a, Work.Consuming w) {
     if (!a.children().isEmpty()) {
       return;
@@ -224,9 +228,10 @@ final class Hearing {
   }
 
   /**
-   * One event is through.
+   * Finishes the processing of one event.
    *
-   * @param left its tasks were left by {@code exit}: like a loop, the listening ends with it
+   * @param left whether its tasks ended with {@code exit}, which also ends the listening, as in a
+   *     loop
    */
   private void processed(Activation a, Work.Consuming w, ForEach each, boolean left) {
     JsonNode raw = w.cursor().value();

@@ -23,15 +23,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What facts about events do to the state of a listening task, and to the outside. Pure. */
+/**
+ * Applies listen events to the state of a listen task, and derives its subscriptions. All methods
+ * are pure.
+ */
 public final class HearingFacts {
   private HearingFacts() {}
 
-  // -- the state ---------------------------------------------------------------------------------
+  // State changes
 
   static RunState begin(RunState s, Fact.ListenStarted f) {
     if (s.get(f.id()).work() instanceof Work.Consuming w) {
-      // a run that was forked in the middle goes on listening under an id of its own
+      // A run that was forked while listening continues under its own subscription id.
       return s.working(
           f.id(),
           new Work.Consuming(
@@ -102,7 +105,7 @@ public final class HearingFacts {
                 w.cursor())));
   }
 
-  /** What tells an event from every other. */
+  /** Returns the unique key of an event. */
   static String name(CloudEvent event) {
     return event.source() + " " + event.id();
   }
@@ -117,7 +120,7 @@ public final class HearingFacts {
     };
   }
 
-  /** The first event in the queue now passes through its own tasks. */
+  /** Starts the tasks for the first event in the queue. */
   static Work taken(Work.Consuming w, int index) {
     return with(w, w.queue(), w.done(), w.closed(), index, start(w, w.queue().getFirst()));
   }
@@ -168,7 +171,7 @@ public final class HearingFacts {
     return JsonNodeFactory.instance.arrayNode(w.done().size()).addAll(w.done());
   }
 
-  /** Waiting for the next event, with nothing else to do. */
+  /** Returns whether the task only waits for the next event. */
   static boolean idle(Work.Consuming w) {
     return !w.closed() && w.queue().isEmpty();
   }
@@ -185,13 +188,16 @@ public final class HearingFacts {
     };
   }
 
-  // -- the outside -------------------------------------------------------------------------------
+  // Subscriptions
 
   static Optional<Effect> effect(Fact.ListenStarted f) {
     return Optional.of(new Effect.Subscribe(f.subscription(), Subscribed.to(f)));
   }
 
-  /** The subscription ends with the last event, and narrows with what an event has shown. */
+  /**
+   * Ends the subscription after the last event, or narrows it with newly established correlation
+   * values.
+   */
   static Optional<Effect> effect(RunId run, Fact.EventReceived f, RunState after) {
     if (f.heard().map(Heard::last).orElse(true)) {
       return Optional.of(new Effect.Unsubscribe(run.id() + "-" + f.id()));
@@ -219,7 +225,7 @@ public final class HearingFacts {
         .filter(w -> !w.closed());
   }
 
-  /** All filters, those of {@code until} after the others: a filter's place is its slot. */
+  /** Returns all filters, with those of {@code until} last. A filter's index is its slot. */
   static List<EventFilter> all(Listening listening) {
     return Stream.concat(
             listening.to().filters().stream(),
@@ -227,7 +233,7 @@ public final class HearingFacts {
         .toList();
   }
 
-  /** What is still wanted, with the values that the correlations have by now. */
+  /** Returns the filters that are still needed, with the current correlation values. */
   private static List<EventFilter> wanted(Work.Consuming w) {
     List<EventFilter> all = all(w.listening());
     boolean once = w.listening().to().mode() == Mode.ALL;
@@ -254,20 +260,26 @@ public final class HearingFacts {
     return new EventFilter(filter.with(), Optional.of(known));
   }
 
-  /** Whether a subscription was made by a turn that this state does not have yet. */
+  /**
+   * Returns whether the subscription comes from an event batch that this state does not include
+   * yet.
+   */
   public static boolean isAhead(String subscription, RunState state) {
     return !(state.phase() instanceof Phase.Deleted) && activation(subscription) >= state.nextSeq();
   }
 
-  /** The listening that a subscription belongs to; a later one has a higher number. */
+  /**
+   * Returns the id of the task execution that owns a subscription. Later executions have higher
+   * ids.
+   */
   public static long activation(String subscription) {
     return Long.parseLong(subscription.substring(subscription.lastIndexOf('-') + 1));
   }
 
   /**
-   * Whether a listening has had this event, or was ended by it.
+   * Returns whether a listen task consumed this event or was faulted by it.
    *
-   * @param before the state in which it was delivered, and {@code facts} what followed
+   * @param before the state at delivery; {@code facts} are the run events that followed
    */
   public static boolean had(
       String subscription, CloudEvent event, RunState before, List<Fact> facts) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Calls that wait with nothing sent: for the end of a freeze, or for their turn under a limit. */
+/** Holds unsent calls until a freeze ends or a limit has capacity. */
 final class HeldCalls {
   private static final Duration USUAL = Duration.ofSeconds(10);
 
@@ -25,7 +25,7 @@ final class HeldCalls {
     this.turn = turn;
   }
 
-  /** Holds a tool's call where a freeze covers it, with what people have allowed already. */
+  /** Holds a tool call if a freeze covers it, and keeps the approvals that it already has. */
   boolean frozen(Activation a, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
     return frozen(
         a,
@@ -38,7 +38,7 @@ final class HeldCalls {
         Optional.empty());
   }
 
-  /** Holds the call where a freeze covers it. */
+  /** Holds the call if a freeze covers it. */
   boolean frozen(
       Activation a,
       CallKind kind,
@@ -70,7 +70,9 @@ final class HeldCalls {
     return freeze.isPresent();
   }
 
-  /** Whether the call met a limit and waits for its turn, instead of failing. */
+  /**
+   * Holds a call that reached a limit and should wait instead of failing. Returns whether it did.
+   */
   boolean waits(Activation a, Work.Calling call, Outcome.Failed failed) {
     if (failed.limited().filter(Limited::waits).isEmpty()
         || turn.state().began().workflow().namespace().equals(Origin.DIRECT)) {
@@ -81,7 +83,7 @@ final class HeldCalls {
     return true;
   }
 
-  /** Keeps a call whose outcome is unknown until the service can be asked again. */
+  /** Holds a call with an unknown outcome until the service can be called again. */
   void later(Activation a, Work.Calling call, String why, Duration pause) {
     hold(a, call, Fact.CallHeld.DOUBT, why, pause);
   }
@@ -105,7 +107,7 @@ final class HeldCalls {
             call.cleared()));
   }
 
-  /** What has waited for its time now waits for the end of a freeze. */
+  /** Moves a call from waiting for a time to waiting for the end of a freeze. */
   private void hold(Activation a, Work.Held call, Freeze freeze) {
     turn.record(
         new Fact.CallHeld(
@@ -129,12 +131,12 @@ final class HeldCalls {
     return freeze.scope() + " is frozen: " + freeze.reason();
   }
 
-  /** A definition that the run knows already is not written again. */
+  /** Omits a definition that the run has already recorded. */
   private Optional<ToolDefinition> unlikeKnown(Optional<ToolDefinition> tool) {
     return tool.filter(t -> !t.equals(turn.state().tools().get(t.name())));
   }
 
-  /** Holds the same in a fork of the run, under a key of its own. */
+  /** Holds the same call in a fork of the run, under the given key. */
   void again(Activation a, Work.Held call, String key) {
     turn.record(
         new Fact.CallHeld(
@@ -156,7 +158,10 @@ final class HeldCalls {
             call.cleared()));
   }
 
-  /** Rules may have changed while it was held: it is refused, or people are asked first. */
+  /**
+   * Checks the call again, because the rules may have changed while it was held. It may be refused
+   * or need approval.
+   */
   private boolean stillAllowed(Activation a, Work.Held call) {
     Set<String> granted = Set.copyOf(call.granted().orElse(List.of()));
     return switch (turn.judging.again(a, call.target(), call.arguments(), granted)) {
@@ -173,11 +178,11 @@ final class HeldCalls {
         turn.questions.hold(a, more, call.arguments(), granted);
         yield false;
       }
-      case Verdict.Held _ -> true; // it was sent once already, and met a limit
+      case Verdict.Held _ -> true; // It was already dispatched once and reached a limit.
     };
   }
 
-  /** Sends it, if nothing holds it any more and the rules of now do not refuse it. */
+  /** Sends the call if nothing holds it any more and the current rules allow it. */
   void look(Activation a, Work.Held call) {
     boolean early = call.until().map(at -> at.isAfter(turn.now)).orElse(false);
     String agent = Freezing.agent(a);
@@ -197,11 +202,11 @@ final class HeldCalls {
     if (turn.unknowns.settles(a, call)) {
       return;
     }
-    // a tool that was changed meanwhile is called as it is now, unless the old one may have acted
+    // A changed tool is called with its new definition, unless the old one may have taken effect.
     Optional<ToolDefinition> tool =
         call.doubts() > 0
             ? call.tool()
             : call.tool().map(it -> turn.rules.tools().getOrDefault(it.name(), it));
-    turn.calls.send(a, CallFacts.sent(call).to(tool), "nothing holds it any more: " + call.rule());
+    turn.calls.send(a, CallFacts.sent(call).to(tool), "it is no longer held by " + call.rule());
   }
 }

@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The messages that agents have sent each other within one task: a tree of activations below it.
- * Pure.
+ * Queries the messages that agents sent each other within one task, which form a tree of task
+ * executions. All methods are pure.
  */
 final class Hops {
-  /** In the arguments of an agent call that another agent has made. */
+  /** The argument that marks an agent call made by another agent. */
   static final String HOP = "hop";
 
-  /** In the call id of a told message's way to one receiver; its sender does not wait for that. */
+  /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
   static final String TO = ">";
 
   private Hops() {}
 
-  /** The workflow's own task that all of it follows from. */
+  /** Returns the workflow's own task at the root of the tree. */
   static Activation top(RunState state, Activation a) {
     Activation at = a;
     while (at.asked().isPresent()) {
@@ -37,7 +37,7 @@ final class Hops {
     return at;
   }
 
-  /** All that agents have asked for within that task, the oldest first. */
+  /** Returns all calls that agents requested within that task, oldest first. */
   static List<Activation> around(RunState state, Activation a) {
     return state.below(top(state, a).id()).stream().sorted().map(state::get).toList();
   }
@@ -50,14 +50,14 @@ final class Hops {
     return a.asked().filter(it -> it.callId().contains(TO)).isPresent();
   }
 
-  /** Whom this is a message to, while it is on its way or being answered. */
+  /** Returns the receiver of a message that is not answered yet. */
   static Optional<String> receiver(Activation a) {
     return a.asked()
         .filter(it -> open(a) && OwnTools.isMessage(it.tool()))
         .map(it -> it.arguments().path("to").asText());
   }
 
-  /** Open messages from the same sender to the same receiver, the oldest first. */
+  /** Returns the open messages with the same sender and receiver, oldest first. */
   static Stream<Activation> pair(RunState state, Activation a) {
     String to = a.asked().map(it -> it.arguments().path("to").asText()).orElse("");
     return around(state, a).stream()
@@ -67,7 +67,9 @@ final class Hops {
                     && receiver(it).equals(Optional.of(to)));
   }
 
-  /** Whether {@code to} waits for {@code from} anywhere in the run, by itself or through others. */
+  /**
+   * Returns whether {@code to} waits for {@code from} anywhere in the run, directly or indirectly.
+   */
   static boolean circle(RunState state, String from, String to) {
     Map<String, List<String>> waits = new HashMap<>();
     for (Activation a : state.live().values()) {
@@ -88,7 +90,7 @@ final class Hops {
     return reached.contains(from);
   }
 
-  /** When the one who asked waits no longer. */
+  /** Returns the time at which the sender stops waiting. */
   static Optional<Instant> deadline(Work.Calling call) {
     JsonNode until = call.arguments().path(HOP).path("until");
     return call.kind() == CallKind.AGENT && until.isTextual()

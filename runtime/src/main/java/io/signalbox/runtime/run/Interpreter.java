@@ -16,25 +16,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides what a stimulus does to a run: a pure function of definition, rules, state, stimulus and
- * time. It reads no clock and no network and never throws for what a definition or a caller does.
+ * Decides how a run reacts to an input. It is a pure function of definition, rules, state, input
+ * and time. It reads no clock or network, and never throws because of a definition or a caller.
  */
 public final class Interpreter {
   private final Bounds bounds;
   private final Predicate<String> secrets;
 
   /**
-   * What one run may take.
+   * The limits of one run.
    *
-   * @param factsPerTurn after so many facts a turn ends and the run goes on in the next, so that an
-   *     endless loop can be stopped between turns
-   * @param httpTimeout of a plain {@code call: http}
-   * @param eventsPerListen that one listen task may consume
-   * @param eventsQueued of one listen task waiting for their own tasks; more are put off
-   * @param nesting how many runs may stand below one another ({@code run: workflow})
-   * @param processTimeout of a shell command, script or container, unless its task has a shorter
-   *     one
-   * @param beyond of what goes beyond the DSL
+   * @param factsPerTurn the number of events after which a batch ends and the run continues in the
+   *     next, so that an endless loop can be stopped between batches
+   * @param httpTimeout the timeout of a plain {@code call: http}
+   * @param eventsPerListen the maximum number of events that one listen task consumes
+   * @param eventsQueued the maximum number of events queued for one listen task; further ones are
+   *     deferred
+   * @param nesting the maximum nesting depth of {@code run: workflow}
+   * @param processTimeout the timeout of a shell command, script or container, unless its task has
+   *     a shorter one
+   * @param beyond the limits of the DSL extensions
    */
   public record Bounds(
       int factsPerTurn,
@@ -49,7 +50,7 @@ public final class Interpreter {
       BeyondBounds beyond) {
     public static final Bounds STANDARD = new Bounds(1000, Duration.ofSeconds(30), 10, 200);
 
-    /** With the standard bounds for what goes beyond the DSL. */
+    /** Uses the default limits for the DSL extensions. */
     public Bounds(
         int factsPerTurn,
         Duration httpTimeout,
@@ -73,7 +74,7 @@ public final class Interpreter {
           BeyondBounds.STANDARD);
     }
 
-    /** With the standard limits. */
+    /** Uses the defaults for all other limits. */
     public Bounds(int factsPerTurn, Duration httpTimeout, int attempts, int toolCallsPerMessage) {
       this(
           factsPerTurn,
@@ -88,7 +89,7 @@ public final class Interpreter {
     }
   }
 
-  /** What was decided: facts to journal, and perhaps a "no" for who asked. */
+  /** The events to journal, and possibly a refusal for the caller. */
   public record Decision(List<Fact> facts, Optional<Refusal> refusal, boolean unfinished) {
     public Decision {
       facts = List.copyOf(facts);
@@ -100,9 +101,9 @@ public final class Interpreter {
   }
 
   /**
-   * Decides within these bounds.
+   * Creates an interpreter with these limits.
    *
-   * @param secrets whether there is a secret of this name, as the world has it at the time
+   * @param secrets tests whether a secret of this name currently exists
    */
   public Interpreter(Bounds bounds, Predicate<String> secrets) {
     this.bounds = bounds;
@@ -124,9 +125,9 @@ public final class Interpreter {
   }
 
   /**
-   * The same, ending early once it is told to.
+   * Decides like the other overload, but can end the batch early.
    *
-   * @param enough whether what is left should go on in the next turn
+   * @param enough whether the remaining work should continue in the next batch
    */
   public Decision decide(
       RunId run,
@@ -173,7 +174,7 @@ public final class Interpreter {
   private static Decision start(Deciding turn, StartRun order, String tag) {
     if (!(turn.state().phase() instanceof Phase.Unstarted)) {
       return Decision.no(
-          new Refusal.Conflict("a run with this id was started before")
+          new Refusal.Conflict("A run with this id was started before.")
               .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     turn.begin(order, tag);

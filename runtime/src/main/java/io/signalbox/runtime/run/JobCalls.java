@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which of a job's calls a request means (decision 28). A tool call is known by its arguments and
- * by how often the replies that led to it have had its result. Pure.
+ * Matches a request to one of a job's calls (decision 28). A tool call is identified by its
+ * arguments and by how often the preceding model responses have seen its result. All methods are
+ * pure.
  *
- * @param all the job's calls, the oldest first
+ * @param all the job's calls, oldest first
  */
 record JobCalls(RunState state, List<Activation> all) {
   private static final String AFTER = "after";
@@ -34,7 +35,7 @@ record JobCalls(RunState state, List<Activation> all) {
     return new JobCalls(state, job.children().stream().map(state::get).toList());
   }
 
-  /** The newest call of that name. */
+  /** Returns the newest call with that name. */
   Optional<Activation> named(String call) {
     return all.reversed().stream()
         .filter(it -> it.asked().orElseThrow().callId().equals(call))
@@ -49,7 +50,7 @@ record JobCalls(RunState state, List<Activation> all) {
     return JobFacts.told(a).orElseThrow();
   }
 
-  /** Calls of models, the one that was asked for last first. */
+  /** Returns the model calls, most recently requested first. */
   private Stream<Activation> replies() {
     return all.stream()
         .filter(it -> told(it).about().has(AFTER))
@@ -63,8 +64,8 @@ record JobCalls(RunState state, List<Activation> all) {
   }
 
   /**
-   * The reply that a transcript goes on from, 0 for none, and what it shows of each call that this
-   * wanted.
+   * Returns the response that a transcript continues from (0 for none), and what the transcript
+   * shows for each of that response's tool calls.
    */
   JsonNode about(List<JobWish.Seen> shown) {
     ObjectNode about = Json.object().put(AFTER, 0);
@@ -72,7 +73,7 @@ record JobCalls(RunState state, List<Activation> all) {
       return about;
     }
     JobWish.Seen last = shown.getLast();
-    // some clients write the arguments anew, and some the ids
+    // Some clients rewrite the arguments, and some rewrite the ids.
     wanting(it -> it.id().equals(last.id()) && it.print().equals(last.print()))
         .or(() -> wanting(it -> it.id().equals(last.id())))
         .or(() -> wanting(it -> it.print().equals(last.print())))
@@ -103,10 +104,10 @@ record JobCalls(RunState state, List<Activation> all) {
         .orElse(JobWish.Showing.NOTHING);
   }
 
-  /** A call that an earlier reply wanted, and what the model was shown of it. */
+  /** A tool call of an earlier response, and the kind of result that the model saw. */
   private record Step(Want want, JobWish.Showing shows) {}
 
-  /** What led to a reply, the oldest first. */
+  /** Returns the steps that led to a response, oldest first. */
   private List<Step> before(Activation reply) {
     List<Step> steps = new ArrayList<>();
     JsonNode about = told(reply).about();
@@ -122,7 +123,9 @@ record JobCalls(RunState state, List<Activation> all) {
     return steps.reversed();
   }
 
-  /** The name of the call that is meant, which the job may have or not. */
+  /**
+   * Returns the name of the call that the request refers to. The job may not have that call yet.
+   */
   String meant(JobWish.Tool wish, boolean reads) {
     String stem = Prints.of(Json.object().set(wish.tool(), wish.arguments())) + ".";
     if (wish.key().isPresent()) {
@@ -131,7 +134,8 @@ record JobCalls(RunState state, List<Activation> all) {
     return wanting(it -> it.fits(wish.called(), wish.arguments()))
         .map(reply -> wanted(stem, reply, wish, reads))
         .or(() -> open(stem).findFirst())
-        // a model that asks in plain words: reading anew after each reply does no harm
+        // The model requested the tool in plain text. Reading again after each response is
+        // harmless.
         .orElseGet(
             () ->
                 stem
@@ -183,7 +187,8 @@ record JobCalls(RunState state, List<Activation> all) {
         names.stream()
             .filter(it -> named(it).filter(call -> told(call).last() > since).isEmpty())
             .findFirst();
-    // whatever a transcript says, nobody can have seen the result of a call that is still open
+    // Whatever the transcript says, the client cannot have seen the result of a call that is still
+    // open.
 
     return unasked
         .filter(it -> named(it).isPresent())
@@ -193,8 +198,8 @@ record JobCalls(RunState state, List<Activation> all) {
   }
 
   /**
-   * Failures that the agent has seen lead to a new try only where the journal has them too, or
-   * nothing can be harmed.
+   * A failure that the agent saw only leads to a new attempt if the journal has it too, or if the
+   * tool is read-only.
    */
   private String unspent(String name, int failures, boolean reads) {
     int tries = 0;
@@ -208,8 +213,8 @@ record JobCalls(RunState state, List<Activation> all) {
   }
 
   /**
-   * Calls of the same tool that may have taken effect, and of which neither the model nor the
-   * process has heard.
+   * Returns the calls of the same tool that may have taken effect and that neither the model nor
+   * the process has seen.
    */
   List<Activation> unheard(JobWish.Tool wish, String process) {
     List<Activation> others =
@@ -248,8 +253,8 @@ record JobCalls(RunState state, List<Activation> all) {
   }
 
   /**
-   * Whether a process that was there before this one has spoken since this one came. One process
-   * may have several MCP sessions, so those count as two only where both have asked for the same
+   * Returns whether an older process has sent a request since this one arrived. One process may
+   * have several MCP sessions, so sessions only count as two processes if both requested the same
    * call.
    */
   boolean isSecond(String process) {

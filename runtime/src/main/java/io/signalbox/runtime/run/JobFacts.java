@@ -13,16 +13,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What the facts of a job do to its state, and how its calls stand. Pure. */
+/**
+ * Applies job events to the run state, and reports the status of a job's calls. All methods are
+ * pure.
+ */
 public final class JobFacts {
-  /** A job's calls are those of no agent that the gateway knows. */
+  /** The placeholder session of a job's calls, whose agent is unknown to the gateway. */
   static final SessionId NOBODY = new SessionId("", "", "");
 
   private static final Duration WHILE_AT_WORK = Duration.ofDays(3650);
 
   private JobFacts() {}
 
-  /** The activation below which the calls stand, if the run is a job that is open. */
+  /** Returns the parent execution of the calls, if the run is an open job. */
   static Optional<Activation> job(RunState s) {
     return Optional.ofNullable(s.live().get(RunState.ROOT))
         .filter(it -> it.children().size() == 1)
@@ -61,8 +64,7 @@ public final class JobFacts {
   }
 
   /**
-   * A job's time without requests counts from now, or once no call of it is open. Other runs stay
-   * as they are.
+   * Restarts a job's idle timeout, which only runs while no call is open. Other runs are unchanged.
    */
   static RunState heard(RunState s, Instant at) {
     return job(s)
@@ -77,7 +79,7 @@ public final class JobFacts {
         .orElse(s);
   }
 
-  /** How a job's call stands, or with 0 the whole run, which must have begun. */
+  /** Returns the status of a job's call, or of the whole run for 0. The run must have started. */
   public static RunReply.IsCall stand(
       RunId run, RunState s, long call, boolean recalled, String words) {
     if (call == 0) {
@@ -89,7 +91,8 @@ public final class JobFacts {
     Optional<Outcome> outcome =
         a == null
             ? Optional.of(
-                new Outcome.Unknown("the job has ended; its history tells what became of the call"))
+                new Outcome.Unknown(
+                    "The job has ended. Its history shows the outcome of the call."))
             : a.work() instanceof Work.Returned(Outcome it) ? Optional.of(it) : Optional.empty();
     return new RunReply.IsCall(
         call,

@@ -24,15 +24,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A run that an agent elsewhere drives: what it has asked before is recalled, and the rest is
- * judged and sent as any call is (decision 28).
+ * Handles a run that an external agent drives. Repeated requests are replayed from the journal, and
+ * new ones are checked and sent like any other call (decision 28).
  */
 final class Jobs {
   static final String IDLE = "idleMillis";
   private static final String EARLIER = "earlier";
   private static final String CHILD = "child";
 
-  /** All of them stay in the run's state. */
+  /** The limit exists because all calls stay in the run's state. */
   private static final int MOST_CALLS = 2_000;
 
   private static final int MOST_NAMED = 5;
@@ -70,7 +70,8 @@ final class Jobs {
     if (calls.isSecond(it.process().orElse(""))) {
       return Decision.no(
           new Refusal.Conflict(
-                  "another process works in this job, and was there first: stop this one, or give it a job of its own")
+                  "Another process started working in this job first. Stop this process, or give it"
+                      + " a job of its own.")
               .withCode(ErrorCode.JOB_IN_USE));
     }
     return switch (it.wish()) {
@@ -107,21 +108,21 @@ final class Jobs {
     RunState state = turn.state();
     if (state.phase() instanceof Phase.Unstarted) {
       return Optional.of(
-          new Refusal.NotFound("there is no such job").withCode(ErrorCode.JOB_NOT_FOUND));
+          new Refusal.NotFound("There is no such job.").withCode(ErrorCode.JOB_NOT_FOUND));
     }
     if (!turn.asking.requester().equals(it.by())) {
       return Optional.of(
-          new Refusal.NotAllowed("somebody else has a job of this name", "job-owner")
+          new Refusal.NotAllowed("A job with this name belongs to another principal.", "job-owner")
               .withCode(ErrorCode.JOB_IN_USE));
     }
     if (Summaries.status(state).ended()) {
       return Optional.of(
-          new Refusal.Conflict("this job has ended; a new one needs a new name")
+          new Refusal.Conflict("This job has ended. A new job needs a new name.")
               .withCode(ErrorCode.JOB_ENDED));
     }
     if (!turn.definition.ref().namespace().equals(Origin.DIRECT)
         || !turn.definition.ref().name().equals(JobWish.JOB)) {
-      return Optional.of(new Refusal.Conflict("run " + turn.run.id() + " is no job"));
+      return Optional.of(new Refusal.Conflict("Run " + turn.run.id() + " is not a job."));
     }
     if (state.phase() instanceof Phase.Running && JobFacts.job(state).isPresent()) {
       return Optional.empty();
@@ -129,7 +130,11 @@ final class Jobs {
     String why =
         state.phase() instanceof Phase.Frozen f
             ? f.scope() + " is frozen: " + f.reason()
-            : "the job stands still";
+            : "Job \""
+                + turn.run.id()
+                + "\" is not running. If it is suspended, resume it with POST /v1/runs/"
+                + turn.run.id()
+                + "/resume.";
     return Optional.of(
         new Refusal.TooBusy(why, Duration.ofSeconds(2)).withCode(ErrorCode.JOB_SUSPENDED));
   }
@@ -148,7 +153,7 @@ final class Jobs {
       anew.run();
     } else {
       return Decision.no(
-          new Refusal.Conflict("a job has at most " + MOST_CALLS + " calls; go on in another one")
+          new Refusal.Conflict("A job has at most " + MOST_CALLS + " calls. Continue in a new job.")
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return turn.drive();
@@ -219,8 +224,8 @@ final class Jobs {
   }
 
   /**
-   * What an agent or a workflow calls is judged in its own run; here it is only asked whether that
-   * is to begin a second time.
+   * Decides on a job's tool call. The calls of an agent or workflow are checked in their own run,
+   * so here only a second start needs approval.
    */
   Verdict verdict(String tool, JsonNode arguments, JsonNode about, Set<String> granted) {
     Question question =
@@ -235,7 +240,7 @@ final class Jobs {
     return about.has(CHILD) ? ChangedEffects.ofRun(question) : Judge.judge(question);
   }
 
-  /** Begins the run that a job's call stands for, if it stands for one. */
+  /** Starts the child run that a job's call stands for, and returns whether there is one. */
   boolean startsChild(Activation a, JsonNode arguments) {
     Optional<JsonNode> child = JobFacts.told(a).map(it -> it.about().get(CHILD));
     child.ifPresent(
@@ -254,7 +259,7 @@ final class Jobs {
     return child.isPresent();
   }
 
-  /** {@code by} is a principal, or {@code idle}. */
+  /** Ends the job. {@code by} is a principal or {@code idle}. */
   void end(Activation job, String by) {
     job.children().stream()
         .map(turn.state()::get)

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Puts what a run knows about a tool call before the judge. */
+/** Submits a run's tool calls to the policy engine, together with the run's context. */
 final class Judging {
   private final Deciding turn;
 
@@ -21,15 +21,15 @@ final class Judging {
   }
 
   /**
-   * The verdict over a call.
+   * Returns the decision on a call.
    *
-   * @param agent that wants it; empty for a task of the workflow itself
+   * @param agent the requesting agent; empty for a workflow's own task
    */
   Verdict verdict(String agent, String tool, JsonNode arguments) {
     return Judge.judge(question(agent, tool, arguments, Optional.empty(), Set.of()));
   }
 
-  /** The verdict over a call that an agent wants, with what it goes by. */
+  /** Returns the decision on an agent's call, taking into account the content that it has read. */
   Verdict wanted(Activation caller, Work.Calling call, Stimulus.ToolWanted want) {
     return Judge.judge(
         question(
@@ -40,7 +40,7 @@ final class Judging {
             Set.of()));
   }
 
-  /** Writes down what policies decided, and what those on trial would have. */
+  /** Records what the policies decided, and what shadow policies would have decided. */
   void tell(Activation a, String agent, String tool, JsonNode arguments, Verdict verdict) {
     boolean refusal = verdict instanceof Verdict.Refused && agent.isEmpty();
     if (refusal || verdict.rule().startsWith("policy:") || !verdict.notes().isEmpty()) {
@@ -63,9 +63,9 @@ final class Judging {
   }
 
   /**
-   * The verdict over a call that was held back, once people have said yes to it.
+   * Returns the decision on a held call after it was approved.
    *
-   * @param granted the rules whose questions they have answered for these very arguments
+   * @param granted the rules whose approval was given for exactly these arguments
    */
   Verdict again(Activation a, String tool, JsonNode arguments, Set<String> granted) {
     return JobFacts.told(a)
@@ -74,7 +74,7 @@ final class Judging {
             () -> Judge.judge(question(agent(a), tool, arguments, Optional.empty(), granted)));
   }
 
-  /** The agent that wants the call; empty where the workflow does. */
+  /** Returns the requesting agent; empty for a workflow's own call. */
   String agent(Activation a) {
     Activation above = a.asked().isPresent() ? turn.state().live().get(a.parent()) : null;
     return above != null && above.work() instanceof Work.Calling call && call.kind() != CallKind.JOB
@@ -82,7 +82,7 @@ final class Judging {
         : "";
   }
 
-  /** What the judge is asked about a call: everything it may look at. */
+  /** Builds the policy engine's request for a call. */
   Question question(
       String agent,
       String tool,

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Labels that tasks put on their run when they are done ({@code metadata.signalbox.labels}). */
+/**
+ * Evaluates the labels that a completed task sets on its run ({@code metadata.signalbox.labels}).
+ */
 final class Labels {
   private Labels() {}
 
   /**
-   * What the task changes about the run's labels; absent when nothing.
+   * Returns the task's change to the run's labels; empty if there is none.
    *
-   * @param variables with {@code $output}
-   * @throws IllegalArgumentException for a value that is no text, or too many or too long labels
+   * @param variables the variables, including {@code $output}
+   * @throws IllegalArgumentException if a value is not a scalar, or the labels are too many or too
+   *     long
    */
   static Optional<Fact> of(
       Deciding turn, Step step, JsonNode output, Map<String, JsonNode> variables) {
@@ -46,7 +49,7 @@ final class Labels {
     int most = turn.bounds.beyond().labels();
     if (all.size() > most) {
       throw new IllegalArgumentException(
-          "the run would have %d labels; it may have %d (signalbox.runtime.runs.beyond.labels)"
+          "The run would have %d labels; it may have %d (signalbox.runtime.runs.beyond.labels)."
               .formatted(all.size(), most));
     }
     return put.isEmpty() && removed.isEmpty()
@@ -58,7 +61,7 @@ final class Labels {
   private static String text(Deciding turn, String key, JsonNode label) {
     if (label.isContainerNode()) {
       throw new IllegalArgumentException(
-          "label " + key + " must be a text, a number or true or false");
+          "Label " + key + " must be a string, a number or a boolean.");
     }
     String text = label.asText();
     int most = turn.bounds.beyond().labelLength();

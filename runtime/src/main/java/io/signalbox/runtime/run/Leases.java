@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** How long whoever makes a call has for it; after that nobody waits for an answer. */
+/**
+ * Computes how long an executor has for a call. After the lease, the run stops waiting for an
+ * answer.
+ */
 final class Leases {
-  /** For the way there and back. */
+  /** The allowance for the round trip between run and executor. */
   private static final Duration SLACK = Duration.ofSeconds(5);
 
-  /** What answers in its own time is asked again, not doubted. */
+  /** The lease of durable calls. They are sent again, and their outcome never becomes unknown. */
   private static final Duration DURABLE = Duration.ofDays(365);
 
   private Leases() {}

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** What tasks without sub-tasks do when they begin. */
+/** Starts tasks that have no subtasks. */
 final class Leaves {
   private final Deciding turn;
 
@@ -35,8 +35,12 @@ final class Leaves {
         case Task.Listen task -> turn.hearing.begin(a, task, variables);
         case Task.Call task -> turn.calls.begin(a, task, variables);
         case Task.Do _, Task.For _, Task.Fork _, Task.Try _, Task.Mapping _, Task.Compensate _ ->
-            // begun as a leaf because it could not be begun at all; the fault is recorded already
-            turn.faults.raise(a, turn.faults.runtime("cannot begin", a.task()), Optional.empty());
+            // The task was recorded as a leaf because it could not start. Its fault is already
+            // recorded.
+            turn.faults.raise(
+                a,
+                turn.faults.runtime("The task could not be started.", a.task()),
+                Optional.empty());
       }
     } catch (ExpressionFailed | IllegalArgumentException e) {
       turn.faults.raise(a, turn.broken(e, a.task()), Optional.empty());

@@ -3,14 +3,15 @@ package io.signalbox.runtime.run;
 import java.time.Duration;
 
 /**
- * What one run may have at a time, beyond what its definition is limited to.
+ * The runtime limits of one run, in addition to the limits on its definition.
  *
- * @param loopItems a {@code for} goes over at most so many items; more is a validation error
- * @param turnBytes a turn ends once its facts take so much memory, and the run goes on in the next
- * @param heldBytes of data that a run holds in memory; past it the run faults
- * @param listed a run's view names at most so many of what it waits for, and of its current tasks
- * @param claim how long an approver who took a question on has it to themselves
- * @param delegations how often one question may be handed on
+ * @param loopItems the maximum number of items of a {@code for}; more is a validation error
+ * @param turnBytes the size in memory at which an event batch ends and the run continues in the
+ *     next
+ * @param heldBytes the maximum data that a run holds in memory before it faults
+ * @param listed the maximum number of waits, and of current tasks, in a run's view
+ * @param claim how long an approver's claim lasts
+ * @param delegations how often one approval may be delegated
  */
 public record Limits(
     int loopItems, long turnBytes, long heldBytes, int listed, Duration claim, int delegations) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pcollections.PMap;
 
-/** What facts about a map's items do to the state. Pure and total. */
+/** Applies the events of a map's items to the run state. All methods are pure and total. */
 final class MapFacts {
   private MapFacts() {}
 
@@ -79,7 +79,7 @@ final class MapFacts {
     return ((PMap<Integer, T>) all).plus(index, one);
   }
 
-  /** What the items put out, in their order. */
+  /** Returns the outputs of the items, in item order. */
   static JsonNode output(Work.Mapping w) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (int i = 0; i < w.items().size(); i++) {

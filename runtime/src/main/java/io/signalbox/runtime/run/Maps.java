@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a map goes on: as soon as an item is done the next one begins, never more at once than
- * allowed ({@code call: map}, decision 10).
+ * Advances a map. The next item starts as soon as one finishes, up to the concurrency limit ({@code
+ * call: map}, decision 10).
  */
 final class Maps {
   private final Deciding turn;
@@ -41,13 +41,13 @@ final class Maps {
     }
   }
 
-  /** The last task of an item is done. */
+  /** Completes an item after its last task. */
   void done(Activation a, Work.Item item) {
     turn.record(new Fact.ItemCompleted(a.id(), a.task(), item.index()));
     turn.ready(a.parent());
   }
 
-  /** Whether the map goes on though this item fails. */
+  /** Returns whether the map continues although this item fails. */
   boolean absorbs(Activation item) {
     Activation map = turn.state().get(item.parent());
     Task.Mapping task = task(map);
@@ -70,7 +70,7 @@ final class Maps {
     return (Task.Mapping) turn.step(map.task()).task();
   }
 
-  /** The index of the item the activation is within, if it is within one. */
+  /** Returns the index of the map item that encloses the execution, if any. */
   static Optional<Integer> item(RunState state, Activation a) {
     for (Activation at = a; at != null; at = state.live().get(at.parent())) {
       if (at.work() instanceof Work.Item item) {
@@ -80,7 +80,7 @@ final class Maps {
     return Optional.empty();
   }
 
-  /** The item's variables. */
+  /** Binds the item's variables. */
   static void bind(
       Definition definition, Activation map, int index, Map<String, JsonNode> variables) {
     Step step = definition.steps().get(map.task());

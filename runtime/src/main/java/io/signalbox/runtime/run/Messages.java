@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Messages between agents. Each is a call of an agent within the sender's run, and so is
- * journalled, counted and traced as every call is (decision 27).
+ * Sends messages between agents. Each is an agent call within the sender's run, so it is
+ * journalled, counted and traced like any other call (decision 27).
  */
 final class Messages {
   private static final int USUAL_HOPS = 8;
   private static final int USUAL_SECONDS = 600;
 
-  /** Calls of all agents that one task has set to work. */
+  /** The limit on the calls of all agents within one task. */
   private static final int MOST_CALLS = 2_000;
 
   private final Deciding turn;
@@ -36,7 +36,7 @@ final class Messages {
     this.turn = turn;
   }
 
-  /** Why this agent may not send this, if so. */
+  /** Returns a refusal if the agent may not send this message. */
   Optional<Verdict.Refused> objection(
       Activation sender, Work.Calling call, ToolDefinition tool, JsonNode arguments) {
     List<Fault> faults = ArgumentFit.faults(tool.parameters(), arguments, "");
@@ -62,7 +62,8 @@ final class Messages {
             .orElse(USUAL_HOPS);
     if (depth(call) >= most) {
       return no(
-          "message-hops", most + " messages have led to this one, and no more may (limits.hops)");
+          "message-hops",
+          most + " messages have led to this one, which is the limit (limits.hops)");
     }
     if (Hops.around(turn.state(), sender).size() >= MOST_CALLS) {
       return no("message-count", "the agents have made " + MOST_CALLS + " calls within one task");
@@ -82,7 +83,7 @@ final class Messages {
     return Optional.of(new Verdict.Refused(rule, why, List.of()));
   }
 
-  /** The judge has allowed it; people may have changed it meanwhile, so it is looked at again. */
+  /** Sends an allowed message. It is validated again, because an approver may have edited it. */
   void send(Activation a, ToolDefinition tool, JsonNode arguments) {
     Activation sender = turn.state().get(a.parent());
     if (a.asked().isEmpty() || !(sender.work() instanceof Work.Calling call)) {
@@ -109,7 +110,8 @@ final class Messages {
       case OwnTools.ASK -> deliver(a, call, "ask", arguments);
       case OwnTools.HANDOFF -> {
         if (call.arguments().has("handoffs")) {
-          acknowledge(a, Json.object().put("handedTo", to)); // the workflow says who goes on
+          acknowledge(
+              a, Json.object().put("handedTo", to)); // The workflow decides which agent continues.
         } else {
           deliver(a, call, "handoff", arguments);
         }
@@ -136,7 +138,10 @@ final class Messages {
         .anyMatch(it -> Pattern.matches(it, topic));
   }
 
-  /** What goes to many is judged for each as if it were told to that one. */
+  /**
+   * Sends a one-way message. A message to several agents is checked for each as if it were sent to
+   * that one alone.
+   */
   private void tell(
       Activation a, Work.Calling call, List<String> receivers, JsonNode arguments, boolean judged) {
     Activation.Asked asked = a.asked().orElseThrow();
@@ -155,7 +160,7 @@ final class Messages {
         String why =
             no.get() instanceof Verdict.Refused it
                 ? it.why()
-                : "a person has to allow it; tell this one alone";
+                : "this message needs approval; send it to this agent alone";
         turn.record(
             new Fact.ToolRefused(
                 id,
@@ -197,8 +202,8 @@ final class Messages {
   }
 
   /**
-   * The receiver goes by what the sender was asked by those who are trusted, never by the sender's
-   * words.
+   * Delivers a message. The receiver trusts only the trusted part of the sender's own task, never
+   * the sender's text.
    */
   private void deliver(Activation a, Work.Calling call, String kind, JsonNode arguments) {
     String to = arguments.path("to").asText();

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Calls of models that a workflow or a job makes by itself. One that was in flight at a crash is
- * made again.
+ * Starts the model calls that a workflow or a job makes directly. A call that was in flight during
+ * a crash is made again.
  */
 final class ModelCalls {
   private ModelCalls() {}
@@ -50,8 +50,8 @@ final class ModelCalls {
   }
 
   /**
-   * What the hands get. Model and payer are the run's to say, also where a person has changed the
-   * arguments.
+   * Returns the arguments for the executor. The run sets the model and the payer, even if an
+   * approver edited the arguments.
    */
   static JsonNode ordered(Fact.CallDispatched call, Begun begun) {
     ObjectNode order = Json.object().put("model", call.target());

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Calls of the gateway's own tools. What their hands go by, such as scopes and trust, the run
- * writes: never the caller.
+ * Prepares calls of the gateway's built-in tools. The run, never the caller, sets the values that
+ * their executors rely on, such as scopes and trust.
  */
 final class OwnCalls {
   private OwnCalls() {}
 
-  /** The arguments that a hand is to get; none where the run has dealt with the call by itself. */
+  /** Returns the arguments for the executor; empty if the run has handled the call itself. */
   static Optional<JsonNode> prepared(
       Deciding turn, Activation a, ToolDefinition tool, JsonNode arguments) {
     if (OwnTools.carries(tool)) {
@@ -46,7 +46,7 @@ final class OwnCalls {
             a,
             new Verdict.Refused(
                 "memory-scope",
-                "there is no right to the scope '" + with.path("scope").asText() + "' here",
+                "access to the scope '" + with.path("scope").asText() + "' is not allowed here",
                 List.of()));
         return Optional.empty();
       }

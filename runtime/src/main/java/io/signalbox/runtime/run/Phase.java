@@ -6,20 +6,20 @@ import io.signalbox.protocol.run.WorkflowError;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The phase of a run's life. */
+/** The phase of a run's life cycle. */
 public sealed interface Phase {
   record Unstarted() implements Phase {}
 
   record Running() implements Phase {}
 
   /**
-   * Standing still because somebody said so.
+   * A principal suspended the run.
    *
-   * @param since absent in old snapshots, as is {@code why}, which they said
+   * @param since absent in old snapshots, as is the reason {@code why}
    */
   record Suspended(Optional<Instant> since, Optional<String> why) implements Phase {}
 
-  /** Standing still because of a freeze, which {@code rule} names; it goes on by itself. */
+  /** The freeze named by {@code rule} stopped the run. It continues automatically afterwards. */
   record Frozen(String rule, String scope, String reason, Optional<Instant> since)
       implements Phase {}
 
@@ -27,15 +27,17 @@ public sealed interface Phase {
 
   record Faulted(WorkflowError error, Instant at) implements Phase {}
 
-  /** Gone but for this; {@code was} says how it had ended. */
+  /** The run was deleted. {@code was} is its final status. */
   record Deleted(RunStatus was, Instant at) implements Phase {}
 
-  /** Ended, and its content is gone; {@code was} says how it had ended, and when. */
+  /**
+   * The run ended and its content was erased. The components hold its final status and end time.
+   */
   record Erased(RunStatus was, Instant at) implements Phase {}
 
   record Completed(JsonNode output, Instant at) implements Phase {}
 
-  /** Since when the run has stood still, if it does. */
+  /** Returns the time at which the run was suspended or frozen, if it is. */
   default Optional<Instant> still() {
     return switch (this) {
       case Suspended p -> p.since();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Which memories a call in a run means, and whether it may. Pure. */
+/** Resolves the memory scopes of a call and checks access to them. All methods are pure. */
 final class Remembering {
   private Remembering() {}
 
@@ -24,7 +24,7 @@ final class Remembering {
         .toList();
   }
 
-  /** A kind alone stands for the run's own of that kind. */
+  /** Resolves a scope. A bare kind stands for the run's own scope of that kind. */
   static String meant(Begun begun, Optional<SessionId> session, String scope) {
     return switch (scope) {
       case "session" ->
@@ -41,7 +41,10 @@ final class Remembering {
     return begun.caller().flatMap(Caller::behalf).map(Caller.Behalf::id).orElse(begun.startedBy());
   }
 
-  /** The scopes of the call; none where it may not. An agent has those of its definition. */
+  /**
+   * Returns the scopes that the call may use; empty if access is denied. An agent has the scopes of
+   * its definition.
+   */
   static List<String> scopes(Deciding turn, Activation a, JsonNode arguments, boolean writes) {
     Begun begun = turn.state().began();
     Optional<SessionId> session = a.asked().map(Activation.Asked::session);
@@ -65,7 +68,7 @@ final class Remembering {
         .toList();
   }
 
-  /** A workflow has what lies in its namespace, and what its starter has. */
+  /** A workflow may use the scopes of its namespace and those of the principal that started it. */
   private static boolean may(Deciding turn, MemoryScope scope, String act) {
     Begun begun = turn.state().began();
     String namespace = begun.workflow().namespace();

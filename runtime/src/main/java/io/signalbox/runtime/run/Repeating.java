@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A task is done again whose call was given up: nobody may know whether that took effect, so it is
- * settled first, by its policy, instead of being made once more under another key.
+ * Resumes an abandoned call when its task runs again. The call may have taken effect, so its policy
+ * settles it first. It is not made again under a new key.
  */
 final class Repeating {
   private final Deciding turn;
@@ -21,7 +21,10 @@ final class Repeating {
     this.turn = turn;
   }
 
-  /** Whether the call that the task is about to make goes on from an earlier one. */
+  /**
+   * Resumes an earlier call if it matches the one that the task is about to make, and returns
+   * whether it did.
+   */
   boolean takesUp(Activation a, CallKind kind, String target, JsonNode arguments) {
     Optional<Unsettled> found =
         Unsettled.at(turn.state(), a)
@@ -47,15 +50,19 @@ final class Repeating {
           call.onUnknownOutcome(),
           Optional.empty(),
           call.cleared())) {
-        turn.calls.send(a, call, "the definition has it tried again");
+        turn.calls.send(a, call, "the workflow retried it");
       }
     } else {
-      turn.held.later(a, call, "its task was given up before anybody knew", Duration.ZERO);
+      turn.held.later(
+          a, call, "its task was cancelled before the outcome was known", Duration.ZERO);
       turn.ready(a.id());
     }
   }
 
-  /** Arguments may hold the time of day; where a task comes but once, it is the same call still. */
+  /**
+   * Arguments may contain the current time. If the workflow has no jumps, the call is the same even
+   * with other arguments.
+   */
   private boolean same(CallKind kind, JsonNode before, JsonNode now) {
     return kind == CallKind.WORKFLOW
         ? before.path("input").equals(now.path("input"))
@@ -68,7 +75,7 @@ final class Repeating {
             && choice.cases().stream().anyMatch(it -> it.then() instanceof Flow.Goto));
   }
 
-  /** An answer to a call whose task was given up: it is of use if the task is done again. */
+  /** Records a late answer to an abandoned call, which is used if the task runs again. */
   void answered(Stimulus.Performed p) {
     Optional<Work.Calling> open = Unsettled.of(turn.state(), p.key()).map(Unsettled::call);
     if (open.isEmpty() || open.get().kind() == CallKind.WORKFLOW || p.guarded().isPresent()) {
@@ -78,7 +85,7 @@ final class Repeating {
     boolean known =
         switch (p.outcome()) {
           case Outcome.Succeeded _ -> true;
-          // no other attempt may have done it
+          // A failure is only conclusive if no other attempt may have taken effect.
           case Outcome.Failed f ->
               call.doubts() <= 1
                   && p.attempt() == call.attempt()

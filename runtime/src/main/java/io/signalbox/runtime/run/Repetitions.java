@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells an agent that goes round in circles from one that works. Pure. */
+/** Detects an agent that repeats calls without making progress. All methods are pure. */
 final class Repetitions {
   private Repetitions() {}
 
-  /** What somebody wanted. */
+  /** A tool call that an agent requested. */
   record Wish(String agent, String tool, JsonNode arguments) {}
 
-  /** And what came of it; absent while it is under way. */
+  /** An earlier call and its outcome, which is absent while it is in flight. */
   record Made(Wish wish, Optional<Outcome> outcome) {}
 
   /**
-   * Whether nothing was learnt since the same was last made. What only reads, or has failed, may be
-   * made a second time to see whether the answer changes.
+   * Returns whether no new result arrived since the same call was last made. A read or a failed
+   * call may be made a second time to see whether the answer changes.
    *
-   * @param before all calls within the task, the oldest first
+   * @param before all calls within the task, oldest first
    */
   static boolean futile(List<Made> before, Wish wish, boolean acts) {
     Set<List<Object>> known = new HashSet<>();
@@ -43,14 +43,14 @@ final class Repetitions {
     return futile;
   }
 
-  /** An agent's answer has ids and positions, which are new each time. */
+  /** Ignores the ids and positions in an agent's answer, which differ every time. */
   private static Object gist(Wish wish, Outcome outcome) {
     return outcome instanceof Outcome.Succeeded ok && wish.tool().equals(OwnTools.ASK)
         ? ok.result().path("message")
         : outcome;
   }
 
-  /** The refusal of a member of a crew, or of an agent that has asked to be kept from loops. */
+  /** Refuses a redundant call of a crew member, or of an agent that enabled {@code stopLoops}. */
   static Optional<Verdict> refusal(
       Deciding turn, Activation agent, Work.Calling call, Stimulus.ToolWanted want) {
     Optional<ToolDefinition> tool = turn.rules.tool(want.tool());
@@ -85,7 +85,8 @@ final class Repetitions {
         ? Optional.of(
             new Verdict.Refused(
                 "nothing-new",
-                "the same call was made before, and nothing new was learnt since; use its result or do something else",
+                "the same call was made before, and nothing new was learnt since; use its result or"
+                    + " do something else",
                 List.of()))
         : Optional.empty();
   }

@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a run's journal through another definition, fact by fact, and finds the first place where
- * that definition would have gone another way (decision 10). Data that has flowed is not compared.
- * For one thread.
+ * Replays a run's journal against another definition, event by event, and finds the first point
+ * where that definition would have behaved differently (decision 10). Data values are not compared.
+ * Not thread-safe.
  *
- * <p>Longer than 300 lines because every fact that follows from a definition is checked here, and
- * one that were forgotten should be seen to be missing.
+ * <p>Longer than 300 lines because it checks every event that depends on the definition in one
+ * place, where an omission is easy to see.
  */
 public final class Replay {
   private final Definition was;
@@ -35,18 +35,18 @@ public final class Replay {
   private Optional<Difference> found = Optional.empty();
 
   /**
-   * Where the definition differs from what has happened.
+   * A point where the new definition differs from the history.
    *
-   * @param pointer of the task
+   * @param pointer the task's JSON pointer
    * @param was what happened
-   * @param now what the definition would have done
+   * @param now what the new definition would have done
    */
   public record Difference(String pointer, String was, String now) {}
 
   /**
-   * Nothing read yet.
+   * Creates a checker that has not read any events.
    *
-   * @param was the definition the run has followed
+   * @param was the definition that the run has followed
    */
   public Replay(RunId run, Definition was, Definition now) {
     this.was = was;
@@ -72,12 +72,12 @@ public final class Replay {
     }
   }
 
-  /** The difference at which following stopped, if it did. */
+  /** Returns the difference at which the replay stopped, if any. */
   public Optional<Difference> stopped() {
     return found;
   }
 
-  /** The first difference, once everything was followed. */
+  /** Returns the first difference after all batches were applied. */
   public Optional<Difference> difference() {
     return found.or(this::standing);
   }
@@ -96,11 +96,11 @@ public final class Replay {
       case Fact.RetryScheduled f -> retried(f);
       case Fact.CompensationStarted f -> undone(f);
       case Fact.CompensationCompleted f -> over(state.get(f.id()), "the compensation was done");
-      default -> Optional.empty(); // no other fact follows from the definition alone
+      default -> Optional.empty(); // No other event depends on the definition alone.
     };
   }
 
-  // -- where control went ------------------------------------------------------------------------
+  // Control flow
 
   private Optional<Difference> started(Fact.TaskStarted f) {
     Step step = now.steps().get(f.task());
@@ -131,13 +131,14 @@ public final class Replay {
         .or(() -> condition(was.steps().get(f.task()), step, f.parent(), false));
   }
 
-  /** Whether control comes to this task now. */
+  /** Checks that control also reaches this task under the new definition. */
   private Optional<Difference> turned(long parent, String task, String what) {
     Activation around = state.get(parent);
     if (around.work().list().isEmpty()
         || around.work() instanceof Work.Extending
         || around.work() instanceof Work.Consuming) {
-      return Optional.empty(); // a branch, which stands for itself; what is beside the run's course
+      return Optional
+          .empty(); // Branches, extensions and event handlers are outside the run's main sequence.
     }
     Composites.Next next = steering.next(state, around);
     return next instanceof Composites.Next.Run(Step step) && step.pointer().equals(task)
@@ -145,7 +146,7 @@ public final class Replay {
         : differs(task, what, Steering.text(next));
   }
 
-  /** Whether the task's {@code if} still chooses as it chose. */
+  /** Checks that the task's {@code if} still gives the same result. */
   private Optional<Difference> condition(
       @Nullable Step before, Step step, long parent, boolean ran) {
     if (before != null && before.when().equals(step.when())) {
@@ -163,7 +164,7 @@ public final class Replay {
               ran ? "this task began" : "this task was skipped",
               runs ? "its condition holds" : "its condition does not hold");
     } catch (ExpressionFailed e) {
-      return differs(step.pointer(), "its condition was clear", "it fails: " + e.getMessage());
+      return differs(step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
     }
   }
 
@@ -180,21 +181,21 @@ public final class Replay {
           f.compensable().isPresent() ? "it declares none" : "it has one");
     }
     if (a.work() instanceof Work.Extending) {
-      return Optional.empty(); // it was done before what came after it
+      return Optional.empty(); // The task itself finished before its extensions ran.
     }
     return switch (step.task()) {
       case Task.Do _, Task.Try _ -> over(a, "its last task was done");
       case Task.For loop -> looped(a, loop);
       case Task.Fork fork -> joined(a, fork);
       case Task.Switch choice -> chosen(a, step, choice, f.then());
-      // tasks without others in them, and maps, whose items are over
+      // These tasks have no subtasks, or their items were already checked.
       case Task.Set _, Task.Raise _, Task.Wait _, Task.Emit _, Task.Listen _, Task.Call _ ->
           Optional.empty();
       case Task.Mapping _, Task.Compensate _ -> Optional.empty();
     };
   }
 
-  /** Whether the list the activation is in has nothing more to do. */
+  /** Checks that the execution's task list has no further task. */
   private Optional<Difference> over(Activation a, String what) {
     Composites.Next next = steering.next(state, a);
     return next instanceof Composites.Next.Run
@@ -283,21 +284,21 @@ public final class Replay {
     return step != null && step.task() instanceof Task.For loop ? loop.whilst() : Optional.empty();
   }
 
-  /** Values that are kept apart are not fetched for a comparison: what might differ, differs. */
+  /** Blobs are not loaded for a comparison, so a possible difference counts as a difference. */
   private static Optional<Difference> unseen(String pointer) {
     return differs(
         pointer,
         "a choice",
-        "another condition, which cannot be compared: the run has values that are kept apart");
+        "another condition, which cannot be compared because the run has values stored as blobs");
   }
 
   private static String text(Optional<Flow> flow) {
     return flow.map(Flow::text).orElse("nothing");
   }
 
-  // -- errors ------------------------------------------------------------------------------------
+  // Errors
 
-  /** Tries that an error has come by must still let it pass. */
+  /** Checks that the tries which an error passed through have the same filters. */
   private Optional<Difference> passed(long failed) {
     Activation first = state.live().get(failed);
     for (Activation a = first == null ? null : state.live().get(first.parent());
@@ -316,7 +317,7 @@ public final class Replay {
             () ->
                 limits(was, f.task()).equals(limits(now, f.task()))
                     ? Optional.empty()
-                    : differs(f.task(), "its retries were used up", "it retries otherwise"));
+                    : differs(f.task(), "its retries were used up", "it has another retry policy"));
   }
 
   private Optional<Difference> passed(Activation a, String task) {
@@ -359,9 +360,9 @@ public final class Replay {
         : differs(task, "it was undone", "it has no compensation");
   }
 
-  // -- what is under way -------------------------------------------------------------------------
+  // Active tasks
 
-  /** A fork that is under way has begun all its branches, and there are no others now. */
+  /** Checks that the new definition adds no branch to an active fork. */
   private Optional<Difference> standing() {
     return state.live().values().stream()
         .filter(a -> a.work() instanceof Work.Forking)
@@ -375,7 +376,7 @@ public final class Replay {
                 ((Work.Forking) a.work()).results().keySet().stream(),
                 a.children().stream().map(id -> state.get(id).task()))
             .collect(Collectors.toSet());
-    // a run that faulted gave up branches that go on when it is retried
+    // A faulted run cancelled branches that continue when it is retried.
     Step step = now.steps().get(a.task());
     if (state.phase() instanceof Phase.Faulted
         || step == null

@@ -16,16 +16,16 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Everything a run knows, as the fold of its facts. {@link #after} is pure and total; it holds what
- * is under way and nothing of what is done, so that it stays small however long the run.
+ * The state of a run, folded from its events. {@link #after} is pure and total. The state holds
+ * active work only, so it stays small however long the run is.
  *
- * <p>Longer than 300 lines because what every fact does to a run stands in one switch.
+ * <p>Longer than 300 lines because one switch shows what every event does to a run.
  *
- * @param live what is being carried out, by activation number; a faulted run keeps its composites,
- *     so that it can go on from the failed task
- * @param nextSeq the history number of the next fact
+ * @param live the active task executions, by id; a faulted run keeps its composite tasks so that it
+ *     can continue from the failed task
+ * @param nextSeq the history number of the next event
  * @param tools the tools called so far, by name, as they were when last called
- * @param census derived from {@code live}
+ * @param census an index derived from {@code live}
  */
 public record RunState(
     Phase phase,
@@ -39,7 +39,7 @@ public record RunState(
     Census census) {
   static final long ROOT = 1;
 
-  /** With what the live activations add up to counted anew. */
+  /** Creates a state and rebuilds the index of its live executions. */
   public RunState(
       Phase phase,
       Optional<Begun> begun,
@@ -74,7 +74,9 @@ public record RunState(
     return state;
   }
 
-  /** A run whose first rows are in an archive that was taken out of the database is gone. */
+  /**
+   * A run counts as deleted if its first rows are in an archive that was removed from the database.
+   */
   private boolean isElsewhere(Turn turn) {
     boolean beginningIsMissing =
         phase instanceof Phase.Deleted || (phase instanceof Phase.Unstarted && turn.firstSeq() > 1);
@@ -193,7 +195,7 @@ public record RunState(
         Saga.NOTHING);
   }
 
-  /** The same whether its content is still to be read or not. */
+  /** Returns the erased state, which is the same whether or not the content is still readable. */
   private RunState erased(Instant at) {
     return new RunState(
         new Phase.Erased(Summaries.status(this), Summaries.ended(phase).orElse(at)),
@@ -206,13 +208,13 @@ public record RunState(
         Saga.NOTHING);
   }
 
-  // -- the run -----------------------------------------------------------------------------------
+  // The run as a whole
 
   RunState in(Phase next) {
     return new RunState(next, begun, context, live, nextSeq, usage, tools, saga, census);
   }
 
-  /** Nothing outlasts the end but child runs that have to be told of it. */
+  /** Ends the run. Only child runs that still have to be cancelled remain. */
   private RunState over(Phase end) {
     RunState empty =
         new RunState(
@@ -223,7 +225,7 @@ public record RunState(
     return empty;
   }
 
-  /** With these activations instead, counted anew. */
+  /** Returns a copy with these executions and a rebuilt index. */
   RunState holding(PMap<Long, Activation> next) {
     return new RunState(phase, begun, context, next, nextSeq, usage, tools, saga);
   }
@@ -247,7 +249,7 @@ public record RunState(
   }
 
   public Begun began() {
-    return begun.orElseThrow(() -> new IllegalStateException("the run has not begun"));
+    return begun.orElseThrow(() -> new IllegalStateException("The run has not started."));
   }
 
   RunState drawing(Usage drawn) {
@@ -259,12 +261,12 @@ public record RunState(
     return new RunState(phase, begun, context, live, nextSeq + width, usage, tools, saga, census);
   }
 
-  // -- the tree of activations -------------------------------------------------------------------
+  // The tree of task executions
 
   Activation get(long id) {
     Activation a = live.get(id);
     if (a == null) {
-      throw new IllegalStateException("no activation " + id);
+      throw new IllegalStateException("The run has no task execution " + id + ".");
     }
     return a;
   }
@@ -296,7 +298,7 @@ public record RunState(
     return put(a).put(get(a.parent()).adopt(a.id()));
   }
 
-  /** Without this activation and all below it. */
+  /** Returns a copy without this execution and its descendants. */
   RunState without(long id) {
     Activation a = live.get(id);
     if (a == null) {
@@ -324,7 +326,7 @@ public record RunState(
         census.changed(live.get(id), null));
   }
 
-  /** Everything below an activation, nearest first. */
+  /** Returns the descendants of an execution, each before its own children. */
   List<Long> below(long id) {
     List<Long> found = new ArrayList<>();
     Activation a = live.get(id);

@@ -9,10 +9,10 @@ import org.pcollections.ConsPStack;
 import org.pcollections.PStack;
 
 /**
- * What a run could undo, and what it has undone.
+ * The compensations that a run has registered and executed.
  *
- * @param kept the task done last comes first
- * @param cause there once the whole run is undone
+ * @param kept the compensable tasks, most recent first
+ * @param cause present once the whole run is being compensated
  */
 public record Saga(
     List<Compensable> kept,
@@ -22,12 +22,12 @@ public record Saga(
   public static final Saga NOTHING = new Saga(List.of(), Optional.empty(), 0, List.of());
 
   public Saga {
-    // persistent, so that one more costs the same however many there are
+    // A persistent stack makes each addition take constant time.
     kept = kept instanceof PStack<Compensable> p ? p : ConsPStack.from(kept);
     failures = List.copyOf(failures);
   }
 
-  /** Why the run is undone: an error, or somebody who cancelled it. */
+  /** The reason for compensating a run, which is an error or a cancellation. */
   public record Cause(
       Optional<WorkflowError> error, Optional<String> by, Optional<String> reason) {}
 

@@ -10,14 +10,14 @@ import java.util.Optional;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** What facts about compensations do to the state. Pure and total. */
+/** Applies compensation events to the run state. All methods are pure and total. */
 final class SagaFacts {
-  /** Where in a task its compensation stands. */
+  /** The JSON pointer of a compensation, relative to its task. */
   static final String PLACE = "/metadata/signalbox/compensate";
 
   private SagaFacts() {}
 
-  /** The task is done and may have to be undone. */
+  /** Registers a completed task for compensation. */
   static RunState keep(RunState s, Activation done, JsonNode output, JsonNode variables) {
     List<Long> within = new ArrayList<>();
     for (Activation at = s.live().get(done.parent()); at != null; at = s.live().get(at.parent())) {
@@ -29,7 +29,9 @@ final class SagaFacts {
                 new Compensable(done.id(), done.task(), done.input(), output, variables, within)));
   }
 
-  /** Only the compensations that are under way already stay, now as the run's own. */
+  /**
+   * Starts compensating the run. Only running compensations remain, and they move under the root.
+   */
   static RunState begin(RunState s, Fact.RunCompensating f) {
     Activation root = s.get(RunState.ROOT);
     Activation undoing =
@@ -51,7 +53,7 @@ final class SagaFacts {
           live = live.plus(below, s.get(below));
         }
       } else if (a.work() instanceof Work.Leaving) {
-        live = live.plus(a.id(), a); // a child run that has to be told to end
+        live = live.plus(a.id(), a); // This child run still has to be cancelled.
       }
     }
     return s.in(new Phase.Running())
@@ -64,7 +66,10 @@ final class SagaFacts {
         s.saga().kept().stream()
             .filter(kept -> kept.id() == f.of())
             .findFirst()
-            .orElseThrow(() -> new IllegalStateException("nothing to undo of " + f.of()));
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "No compensation is registered for task execution " + f.of() + "."));
     Activation undo =
         Activation.fresh(
             f.id(),

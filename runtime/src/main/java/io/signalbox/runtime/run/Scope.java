@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables an expression sees: {@code $context}, {@code $workflow}, {@code $runtime}, {@code
- * $task}, {@code $input}, {@code $output} and those of the loops and handlers around it.
+ * Builds the variables that an expression sees: {@code $context}, {@code $workflow}, {@code
+ * $runtime}, {@code $task}, {@code $input}, {@code $output} and those of the enclosing loops and
+ * handlers.
  */
 final class Scope {
   private static final JsonNode RUNTIME =
@@ -23,7 +24,7 @@ final class Scope {
 
   private Scope() {}
 
-  /** Variables inside the given activation, which is where its sub-tasks run. */
+  /** Returns the variables that the subtasks of an execution see. */
   static Map<String, JsonNode> inside(
       RunId run, Definition definition, RunState state, Activation a) {
     Map<String, JsonNode> variables = new HashMap<>();
@@ -35,7 +36,9 @@ final class Scope {
     return variables;
   }
 
-  /** Variables of the task itself: those around it, and {@code $task} and {@code $input}. */
+  /**
+   * Returns the variables of the task itself: the enclosing ones, {@code $task} and {@code $input}.
+   */
   static Map<String, JsonNode> of(RunId run, Definition definition, RunState state, Activation a) {
     Map<String, JsonNode> variables = inside(run, definition, state, a);
     variables.put("input", a.input());
@@ -49,7 +52,7 @@ final class Scope {
     return variables;
   }
 
-  /** The variables of the loops, maps, handlers and compensations that the activation is within. */
+  /** Binds the variables of the enclosing loops, maps, handlers and compensations. */
   static void bind(
       Definition definition, RunState state, Activation a, Map<String, JsonNode> variables) {
     for (Activation at = a; at != null; at = state.live().get(at.parent())) {
@@ -63,7 +66,9 @@ final class Scope {
     }
   }
 
-  /** The same for a task that is about to begin, which sees what flows in as its input. */
+  /**
+   * Returns the variables of a task that is about to start, with its raw input as {@code $input}.
+   */
   static Map<String, JsonNode> starting(
       RunId run,
       Definition definition,
@@ -79,7 +84,7 @@ final class Scope {
     return variables;
   }
 
-  /** The same for a task that has its raw output. */
+  /** Returns the variables of a task that has its raw output. */
   static Map<String, JsonNode> returned(
       RunId run, Definition definition, RunState state, Activation a, JsonNode raw) {
     Map<String, JsonNode> variables = of(run, definition, state, a);
@@ -92,7 +97,7 @@ final class Scope {
     return variables;
   }
 
-  /** What a workflow's {@code input.from} sees, before there is anything else. */
+  /** Returns the variables of a workflow's {@code input.from}. */
   static Map<String, JsonNode> beginning(
       RunId run, Definition definition, JsonNode input, Instant now) {
     Map<String, JsonNode> variables = new HashMap<>();
@@ -102,7 +107,7 @@ final class Scope {
     return variables;
   }
 
-  /** To an extension's tasks, {@code $task} is the task that they extend. */
+  /** Inside an extension, {@code $task} is the extended task. */
   private static void extended(
       Definition definition,
       RunState state,
@@ -189,7 +194,7 @@ final class Scope {
     return workflow;
   }
 
-  /** The DSL's date time descriptor. */
+  /** Returns the DSL's date time descriptor. */
   private static ObjectNode moment(Instant at) {
     ObjectNode moment = Json.object().put("iso8601", at.toString());
     moment

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What expressions see of secrets: markers under the run's own tag. The tag is random, so that a
- * text from outside that only looks like a marker is never taken for one.
+ * Exposes secrets to expressions as markers with the run's own tag. The tag is random, so external
+ * text that imitates a marker is never mistaken for one.
  */
 final class Secrets {
   private static final Pattern USE =
@@ -28,7 +28,7 @@ final class Secrets {
 
   private Secrets() {}
 
-  /** A task asks for a secret that is not there. */
+  /** A task refers to a secret that does not exist. */
   static final class Missing extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -40,9 +40,9 @@ final class Secrets {
   }
 
   /**
-   * Fails where a task asks for a secret that is not there.
+   * Fails if a task refers to a secret that does not exist.
    *
-   * @param there whether there is a secret of this name
+   * @param there tests whether a secret of this name exists
    */
   static void require(Step step, Predicate<String> there) {
     Matcher uses = USE.matcher(step.source().toString());
@@ -60,7 +60,7 @@ final class Secrets {
     }
   }
 
-  /** Adds {@code $authorization}: what the task's authentication comes to, if it has one. */
+  /** Adds {@code $authorization}, which describes the task's authentication, if it has one. */
   static void bindAuthorization(Map<String, JsonNode> variables, Task.Call task, RunState state) {
     JsonNode own = task.with().at("/endpoint/authentication");
     JsonNode policy = own.isMissingNode() ? task.with().path("authentication") : own;
@@ -75,7 +75,9 @@ final class Secrets {
     variables.put("authorization", described);
   }
 
-  /** The markers of this run in the arguments of a call: its tag, and what they stand for. */
+  /**
+   * Returns the run's tag and the names of the secrets whose markers occur in a call's arguments.
+   */
   static Optional<ObjectNode> used(JsonNode arguments, RunState state) {
     Optional<String> tag = tag(state);
     Set<String> names = new TreeSet<>();
@@ -152,7 +154,7 @@ final class Secrets {
     }
   }
 
-  /** Whether a step's task authenticates, and so knows {@code $authorization}. */
+  /** Returns the step's call if it can authenticate and therefore sees {@code $authorization}. */
   static Optional<Task.Call> authenticating(Step step) {
     return step.task() instanceof Task.Call call
             && (call.with().has("endpoint") || call.with().has("document"))

@@ -23,19 +23,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What an agent that the run has called goes by: its task, what it is, what it has read. */
+/**
+ * Collects the inputs of a called agent for taint tracking: its task, its instructions and the
+ * content that it has read.
+ */
 final class Sources {
-  /** Where an agent call's arguments say which part of the message somebody trusted wrote. */
+  /** The argument of an agent call that holds the trusted part of the message. */
   static final String VOUCHED = "vouched";
 
   private Sources() {}
 
-  /** The arguments of an agent call, with what is vouched for where that is not all. */
+  /**
+   * Returns the arguments of an agent call, adding the trusted part if it is not the whole message.
+   */
   static JsonNode vouched(Deciding turn, Activation caller, JsonNode with) {
     if (!with.isObject()) {
       return with;
     }
-    // nobody vouches for himself
+    // A caller must not declare its own text as trusted.
     ObjectNode said = with.deepCopy();
     said.remove(VOUCHED);
     Vouched message = message(turn, caller, said);
@@ -82,7 +87,7 @@ final class Sources {
           && child.work() instanceof Work.Returned done
           && !ours(done.outcome())) {
         boolean own = child.parent() == caller.id() && !Hops.told(child);
-        // what another agent of the task has read may stand in any message
+        // Data that another agent of the task has read may appear in any message.
         results(turn, child.asked().get(), done.outcome(), number)
             .filter(it -> own || it.sensitive())
             .forEach(read::add);
@@ -92,7 +97,7 @@ final class Sources {
         tasks, standing, read, agent == null ? List.of() : turn.rules.toolsOf(agent));
   }
 
-  /** The part of the message that the workflow's author or the one who started the run wrote. */
+  /** Returns the part of the message that the workflow's author or the run's starter wrote. */
   private static Vouched message(Deciding turn, Activation caller, JsonNode arguments) {
     String message = arguments.path("message").asText();
     if (arguments.has(VOUCHED)) {
@@ -101,14 +106,14 @@ final class Sources {
     return written(turn, caller, message);
   }
 
-  /** What somebody trusted wrote of the message of an agent call that was sent. */
+  /** Returns the trusted part of the message of a dispatched agent call. */
   static String trusted(JsonNode arguments) {
     return arguments.path(arguments.has(VOUCHED) ? VOUCHED : "message").asText();
   }
 
   /**
-   * Whether the trusted wrote all of this. An agent must quote them in one piece, and have read
-   * nothing else: parts of theirs can be put together to say anything.
+   * Returns whether all of the text has a trusted author. An agent must quote trusted text in one
+   * piece and must have read nothing untrusted, because fragments can be combined to say anything.
    */
   static boolean trustworthy(Deciding turn, Activation a, String text) {
     if (a.asked().isEmpty()) {
@@ -120,12 +125,15 @@ final class Sources {
             .allMatch(it -> it.trust() == Trust.TRUSTED);
   }
 
-  /** A text of a task, split by what its author and the one who started the run wrote. */
+  /**
+   * Splits a task's text into the part that the workflow's author or the run's starter wrote, and
+   * the rest.
+   */
   static Vouched written(Deciding turn, Activation caller, String message) {
     List<String> vouchers = new ArrayList<>();
     Optional.ofNullable(turn.definition.steps().get(caller.task()))
         .ifPresent(step -> texts(step.source(), vouchers));
-    // and what the author gives to the functions that the task stands in
+    // The arguments that the author passes to enclosing functions are trusted too.
     for (Activation at = turn.state().live().get(caller.parent());
         at != null;
         at = turn.state().live().get(at.parent())) {
@@ -140,7 +148,7 @@ final class Sources {
     return Vouched.of(message, vouchers);
   }
 
-  /** Events and other runs bring in what nobody here vouches for. */
+  /** Input from events and other runs is untrusted. */
   private static boolean byPerson(Begun begun) {
     return begun.parent().isEmpty() && !begun.startedBy().startsWith("event");
   }
@@ -153,13 +161,13 @@ final class Sources {
     }
   }
 
-  /** Whether the gateway itself says why nothing was sent: by a rule of its own, or a limit. */
+  /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
   static boolean ours(Outcome outcome) {
     return outcome instanceof Outcome.Failed no
         && (no.limited().isPresent() || no.error().flatMap(WorkflowError::rule).isPresent());
   }
 
-  /** Each memory brings its own label. */
+  /** Returns the content of a tool result. Each memory item carries its own trust label. */
   private static Stream<Content> results(
       Deciding turn, Activation.Asked asked, Outcome outcome, int number) {
     if (!asked.tool().equals(OwnTools.SEARCH)

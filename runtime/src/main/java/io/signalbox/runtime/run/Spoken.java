@@ -16,14 +16,14 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * How far a run has come in a conversation or a named session. A fork goes on from there in one of
- * its own.
+ * A run's progress in a conversation or a named session. A fork continues from there in its own
+ * copy.
  *
- * @param key of the last call that was answered there, {@code RUN-NUMBER}
- * @param position in the conversation; 0 of a session
+ * @param key the key of the last answered call, {@code RUN-NUMBER}
+ * @param position the position in the conversation; 0 for a session
  */
 public record Spoken(String key, String name, long position) {
-  /** Of further ones a fork remembers nothing. */
+  /** A fork starts any further conversations and sessions empty. */
   private static final int MOST = 1_000;
 
   private String run() {
@@ -65,7 +65,10 @@ public record Spoken(String key, String name, long position) {
     return s.begun().flatMap(Begun::spoken).map(it -> it.get(under));
   }
 
-  /** What a run that has said nothing in this conversation yet has of it from its origin. */
+  /**
+   * Returns the part of a conversation that a run which has not written to it yet shares with its
+   * source run.
+   */
   public static Share share(RunId run, RunState s, String conversation) {
     return of(s, conversation)
         .filter(it -> !it.run().equals(run.id()))
@@ -73,7 +76,7 @@ public record Spoken(String key, String name, long position) {
         .orElse(Share.NOTHING);
   }
 
-  /** Where the origin had come to in what is this session in the fork. */
+  /** Returns the source run's last message in the session that corresponds to this one. */
   static Optional<Brief.Point> seed(RunId run, RunState s, SessionId session) {
     return s.began()
         .forkedFrom()
@@ -82,7 +85,10 @@ public record Spoken(String key, String name, long position) {
         .map(it -> new Brief.Point(new SessionId(run.tenant(), session.agent(), it.name), it.key));
   }
 
-  /** The session that a run means by this name: a fork never speaks in one of its origin. */
+  /**
+   * Returns the session that a name refers to in this run. A fork never uses a session of its
+   * source run.
+   */
   static String session(RunId run, RunState s, String name) {
     if (s.began().forkedFrom().isEmpty() || word(run.id()).matcher(name).find()) {
       return name;
@@ -94,7 +100,7 @@ public record Spoken(String key, String name, long position) {
     return own.equals(name) ? name + "." + run.id() : own;
   }
 
-  /** What the names of one session in a run and in its forks have in common. */
+  /** Returns the part of a session's name that is the same in a run and its forks. */
   private static String stem(String agent, String session, String run) {
     String stem = session.contains(run) ? word(run).matcher(session).replaceAll("*") : session;
     return agent + "|" + (stem.endsWith(".*") ? stem.substring(0, stem.length() - 2) : stem);

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where a definition sends control in a given state, without anything being decided. */
+/** Evaluates where a definition sends control in a given state, without recording any event. */
 final class Steering {
   private final RunId run;
   private final Definition definition;
@@ -23,9 +23,12 @@ final class Steering {
     this.definition = definition;
   }
 
-  /** What comes next in the list of tasks the activation is at. */
+  /** Returns the next move in the execution's current task list. */
   Composites.Next next(RunState state, Activation a) {
-    Cursor cursor = a.work().list().orElseThrow(() -> new IllegalStateException("no list"));
+    Cursor cursor =
+        a.work()
+            .list()
+            .orElseThrow(() -> new IllegalStateException("The task execution has no task list."));
     Deciding decision =
         new Deciding(
             run,
@@ -47,7 +50,7 @@ final class Steering {
     };
   }
 
-  /** Whether the task's {@code if} holds where the parent is. */
+  /** Returns whether the task's {@code if} holds at the parent's current position. */
   boolean runs(RunState state, Activation parent, Step step) {
     JsonNode raw = TaskFacts.flowing(parent);
     Map<String, JsonNode> variables = Scope.inside(run, definition, state, parent);

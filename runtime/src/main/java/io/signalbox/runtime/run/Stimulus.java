@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Something that makes a run decide. */
+/** An input that the interpreter decides on. */
 public sealed interface Stimulus {
   /**
-   * The run begins.
+   * Starts the run.
    *
-   * @param tag random, for the run's markers of secrets
+   * @param tag the random tag of the run's secret markers
    */
   record Start(StartRun order, String tag) implements Stimulus {
-    /** Of a run whose definition has no secrets; with secrets, none would be sent. */
+    /** Starts a run without a tag. If its definition had secrets, none would be sent. */
     public Start(StartRun order) {
       this(order, "");
     }
@@ -38,13 +38,13 @@ public sealed interface Stimulus {
 
   record Performed(String key, int attempt, Outcome outcome, Optional<Guarded> guarded)
       implements Stimulus {
-    /** Of a call in which no guardrail found anything. */
+    /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
       this(key, attempt, outcome, Optional.empty());
     }
   }
 
-  /** Guardrails found something in a message that goes on all the same. */
+  /** Guardrails reported findings in a message that was allowed to continue. */
   record Noticed(String key, Guarded guarded) implements Stimulus {}
 
   record Delivered(String subscription, CloudEvent event) implements Stimulus {}
@@ -52,9 +52,9 @@ public sealed interface Stimulus {
   /**
    * A person's decision.
    *
-   * @param arguments those that the call is to have instead, if they are to be changed
-   * @param argumentsHash of the arguments that the person has seen
-   * @param via the channel through which it came, where it was not the API
+   * @param arguments the edited arguments, if any
+   * @param argumentsHash the hash of the arguments that the person saw
+   * @param via the channel that delivered the decision, unless it was the API
    */
   record Decided(
       String approvalId,
@@ -65,21 +65,21 @@ public sealed interface Stimulus {
       Optional<String> argumentsHash,
       Optional<String> via)
       implements Stimulus {
-    /** About what is asked, through the API. */
+    /** Creates a decision that came through the API and leaves the arguments unchanged. */
     public Decided(String approvalId, String decision, Principal by, Optional<String> reason) {
       this(approvalId, decision, by, reason, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 
-  /** An approver takes a question on, lets it go, or hands it to somebody. */
+  /** An approver claims, releases or delegates an approval. */
   record Handled(
       String approvalId, Handling how, Principal by, Optional<String> to, Optional<String> reason)
       implements Stimulus {}
 
   /**
-   * A person says what became of a call.
+   * A person resolves a call whose outcome is unknown.
    *
-   * @param call its key; needed only where several calls of the task are in question
+   * @param call the call's key; only needed if the task has several such calls
    */
   record Resolved(
       String task,
@@ -102,7 +102,7 @@ public sealed interface Stimulus {
       memory = memory.map(List::copyOf);
     }
 
-    /** Of a conversation that has just begun. */
+    /** Creates a request without earlier messages. */
     public ToolWanted(
         SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
       this(session, agentKey, callId, tool, arguments, Optional.empty());
@@ -110,11 +110,11 @@ public sealed interface Stimulus {
   }
 
   /**
-   * The run was copied from another and goes on by itself.
+   * The run was copied from another and now continues independently.
    *
-   * @param since when the last turn that was copied was made
-   * @param emitted the newest events of its own, which may have been on their way to its own
-   *     listeners
+   * @param since the time of the last copied event batch
+   * @param emitted its most recently emitted events, which may not have reached its own listeners
+   *     yet
    */
   record Forked(ForkRun order, Instant since, List<Fact.EventEmitted> emitted) implements Stimulus {
     public Forked {
@@ -123,22 +123,21 @@ public sealed interface Stimulus {
   }
 
   /**
-   * The workflow that a task runs was looked for.
+   * The result of looking up the workflow that a task runs.
    *
-   * @param workflow absent when there is none
+   * @param workflow absent if it does not exist
    */
   record ChildFound(String key, Optional<WorkflowRef> workflow, String digest)
       implements Stimulus {}
 
-  /** A child run whose task was abandoned will not go on; {@code how} is its status. */
+  /** The child run of an abandoned task has stopped. {@code how} is its status. */
   record ChildGone(String key, String how) implements Stimulus {}
 
   /**
-   * The run's data take so many bytes of memory, and with them this bound of {@code most} is
-   * passed.
+   * The run's data takes {@code bytes} of memory, which exceeds the given bound and its maximum.
    */
   record Overgrown(long bytes, Bound bound, long most) implements Stimulus {
-    /** Whose memory is too much. */
+    /** The memory limit that was exceeded. */
     public enum Bound {
       RUN,
       TENANT,
@@ -146,24 +145,24 @@ public sealed interface Stimulus {
     }
   }
 
-  /** A request at the door of a job. */
+  /** A request to a job. */
   record Driven(JobWish wish, String by, Optional<String> process, String ticket)
       implements Stimulus {}
 
-  /** Time has passed: whatever is due happens. */
+  /** Time has passed, so due work is executed. */
   record Tick() implements Stimulus {}
 
   /**
-   * The run came back to life; what was in flight is in doubt.
+   * The run was recovered, so the outcome of its in-flight calls is unknown.
    *
-   * @param underWay keys of calls that are not, since whoever makes them still lives
+   * @param underWay the keys of the calls that are exempt because their executor is still alive
    */
   record Recovered(Set<String> underWay) implements Stimulus {
     public Recovered {
       underWay = Set.copyOf(underWay);
     }
 
-    /** Nobody else knows anything. */
+    /** Creates a recovery with no surviving calls. */
     public Recovered() {
       this(Set.of());
     }

@@ -4,11 +4,11 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.run.Fact;
 import java.util.List;
 
-/** What a run subscribes to when it begins to listen. Pure. */
+/** Derives the filters that a run subscribes to when it starts to listen. All methods are pure. */
 public final class Subscribed {
   private Subscribed() {}
 
-  /** The filters, those that end the listening among them. */
+  /** Returns all filters, including those that end the listening. */
   public static List<EventFilter> to(Fact.ListenStarted fact) {
     return fact.listening().map(HearingFacts::all).orElse(List.of(fact.filter()));
   }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A run told to those outside. Pure. */
+/** Builds the external views of a run. All methods are pure. */
 public final class Summaries {
   private Summaries() {}
 
@@ -37,9 +37,10 @@ public final class Summaries {
     return view(run, state, Integer.MAX_VALUE);
   }
 
-  /** At most {@code listed} of what it waits for, and of its current tasks, are named. */
+  /** Returns the view of a run, with at most {@code listed} waits and current tasks. */
   public static RunView view(RunId run, RunState state, int listed) {
-    Begun begun = state.begun().orElseThrow(() -> new IllegalStateException("not started"));
+    Begun begun =
+        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
     List<Activation> live =
         state.live().values().stream()
             .filter(a -> !(a.work() instanceof Work.Leaving))
@@ -170,9 +171,9 @@ public final class Summaries {
   }
 
   /**
-   * When the run wants to be looked at though nothing arrives: at a deadline of its own, and no
-   * later than a while from now if it is busy, frozen or has to do with child runs, since what it
-   * is to hear may be lost; absent when it waits purely on the outside.
+   * Returns when the run must be woken without a message. That is its next deadline, or the recheck
+   * interval at the latest if it is busy, frozen or has child runs, because the expected message
+   * may be lost. It is empty if the run only waits for external input.
    */
   public static Optional<Instant> due(RunState state, Instant now, Duration lookAgain) {
     Optional<Instant> own = Timers.next(state);
@@ -192,7 +193,7 @@ public final class Summaries {
         .findFirst();
   }
 
-  /** The approval as the facts left it, though the run has gone on since. */
+  /** Returns the approval as the events left it, even if the run has moved on. */
   public static Optional<ApprovalView> decided(
       RunId run, RunState before, List<Fact> facts, String id) {
     RunState state = before;

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.Optional;
 import org.pcollections.HashTreePMap;
 
-/** What facts about tasks do to the state. Pure and total. */
+/** Applies task events to the run state. All methods are pure and total. */
 final class TaskFacts {
   private TaskFacts() {}
 
@@ -89,7 +89,7 @@ final class TaskFacts {
     return moved(s.add(begun), f.parent(), f.task());
   }
 
-  /** What flows into the next task below this one. */
+  /** Returns the input of the next subtask. */
   static JsonNode flowing(Activation parent) {
     return parent.work().list().map(Cursor::value).orElse(parent.input());
   }
@@ -110,7 +110,9 @@ final class TaskFacts {
     return f.context().map(next::with).orElse(next);
   }
 
-  /** The step is done in its parent; without an output, what flowed in flows on. */
+  /**
+   * Marks the step as completed in its parent. Without an output, the step's input passes through.
+   */
   static RunState settleIn(
       RunState s, long parent, String step, Optional<JsonNode> output, Optional<Flow> then) {
     Activation a = s.live().get(parent);

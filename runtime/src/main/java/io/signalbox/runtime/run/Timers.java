@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What becomes due as time passes. */
+/** Handles the timeouts, timers and expiries that become due as time passes. */
 public final class Timers {
   private final Deciding turn;
 
@@ -58,7 +58,7 @@ public final class Timers {
       case Work.Calling w when !w.kind().durable() && past(w.leaseUntil()) ->
           turn.unknowns.doubt(a, w, "no answer came in time", ErrorCode.OUTCOME_UNKNOWN);
       case Work.Approving w when w.approval().status().equals("open") -> approval(a, w.approval());
-      case Work.Held _ -> {} // tried again once all moments are looked at
+      case Work.Held _ -> {} // Held calls are tried again after all due times are handled.
       case Work.Waiting _, Work.Trying _, Work.Calling _, Work.Approving _, Work.Fresh _ -> {}
       case Work.Sequence _, Work.Loop _, Work.Forking _, Work.Extending _ -> {}
       case Work.Listening _, Work.Consuming _, Work.Leaving _ -> {}
@@ -88,7 +88,7 @@ public final class Timers {
     return a.task().isEmpty() ? "the run" : a.task();
   }
 
-  /** When time alone will next make this run do something; absent when never. */
+  /** Returns the next time at which the run must act without input, if any. */
   public static Optional<Instant> next(RunState state) {
     if (!(state.phase() instanceof Phase.Running)) {
       return Optional.empty();
@@ -96,7 +96,7 @@ public final class Timers {
     return state.census().next();
   }
 
-  /** When time alone will make this work do something; absent when never. */
+  /** Returns the time at which the task must act without input, if any. */
   static Optional<Instant> due(Work work) {
     return switch (work) {
       case Work.Waiting w -> Optional.of(w.until());

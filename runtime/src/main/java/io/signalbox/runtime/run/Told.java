@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who has asked a job for one call.
+ * The requests that a job received for one call.
  *
  * @param about as in {@code Fact.JobAsked}
- * @param requests the first, and the last of each of a few processes, the oldest first
+ * @param requests the first request and the latest of each of a few processes, oldest first
  */
 public record Told(JsonNode about, List<Request> requests) {
   private static final int KEPT = 5;
@@ -17,7 +17,7 @@ public record Told(JsonNode about, List<Request> requests) {
     requests = List.copyOf(requests);
   }
 
-  /** One request, by its history number; the process is empty where it is not known. */
+  /** One request and its history number. The process is empty if it is unknown. */
   public record Request(long seq, String process) {}
 
   Told and(Request next) {

@@ -18,9 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Questions about tool calls: asked as the tool says, unless a standing grant covers the call. */
+/**
+ * Requests approvals for tool calls according to the tool's approval policy, unless a standing
+ * grant covers the call.
+ */
 final class ToolQuestions {
-  /** The rules whose question a standing grant answers; what taint or a guard asks, it does not. */
+  /** The rules that a standing grant can satisfy. It never satisfies taint rules or guardrails. */
   private static final Set<String> GRANTABLE = Set.of("tool-approvers");
 
   private final Deciding turn;
@@ -30,10 +33,10 @@ final class ToolQuestions {
   }
 
   /**
-   * The call is covered by a grant, or people must allow it first. Those who are asked by several
-   * rules alike are asked once; others after them. The approval is bound to the arguments' hash.
+   * Uses a covering grant, or else requests approval. Rules with the same approvers share one
+   * request, and the others follow it. The approval is bound to the hash of the arguments.
    *
-   * @param granted the rules whose questions are answered
+   * @param granted the rules that are already approved
    */
   void hold(Activation a, Verdict.Held held, JsonNode arguments, Set<String> granted) {
     ToolDefinition tool = held.tool();

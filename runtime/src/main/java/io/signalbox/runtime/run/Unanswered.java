@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How a task ends whose agents have messaged each other: not while a message is unanswered. */
+/**
+ * Ends a task whose agents have messaged each other, which waits until every message is answered.
+ */
 final class Unanswered {
   private final Deciding turn;
 
@@ -25,14 +27,14 @@ final class Unanswered {
         new Outcome.Failed(
             "timeout",
             408,
-            call.target() + " has not answered in time; what it has done by now stays done",
+            call.target() + " has not answered in time; its completed actions are not undone",
             Optional.empty()),
         "deadline");
   }
 
   /**
-   * An agent has answered. What it has told others goes on; what it has read stays until the task
-   * ends, since their calls are judged by it.
+   * Cleans up after an agent has answered. Its one-way messages continue. The content that it read
+   * stays until the task ends, because the receivers' calls are checked against it.
    */
   void answered(Activation a) {
     List<Activation> below = turn.state().below(a.id()).stream().map(turn.state()::get).toList();
@@ -49,14 +51,16 @@ final class Unanswered {
         if (child.work() instanceof Work.Calling call && call.kind() == CallKind.AGENT) {
           late(child, call);
         } else {
-          turn.cancelBelow(child.id(), "nobody waits for it");
-          turn.cancel(child, "nobody waits for it");
+          turn.cancelBelow(child.id(), "its result is no longer needed");
+          turn.cancel(child, "its result is no longer needed");
         }
       }
     }
   }
 
-  /** The task's outcome, with what all its agents drew, once no message is unanswered. */
+  /**
+   * Returns the task's outcome with the usage of all its agents, once every message is answered.
+   */
   Optional<Outcome> over(Activation top, Outcome own) {
     List<Activation> all = Hops.around(turn.state(), top);
     if (all.stream().anyMatch(Hops::open)) {
@@ -79,7 +83,7 @@ final class Unanswered {
             ok.result().<ObjectNode>deepCopy().set("usage", Json.tree(usage)), usage));
   }
 
-  /** A crew is a run of its own, and tells in its result what it drew. */
+  /** A crew is a separate run that reports its usage in its result. */
   private static Usage drawn(Activation a, Outcome.Succeeded done) {
     return a.asked().filter(it -> it.tool().startsWith(OwnTools.CREW)).isPresent()
         ? done.usage()

@@ -24,13 +24,14 @@ import java.util.TreeMap;
 
 // Longer than 300 lines because the policies for an unknown outcome call each other and are read
 // together.
-/** Calls that were sent and of which nobody knows whether they took effect. */
+/** Handles calls that were sent but whose effect is unknown. */
 final class UnknownOutcomes {
-  /** So many times more attempts where they did nothing. */
+  /** Attempts that certainly had no effect may be made this many times more often. */
   private static final int PATIENCE = 10;
 
   /**
-   * How it is told that a call waits, or a person is asked, though the last attempt did nothing.
+   * Prefixes the reason when a call waits or needs a person although its last attempt had no
+   * effect.
    */
   static final String MAY_HAVE = "an earlier attempt may have taken effect; now: ";
 
@@ -42,13 +43,14 @@ final class UnknownOutcomes {
     this.turn = turn;
   }
 
-  /** Nobody knows whether the call took effect: its declared policy decides. */
+  /** Records an unknown outcome and applies the call's declared policy. */
   void unknown(Activation a, Work.Calling call, String why) {
     unknown(a, call, why, ErrorCode.OUTCOME_UNKNOWN, Duration.ZERO);
   }
 
   /**
-   * No answer came that says anything, though one could: a service that does so often is spared.
+   * Handles a missing or inconclusive response. If that happens repeatedly, the next attempt backs
+   * off.
    */
   void lost(Activation a, Work.Calling call, String why, ErrorCode code) {
     boolean often = call.doubts() > 0 && keyMatters(call);
@@ -57,7 +59,7 @@ final class UnknownOutcomes {
 
   private void unknown(
       Activation a, Work.Calling call, String why, ErrorCode code, Duration pause) {
-    // attempts that met a service that was away did nothing, and do not count
+    // Attempts that found the service unavailable had no effect and do not count.
     int spent = keyMatters(call) ? call.doubts() + 1 : call.attempt();
     OnUnknownOutcome policy =
         spent < turn.bounds.attempts() ? call.onUnknownOutcome() : OnUnknownOutcome.ASK;
@@ -81,7 +83,7 @@ final class UnknownOutcomes {
     }
   }
 
-  /** Looking cannot tell: a person has to. */
+  /** Refers the call to a person, because a probe cannot determine its outcome. */
   void ask(Activation a, String key, String why) {
     ask(a, key, why, ErrorCode.OUTCOME_UNKNOWN);
   }
@@ -92,7 +94,9 @@ final class UnknownOutcomes {
         new Fact.CallUnknown(a.id(), a.task(), key, OnUnknownOutcome.ASK, why, code.asField()));
   }
 
-  /** Its lease was over before it was sent: nothing happened, whatever its policy. */
+  /**
+   * Handles a lease that expired before the call was sent. It had no effect, whatever its policy.
+   */
   void late(Activation a, Work.Calling call) {
     if (call.attempt() < turn.bounds.attempts()) {
       turn.calls.send(
@@ -115,9 +119,10 @@ final class UnknownOutcomes {
   }
 
   /**
-   * The last attempt failed. Where an earlier one may have taken effect and this failure says
-   * nothing of it, the call has not failed: a new one would bear a new key, by which no service can
-   * tell that it is the same. So it is sent again under its key once the service can be asked.
+   * Handles the failure of the latest attempt. If an earlier attempt may have taken effect and this
+   * failure is inconclusive, the call has not failed, because a new call would have a new key that
+   * the service could not deduplicate. It is sent again under its key once the service is
+   * available.
    */
   void failed(Activation a, Work.Calling call, Outcome.Failed failed, String by) {
     if (!keyMatters(call) && call.doubts() > 0 && saysNothing(failed) && writes(call)) {
@@ -140,7 +145,7 @@ final class UnknownOutcomes {
     later(a, call, failed);
   }
 
-  /** What is said now says nothing of what was sent before: the service is asked again. */
+  /** Retries later, because this failure shows nothing about the earlier attempts. */
   void later(Activation a, Work.Calling call, Outcome.Failed failed) {
     String why = MAY_HAVE + failed.detail();
     boolean forbidden = failed.error().flatMap(WorkflowError::rule).isPresent();
@@ -151,18 +156,24 @@ final class UnknownOutcomes {
     }
   }
 
-  /** 502 and 504 are a proxy's word: what stands behind it may have acted all the same. */
+  /** 502 and 504 come from a proxy. The service behind it may still have acted. */
   private static boolean proxysWord(Outcome.Failed failed) {
     return FailureKind.of(failed) == FailureKind.COMMUNICATION
         && (failed.status() == 502 || failed.status() == 504);
   }
 
-  /** A broken or absent service says nothing of what was sent before. */
+  /**
+   * Returns whether the failure leaves earlier attempts open, as that of a broken or unavailable
+   * service does.
+   */
   static boolean saysNothing(Outcome.Failed failed) {
     return FailureKind.of(failed).saysNothing(failed.status());
   }
 
-  /** Whether it is known by its key, and doing it under another one could do it twice. */
+  /**
+   * Returns whether the service deduplicates the call by its key, so that another key could repeat
+   * its effect.
+   */
   static boolean keyMatters(Work.Calling call) {
     return call.onUnknownOutcome() == OnUnknownOutcome.IDEMPOTENT
         && call.kind() != CallKind.PROCESS
@@ -173,7 +184,7 @@ final class UnknownOutcomes {
     return call.kind() == CallKind.HTTP ? !WebCalls.reads(call.arguments()) : matters(call);
   }
 
-  /** Whether doing it twice is more than doing it once. */
+  /** Returns whether making the call twice has more effect than making it once. */
   static boolean matters(Work.Calling call) {
     return switch (call.kind()) {
       case TOOL -> call.tool().map(it -> it.risk() != Risk.READ).orElse(true);
@@ -185,8 +196,8 @@ final class UnknownOutcomes {
   }
 
   /**
-   * Twice as long each time, up to a minute, and up to half as long again by the call's key; longer
-   * where the service asks for it, but not so long that nobody ever hears of it.
+   * Returns a backoff that doubles up to one minute, plus up to 50% jitter derived from the call's
+   * key. The service may request a longer one, up to a fixed maximum.
    */
   private static Duration pause(Work.Calling call, Optional<Duration> retryAfter) {
     long least = Math.min(60_000, 1_000L << Math.min(call.attempt(), 6));
@@ -200,7 +211,8 @@ final class UnknownOutcomes {
   }
 
   /**
-   * A look has found nothing. That is believed once the last request can no longer be on its way.
+   * Handles a probe that found nothing. The result is only trusted once the last request can no
+   * longer be in transit.
    */
   void absent(Activation a, Work.Calling call) {
     Duration left =
@@ -208,13 +220,17 @@ final class UnknownOutcomes {
             ? Duration.between(turn.now, call.sentUntil().orElse(turn.now))
             : Duration.ZERO;
     if (left.isPositive()) {
-      turn.held.later(a, call, "nothing is there yet, but it may still be on its way", left);
+      turn.held.later(
+          a, call, "the probe found nothing yet, but the request may still be in transit", left);
     } else {
       again(a, call, "the probe found no trace of it");
     }
   }
 
-  /** What waited may have taken effect: whether it is sent again is for its policy to say. */
+  /**
+   * Applies the policy of a held call that may have taken effect. Returns false if the call may be
+   * sent again.
+   */
   boolean settles(Activation a, Work.Held held) {
     if (held.doubts() == 0) {
       return false;
@@ -247,7 +263,7 @@ final class UnknownOutcomes {
     return turn.drive();
   }
 
-  /** The time for an answer is over, or whoever waited for it is gone. */
+  /** Handles a call whose lease expired or whose executor was lost. */
   void doubt(Activation a, Work.Calling call, String why, ErrorCode code) {
     switch (call.stage()) {
       case SENT -> unknown(a, call, why, code, Duration.ZERO);
@@ -271,18 +287,18 @@ final class UnknownOutcomes {
     if (outcome.isEmpty() && !r.outcome().equals("retry")) {
       return Decision.no(
           new Refusal.Invalid(
-              "the outcome is not one of succeeded, failed, retry",
+              "The outcome is not one of succeeded, failed, retry.",
               List.of(new Fault("/outcome", "must be succeeded, failed or retry"))));
     }
     turn.record(
         new Fact.CallResolved(a.id(), a.task(), call.key(), r.outcome(), r.by(), r.reason()));
     outcome.ifPresentOrElse(
         o -> turn.calls.settle(a, call, o, "person"),
-        () -> again(a, call, "a person said to try again"));
+        () -> again(a, call, "a person resolved it with a retry"));
     return turn.drive();
   }
 
-  /** Calls of a task that wait for a person, by key; items that run side by side share a task. */
+  /** Returns a task's calls that wait for a person, by key. Parallel items share a task. */
   private SortedMap<String, Activation> asked(String task) {
     SortedMap<String, Activation> asked = new TreeMap<>();
     for (Activation a : turn.state().live().values()) {
@@ -297,13 +313,13 @@ final class UnknownOutcomes {
 
   private static String notAsked(Stimulus.Resolved r, Set<String> asked) {
     if (asked.isEmpty()) {
-      return "no call of task " + r.task() + " has an unknown outcome";
+      return "No call of task " + r.task() + " has an unknown outcome.";
     }
     String what =
         r.call()
-            .map(call -> "the outcome of call " + call + " is not in question")
-            .orElse("several calls of task " + r.task() + " have an unknown outcome");
-    return what + "; name one in 'call': " + String.join(", ", asked);
+            .map(call -> "The outcome of call " + call + " is not in question")
+            .orElse("Several calls of task " + r.task() + " have an unknown outcome");
+    return what + "; name one in 'call': " + String.join(", ", asked) + ".";
   }
 
   private static Optional<Outcome> outcome(Stimulus.Resolved r) {

@@ -16,18 +16,18 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * A call whose task was given up before anybody knew what became of it, or a child run that failed
- * and its parent with it. What is around the task keeps it: when the task is done again, the same
- * call goes on, under its key. Pure.
+ * A call whose task was abandoned before its outcome was known, or a child run whose failure
+ * faulted its parent. The enclosing task execution keeps it, so that the same call continues under
+ * its key when the task runs again. All methods are pure.
  *
- * @param id of the activation that made the call
- * @param result what came back after the task was given up
+ * @param id the id of the task execution that made the call
+ * @param result the result that arrived after the task was abandoned
  */
 public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNode> result) {
 
-  // -- kept --------------------------------------------------------------------------------------
+  // Retaining calls
 
-  /** With what these activations leave open, kept by what was around the first of them. */
+  /** Moves the unsettled calls of abandoned executions to the parent of the first one. */
   static RunState kept(RunState before, List<Activation> gone, RunState rest) {
     Activation around = rest.live().get(gone.getFirst().parent());
     if (around == null) {
@@ -65,7 +65,7 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
         .map(w -> new Unsettled(a.id(), a.task(), w, Optional.empty()));
   }
 
-  /** A child run that faulted can go on, should its parent fault for it and be retried. */
+  /** Retains a faulted child run, so that it can continue if its parent faults and is retried. */
   static RunState failed(RunState s, Activation a, Work.Calling call, Outcome outcome) {
     Activation around = s.live().get(a.parent());
     boolean faulted =
@@ -81,7 +81,10 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
         : s;
   }
 
-  /** Where a task stands: its pointer, and the rounds and items that it is within. */
+  /**
+   * Returns a task's position, which is its JSON pointer and the indexes of the enclosing
+   * iterations and items.
+   */
   private static String place(RunState s, Activation a) {
     StringBuilder place = new StringBuilder(a.task());
     for (Activation at = s.live().get(a.parent()); at != null; at = s.live().get(at.parent())) {
@@ -96,9 +99,9 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
     return place.toString();
   }
 
-  // -- found -------------------------------------------------------------------------------------
+  // Finding calls
 
-  /** What was left open where this activation stands. */
+  /** Returns the unsettled call at this execution's position, if any. */
   static Optional<Unsettled> at(RunState s, Activation a) {
     Activation keeper = keeper(s, a);
     return keeper == null ? Optional.empty() : Optional.ofNullable(keeper.open().get(place(s, a)));
@@ -123,11 +126,12 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
         .findFirst();
   }
 
-  // -- changed -----------------------------------------------------------------------------------
+  // Updating calls
 
   /**
-   * The task has come as far again. Where it takes up the same call, that has the time it needs:
-   * the limits of what is around it, up to what was tried again, do not count any more.
+   * Removes the entry once the task has reached the same point again. If it resumes the same call,
+   * the deadlines of the enclosing tasks up to the retried one are lifted, so that the call has the
+   * time it needs.
    */
   static RunState over(RunState s, long id, Optional<String> key) {
     Activation a = s.live().get(id);
@@ -151,7 +155,7 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
         : next;
   }
 
-  /** Something came back for a call whose task was given up. */
+  /** Applies a late outcome of a call whose task was abandoned. */
   static RunState settled(RunState s, Fact.CallSettled f) {
     return each(
         s,
@@ -162,7 +166,10 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
                 : it);
   }
 
-  /** Who has a run tried again has looked: what people would be asked about is sent again. */
+  /**
+   * A person who retries a run is assumed to have checked, so calls that would need a resolution
+   * are sent again.
+   */
   static RunState looked(RunState s) {
     return each(
         s,
@@ -173,7 +180,7 @@ public record Unsettled(long id, String task, Work.Calling call, Optional<JsonNo
                 : it);
   }
 
-  /** The body of a try begins anew, and child runs with it. */
+  /** Forgets the child runs of a try whose body restarts, so that they restart too. */
   static Activation repeated(Activation trying) {
     return trying.opening(
         only(trying.open(), it -> it.call().kind() != CallKind.WORKFLOW, UnaryOperator.identity()));

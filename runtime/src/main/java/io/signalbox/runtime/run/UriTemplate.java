@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Simple expansion of {@code {name}} from top-level properties (RFC 6570, level 1, as the DSL
- * narrows it): what is not there gives nothing, what is no plain value is an error.
+ * Expands {@code {name}} from top-level properties (RFC 6570 level 1, as the DSL restricts it). A
+ * missing value expands to nothing, and a non-scalar value is an error.
  */
 final class UriTemplate {
   private static final Pattern NAME = Pattern.compile("\\{([A-Za-z0-9_.-]+)}");
@@ -17,9 +17,9 @@ final class UriTemplate {
   private UriTemplate() {}
 
   /**
-   * Fills the template.
+   * Expands the template.
    *
-   * @throws ExpressionFailed when a value is an object or a list, or would climb to another path
+   * @throws ExpressionFailed if a value is an object or an array, or would traverse to another path
    */
   static String expand(String template, JsonNode values) {
     Matcher names = NAME.matcher(template);

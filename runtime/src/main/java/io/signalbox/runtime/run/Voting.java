@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What people do with a question: decide it, change what is asked, take it on, hand it on. */
+/** Handles the actions of approvers: deciding, editing arguments, claiming and delegating. */
 final class Voting {
   private final Deciding turn;
 
@@ -25,7 +25,7 @@ final class Voting {
     this.turn = turn;
   }
 
-  /** A question that is still asked, and who is held back by it. */
+  /** An open approval and the task execution that waits for it. */
   private record Open(Activation a, ApprovalView approval) {}
 
   Decision decided(Stimulus.Decided d) {
@@ -67,22 +67,25 @@ final class Voting {
     if (found.isEmpty()) {
       return Decision.no(
           asked(approvalId)
-              ? new Refusal.Conflict("approval " + approvalId + " is decided already")
+              ? new Refusal.Conflict("Approval " + approvalId + " is decided already.")
                   .withCode(ErrorCode.APPROVAL_CONFLICT)
-              : new Refusal.NotFound("there is no approval " + approvalId)
+              : new Refusal.NotFound("There is no approval " + approvalId + ".")
                   .withCode(ErrorCode.APPROVAL_NOT_FOUND));
     }
     ApprovalView approval = found.get().approval();
     if (!approval.status().equals("open")) {
-      return conflict("approval " + approvalId + " is " + approval.status() + " already");
+      return conflict("Approval " + approvalId + " is " + approval.status() + " already.");
     }
     if (approval.expires().map(at -> !at.isAfter(turn.now)).orElse(false)) {
-      return conflict("approval " + approvalId + " has expired");
+      return conflict("Approval " + approvalId + " has expired.");
     }
     return what.apply(found.get());
   }
 
-  /** Ids carry the number of the activation that asked: smaller ones are history. */
+  /**
+   * An id contains the number of the requesting execution, so a smaller number belongs to the
+   * history.
+   */
   private boolean asked(String approvalId) {
     String number = approvalId.substring(approvalId.lastIndexOf('-') + 1);
     try {
@@ -92,38 +95,39 @@ final class Voting {
     }
   }
 
-  // -- deciding ----------------------------------------------------------------------------------
+  // Deciding
 
   private static Optional<Refusal> word(Stimulus.Decided d) {
     return d.decision().equals("approve") || d.decision().equals("reject")
         ? Optional.empty()
         : Optional.of(
             invalid(
-                "the decision is neither approve nor reject",
+                "The decision is neither approve nor reject.",
                 "/decision",
                 "must be approve or reject"));
   }
 
-  /** An approval is of the arguments that were seen, and of no others. */
+  /** An approval only applies to the arguments that the approver saw. */
   private static Optional<Refusal> unseen(ApprovalView approval, Stimulus.Decided d) {
     return d.argumentsHash().isEmpty() || d.argumentsHash().equals(approval.argumentsHash())
         ? Optional.empty()
         : Optional.of(
             new Refusal.Conflict(
-                    "the arguments have been changed since this decision was asked for; look at "
+                    "The arguments have been changed since this decision was requested. Review "
                         + approval.id()
-                        + " again")
+                        + " again.")
                 .withCode(ErrorCode.APPROVAL_CONFLICT));
   }
 
   private static Optional<Refusal> wordless(ApprovalView approval, Stimulus.Decided d) {
     boolean silent = d.reason().map(String::isBlank).orElse(true);
     return approval.bound().reasonRequired() && silent
-        ? Optional.of(invalid("a decision on this needs a reason", "/reason", "is required"))
+        ? Optional.of(
+            invalid("A decision on this approval needs a reason.", "/reason", "is required"))
         : Optional.empty();
   }
 
-  /** Changed arguments must fit the tool, and be as allowed as those that were asked about. */
+  /** Edited arguments must match the tool's schema and pass the policies. */
   private Optional<Refusal> edited(Open open, Stimulus.Decided d) {
     if (d.arguments().isEmpty()) {
       return Optional.empty();
@@ -131,7 +135,7 @@ final class Voting {
     if (open.approval().tool().isEmpty() || !d.decision().equals("approve")) {
       return Optional.of(
           invalid(
-              "there is nothing to change",
+              "The arguments cannot be changed with this decision.",
               "/arguments",
               "only the approval of a tool call can change its arguments"));
     }
@@ -139,16 +143,16 @@ final class Voting {
     ToolDefinition tool = turn.rules.tool(name).orElse(null);
     if (tool == null) {
       return Optional.of(
-          new Refusal.Conflict("there is no tool " + name + " any more")
+          new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
     List<Fault> faults = ArgumentFit.faults(tool.parameters(), d.arguments().get(), "/arguments");
     if (!faults.isEmpty()) {
       return Optional.of(
-          new Refusal.Invalid("the changed arguments do not fit the tool " + name, faults)
+          new Refusal.Invalid("The changed arguments do not fit the tool " + name + ".", faults)
               .withCode(ErrorCode.ARGUMENTS_INVALID));
     }
-    // whose questions the changed arguments raise beyond these, are asked once this one is settled
+    // Further approvals that the edited arguments need are requested after this one is settled.
     return turn.judging.again(open.a(), name, d.arguments().get(), Set.of())
             instanceof Verdict.Refused no
         ? Optional.of(new Refusal.NotAllowed(no.why(), no.rule()))
@@ -157,7 +161,7 @@ final class Voting {
 
   private void vote(Open open, Stimulus.Decided d) {
     ApprovalView approval = open.approval();
-    // the same arguments once more are no change: the votes before still count
+    // Identical arguments are not an edit, so earlier votes still count.
     Optional<JsonNode> changed =
         d.arguments().filter(it -> !Optional.of(it).equals(approval.arguments()));
     Optional<String> hash = changed.map(Hashes::of).or(approval::argumentsHash);
@@ -179,7 +183,7 @@ final class Voting {
             open.a().id(), open.a().task(), approval.id(), vote, settled, changed));
   }
 
-  // -- taking on and handing on ------------------------------------------------------------------
+  // Claiming and delegating
 
   private Decision handle(Open open, Stimulus.Handled h) {
     Activation a = open.a();
@@ -190,7 +194,10 @@ final class Voting {
       case CLAIM -> {
         if (others) {
           return conflict(
-              claim.get().by() + " looks after it until " + claim.get().until() + " already");
+              claim.get().by()
+                  + " has already claimed this approval until "
+                  + claim.get().until()
+                  + ".");
         }
         turn.record(
             new Fact.ApprovalClaimed(
@@ -202,7 +209,7 @@ final class Voting {
       }
       case RELEASE -> {
         if (claim.isEmpty() || others) {
-          return conflict("approval " + approval.id() + " is not claimed by " + h.by().id());
+          return conflict("Approval " + approval.id() + " is not claimed by " + h.by().id() + ".");
         }
         turn.record(new Fact.ApprovalReleased(a.id(), a.task(), approval.id(), h.by().id()));
       }
@@ -223,28 +230,28 @@ final class Voting {
     String to = h.to().orElse("");
     if (!approval.bound().delegable()) {
       return Optional.of(
-          new Refusal.NotAllowed("this question cannot be handed on", "approval-delegable"));
+          new Refusal.NotAllowed("This approval cannot be delegated.", "approval-delegable"));
     }
     if (!to.matches("user:\\S{1,128}")) {
-      return Optional.of(invalid("nobody can be asked instead", "/to", "must be user:ID"));
+      return Optional.of(invalid("The delegate is not a valid user.", "/to", "must be user:ID"));
     }
     if (approval.approvers().stream().noneMatch(h.by()::matches) && !h.by().localAdmin()) {
       return Optional.of(
           new Refusal.NotAllowed(
-              "what was handed on once is not handed on again", "approval-delegable"));
+              "A delegate cannot delegate the approval again.", "approval-delegable"));
     }
     if (to.equals(approval.requestedBy())
         || approval.bound().neverBy().contains(to)
         || to.equals(h.by().id())) {
       return Optional.of(
-          new Refusal.NotAllowed(to + " may not decide on this request", "approval-four-eyes"));
+          new Refusal.NotAllowed(to + " may not decide on this request.", "approval-four-eyes"));
     }
     return Approvals.objection(approval, h.by(), turn.now)
         .or(
             () ->
                 approval.delegated().size() >= turn.bounds.limits().delegations()
                     ? Optional.of(
-                        new Refusal.Conflict("the question has been handed on too often")
+                        new Refusal.Conflict("This approval has been delegated too often.")
                             .withCode(ErrorCode.LIMIT_EXCEEDED))
                     : Optional.empty());
   }

@@ -17,10 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The DSL's {@code call: http}, {@code call: a2a} and {@code call: openapi}: what they are called
- * with, and what happens when nobody knows whether they took effect. No value of a secret is known
- * here: markers stay in the arguments, and those that are the run's own are named in {@code
- * secrets}.
+ * Prepares the DSL's {@code call: http}, {@code call: a2a} and {@code call: openapi}, and chooses
+ * their policy for unknown outcomes. Secret values are not available here. Their markers stay in
+ * the arguments, and the run's own are listed in {@code secrets}.
  */
 final class WebCalls {
   private static final Pattern HOST = Pattern.compile("^[a-z]+://[^/?#]+");
@@ -71,8 +70,9 @@ final class WebCalls {
   }
 
   /**
-   * The address as the definition has it: what is filled in may name a person, and what is called
-   * stays readable when content is erased. Of a computed address that is its host.
+   * Returns the address to record as the call's target. It is the unexpanded template, because
+   * inserted values may identify a person and the target stays readable after erasure. For a
+   * computed address it is the host.
    */
   private static String told(String written, String address) {
     if (!written.isEmpty() && !written.contains("${")) {
@@ -87,7 +87,7 @@ final class WebCalls {
     return (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText();
   }
 
-  /** Expands the template in {@code endpoint}, which is a text or has a {@code uri}. */
+  /** Expands the template in {@code endpoint}, which is a string or has a {@code uri}. */
   private static void address(ObjectNode parent, JsonNode input) {
     JsonNode endpoint = parent.path("endpoint");
     if (endpoint instanceof ObjectNode object && object.path("uri").isTextual()) {
@@ -99,7 +99,7 @@ final class WebCalls {
     }
   }
 
-  /** Addresses within the authentication are templates as well. */
+  /** Expands the addresses in the authentication, which are templates too. */
   private static void authority(JsonNode parent, JsonNode input) {
     for (JsonNode policy : parent.path("authentication")) {
       if (policy instanceof ObjectNode options && options.path("authority").isTextual()) {
@@ -113,12 +113,15 @@ final class WebCalls {
     }
   }
 
-  /** What the task itself says of unknown outcomes, if anything. */
+  /** Returns the policy for unknown outcomes that the task declares, if any. */
   JsonNode declared(Activation a) {
     return turn.step(a.task()).source().at("/metadata/signalbox/onUnknownOutcome");
   }
 
-  /** An operation's method is known only with its document: whoever has it is asked. */
+  /**
+   * An OpenAPI operation's method is only known from its document, so the executor that has it is
+   * probed.
+   */
   private OnUnknownOutcome policy(Activation a, boolean http, String method) {
     JsonNode declared = declared(a);
     if (declared.isTextual()) {

@@ -18,21 +18,21 @@ import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** What an activation is doing. */
+/** The state of a task execution. */
 public sealed interface Work {
-  /** Just begun; a leaf that has not been looked at. */
+  /** A leaf task that has started but has not been executed yet. */
   record Fresh() implements Work {}
 
   /** A list of steps. */
   record Sequence(Cursor cursor) implements Work {}
 
-  /** A list of steps once per item; {@code index} is -1 before the first. */
+  /** A list of steps that runs once per item. {@code index} is -1 before the first item. */
   record Loop(JsonNode items, int index, Cursor cursor) implements Work {}
 
   /**
-   * Branches side by side; {@code results} of those that are done, by their pointer.
+   * Parallel branches. {@code results} holds those of the completed branches, by JSON pointer.
    *
-   * @param first the branch that was done first, which wins where they compete
+   * @param first the branch that completed first, which wins if they compete
    */
   record Forking(Map<String, JsonNode> results, Optional<String> first) implements Work {
     static final Forking NONE = new Forking(HashTreePMap.empty(), Optional.empty());
@@ -51,7 +51,7 @@ public sealed interface Work {
     }
   }
 
-  /** A guarded list of steps: its body, a pause before trying again, or its handler. */
+  /** A try that is in its body, in the backoff before a retry, or in its handler. */
   record Trying(
       int retries,
       Optional<Instant> backoff,
@@ -60,20 +60,20 @@ public sealed interface Work {
       Cursor cursor,
       Optional<Instant> until)
       implements Work {
-    /** The same with other limits of time. */
+    /** Returns a copy with another start time and attempt deadline. */
     Trying timed(Instant from, Optional<Instant> attemptUntil) {
       return new Trying(retries, backoff, handling, from, cursor, attemptUntil);
     }
   }
 
   /**
-   * A list of steps once per item, items side by side.
+   * A list of steps that runs once per item, with items in parallel.
    *
-   * @param collect whether the output tells of failures
-   * @param next the item to begin next
-   * @param outputs by index; each is held here and nowhere else
-   * @param errors by index, kept if they belong to the output
-   * @param failed how many items failed
+   * @param collect whether the output includes failures
+   * @param next the index of the next item to start
+   * @param outputs the outputs by index; they are held nowhere else
+   * @param errors the errors by index, kept if they are part of the output
+   * @param failed the number of failed items
    */
   record Mapping(
       JsonNode items,
@@ -84,7 +84,7 @@ public sealed interface Work {
       int failed)
       implements Work {
     public Mapping {
-      // persistent, so that an item costs the same however many there are
+      // Persistent maps keep the cost of an item independent of their number.
       outputs = outputs instanceof PMap<Integer, JsonNode> p ? p : HashTreePMap.from(outputs);
       errors = errors instanceof PMap<Integer, WorkflowError> p ? p : HashTreePMap.from(errors);
     }
@@ -93,38 +93,38 @@ public sealed interface Work {
   /** One item of a map. */
   record Item(int index, Cursor cursor) implements Work {}
 
-  /** Compensations, the last task first. */
+  /** A sequence of compensations, most recent task first. */
   record Undoing(int completed, int failed) implements Work {}
 
   /** One compensation. */
   record Undo(Compensable entry, Cursor cursor) implements Work {}
 
   /**
-   * The tasks of extensions, before the task ({@code result} is absent) or after it.
+   * The tasks of extensions, which run before the task ({@code result} is absent) or after it.
    *
-   * @param inner what the task will do once nothing is to be done before it
+   * @param inner the task's own state once the preceding extensions have finished
    */
   record Extending(Work inner, Optional<Result> result, Cursor cursor) implements Work {
-    /** The task's raw output, and where a switch sends control. */
+    /** The task's raw output, and the flow directive that a switch chose. */
     public record Result(JsonNode output, Optional<Flow> then) {}
   }
 
   record Waiting(Instant until) implements Work {}
 
-  /** Listening as it was written down before events came in more than one; see Consuming. */
+  /** A listen task from old journals, which consumed only one event. See {@link Consuming}. */
   record Listening(String subscription, EventFilter filter) implements Work {}
 
   /**
-   * Consuming events.
+   * A listen task that consumes events.
    *
-   * @param learnt correlation values that the events so far have shown, by name
-   * @param heard which filters have had their event, where each gets one
-   * @param seen source and id of every event received, so that none counts twice
-   * @param queue what waits for its own tasks, the first perhaps under way
-   * @param done what has been consumed, in order: the task's output
-   * @param closed whether no more events are wanted
-   * @param index number of the event whose tasks are under way; -1 for none
-   * @param cursor where those tasks stand
+   * @param learnt the correlation values established so far, by name
+   * @param heard the filters that have matched an event
+   * @param seen the source and id of every received event, so that none counts twice
+   * @param queue the events that wait for their tasks; the first may be in progress
+   * @param done the consumed events in order, which form the task's output
+   * @param closed whether the task accepts no more events
+   * @param index the number of the event whose tasks are running; -1 for none
+   * @param cursor the position in those tasks
    */
   record Consuming(
       String subscription,
@@ -147,18 +147,19 @@ public sealed interface Work {
     }
   }
 
-  /** An event on its way out; it is published again until that is known to have worked. */
+  /** An event that is being published. It is published again until that is confirmed. */
   record Emitting(CloudEvent event) implements Work {}
 
-  /** Held back until people have answered. */
+  /** A task that waits for an approval. */
   record Approving(ApprovalView approval) implements Work {}
 
   /**
-   * A call to the outside.
+   * An external call in progress.
    *
-   * @param doubts how many attempts may have taken effect: while there are any, no failure to send
-   *     it again says that nothing happened
-   * @param sentUntil how long the last request may still be on its way; absent in old snapshots
+   * @param doubts the number of attempts that may have taken effect; while it is positive, a failed
+   *     resend does not prove that nothing happened
+   * @param sentUntil the time until which the last request may be in transit; absent in old
+   *     snapshots
    */
   record Calling(
       String key,
@@ -182,7 +183,7 @@ public sealed interface Work {
       return copy(attempt, stage, others, tool, leaseUntil, doubts);
     }
 
-    /** To the tool as it is now. */
+    /** Returns a copy with another definition of the tool. */
     Calling to(Optional<ToolDefinition> other) {
       return copy(attempt, stage, arguments, other, leaseUntil, doubts);
     }
@@ -215,15 +216,14 @@ public sealed interface Work {
   }
 
   /**
-   * A call that waits with nothing sent: for the end of a freeze, for its turn, or for a service
-   * that cannot be asked now.
+   * An unsent call that waits for the end of a freeze, for capacity, or for an unavailable service.
    *
-   * @param attempt how often it was dispatched before
-   * @param rule what holds it
-   * @param until when it is tried again; absent where that does not depend on time
-   * @param granted the rules whose question people have answered for it, where it was never sent
-   * @param cleared the approval that let it pass the guardrails, if one had to
-   * @param doubts and {@code sentUntil}: as in {@link Calling}
+   * @param attempt the number of earlier dispatches
+   * @param rule the rule that holds it
+   * @param until the time of the next try; absent if that does not depend on time
+   * @param granted for a call that was never sent, the rules whose approval it already has
+   * @param cleared the approval that let it pass the guardrails, if one was needed
+   * @param doubts together with {@code sentUntil}, as in {@link Calling}
    */
   record Held(
       String key,
@@ -242,29 +242,32 @@ public sealed interface Work {
       Optional<Instant> sentUntil)
       implements Work {}
 
-  /** How far a call has come. */
+  /** The stage of a call. */
   enum Stage {
-    /** Sent, or about to be. */
+    /** The call was sent or is about to be. */
     SENT,
-    /** Nobody knows whether it took effect, and somebody is looking. */
+    /** The outcome is unknown, and a probe is in progress. */
     PROBING,
-    /** Nobody knows, and a person has to say. */
+    /** The outcome is unknown, and a person must resolve it. */
     ASKING,
-    /** Nobody knows, and the definition hears of it as an error: if it tries again, it is sent. */
+    /**
+     * The outcome is unknown and was raised as an error. If the workflow retries, the call is sent
+     * again.
+     */
     TOLD
   }
 
-  /** The outside has answered. */
+  /** The call has its outcome. */
   record Returned(Outcome outcome) implements Work {}
 
   /**
-   * Its task is gone, and a child run still has to be told to end; outlasts the run's own end.
+   * An abandoned task whose child run still has to be cancelled. It outlives the end of the run.
    *
    * @param run the child's id
    */
   record Leaving(String key, String run) implements Work {}
 
-  /** Where its list of steps stands, if it has one. */
+  /** Returns the position in the task's list of steps, if it has one. */
   default Optional<Cursor> list() {
     return switch (this) {
       case Sequence w -> Optional.of(w.cursor());
@@ -280,7 +283,7 @@ public sealed interface Work {
     };
   }
 
-  /** The same with its list of steps elsewhere. */
+  /** Returns a copy with another position in its list of steps. */
   default Work at(Cursor cursor) {
     return switch (this) {
       case Sequence _ -> new Sequence(cursor);

@@ -1,4 +1,7 @@
-/** The durable run as pure functions: the interpreter, its state, and what follows from facts. */
+/**
+ * The workflow interpreter. It takes a run's state and one input, and returns the events to persist
+ * or a refusal. It performs no I/O.
+ */
 @NullMarked
 package io.signalbox.runtime.run;
 

@@ -10,11 +10,14 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 
-/** One moment at which one workflow is due. */
+/** One time at which one workflow is due. */
 record Firing(
     String tenant, WorkflowRef workflow, String digest, Timetable timetable, Instant due) {
 
-  /** The same moment of the same definition starts the same run, whoever fires it how often. */
+  /**
+   * Derives the run id from the definition and the time, so that repeated firings on any node start
+   * the same run.
+   */
   RunId run() {
     String name = digest + "\n" + due;
     return new RunId(tenant, "at-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The table of schedules. The database's clock is the only one that counts. */
+/** The table of schedules. Only the database's clock is used. */
 public final class ScheduleRows {
-  /** Ends that the views have lost (or never saw) must not hold a schedule up for good. */
+  /** A run whose end the views have lost or never saw must not block its schedule permanently. */
   private static final String ENDED =
       """
       update schedule s
@@ -30,7 +30,7 @@ public final class ScheduleRows {
                     select 1 from run_view r where r.tenant = s.tenant and r.id = s.last_run)))
       """;
 
-  // one of each tenant, then another one of each: so nobody waits behind another's many
+  // Takes rows from the tenants round-robin, so that no tenant waits behind another's backlog.
   private static final String CLAIM =
       """
       with waiting as (
@@ -49,10 +49,11 @@ public final class ScheduleRows {
   private ScheduleRows() {}
 
   /**
-   * The newest version of a workflow is another one now: only it fires.
+   * Replaces a workflow's schedule with that of its latest version, which is the only one that
+   * fires.
    *
-   * @param version and {@code digest}: of the newest version
-   * @param timetable absent where it is not started by time, or there is no version left
+   * @param workflow the latest version, whose definition has the given {@code digest}
+   * @param timetable absent if that version has no schedule or no version remains
    */
   public static void replace(
       Connection c,
@@ -101,7 +102,7 @@ public final class ScheduleRows {
     }
   }
 
-  /** What is due and nobody else is at; it is this node's for the time of the lease. */
+  /** Claims the due schedules that no other node holds, for the duration of the lease. */
   static List<Firing> claim(Connection c, ScheduleSettings settings) throws SQLException {
     try (PreparedStatement ended = c.prepareStatement(ENDED)) {
       ended.executeUpdate();
@@ -126,7 +127,7 @@ public final class ScheduleRows {
     return due;
   }
 
-  /** The run has begun: what comes next is in the future. */
+  /** Records that the run has started, and sets the next firing to a future time. */
   static void fired(Connection c, Firing firing) throws SQLException {
     Optional<Instant> next = firing.timetable().next(firing.due(), now(c));
     try (PreparedStatement statement =

@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How schedules are kept.
+ * The settings of the scheduler.
  *
- * @param interval how often each node looks for what is due
- * @param batch how many a node fires each time
- * @param lease how long a node has to begin a run before another one may
+ * @param interval how often each node polls for due schedules
+ * @param batch how many schedules a node fires per poll
+ * @param lease how long a node has to start a run before another node may
  */
 public record ScheduleSettings(Duration interval, int batch, Duration lease) {
   public ScheduleSettings {
@@ -18,7 +18,7 @@ public record ScheduleSettings(Duration interval, int batch, Duration lease) {
     }
   }
 
-  /** From {@code signalbox.runtime.schedules}. */
+  /** Reads {@code signalbox.runtime.schedules}. */
   public static ScheduleSettings from(Config schedules) {
     return new ScheduleSettings(
         schedules.getDuration("interval"),

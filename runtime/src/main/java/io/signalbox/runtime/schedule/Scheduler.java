@@ -12,14 +12,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Starts what is due. Every node has one; a row's lock and lease let one at a time fire it, and the
- * run's id, which follows from definition and moment, makes firing twice harmless. A moment that
- * passed while nobody was there is fired once, however many passed.
+ * Starts scheduled workflows. Every node has a scheduler, and a row's lock and lease let only one
+ * fire it at a time. Firing twice is harmless, because the run id derives from the definition and
+ * the time. Firings that were missed while no node was running are collapsed into one.
  */
 public final class Scheduler {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** What the scheduler tells itself. */
+  /** The messages that the scheduler sends to itself. */
   public sealed interface Command {}
 
   private record Look() implements Command {}
@@ -45,7 +45,7 @@ public final class Scheduler {
     this.sharding = ClusterSharding.get(context.getSystem());
   }
 
-  /** A node's scheduler; the sharding of runs must have been initialised before. */
+  /** Creates a node's scheduler. Sharding for runs must already be initialized. */
   public static Behavior<Command> create(Database database, ScheduleSettings settings) {
     return Behaviors.setup(
         context ->
@@ -84,12 +84,10 @@ public final class Scheduler {
         (due, failure) ->
             failure == null
                 ? new Due(due)
-                : new Failed("schedules are out of reach", failure.toString()));
+                : new Failed("Could not read the due schedules", failure.toString()));
   }
 
-  /**
-   * Without an answer the lease runs out and the same run is started again, by whoever is there.
-   */
+  /** Starts the run. Without a reply, the lease expires and some node starts the same run again. */
   private void fire(Firing firing) {
     context.pipeToSelf(
         sharding
@@ -110,7 +108,7 @@ public final class Scheduler {
     if (why instanceof Refusal.TooBusy) {
       return new Failed(what(firing), why.toString());
     }
-    context.getLog().error("{} will not start: {}", what(firing), why);
+    context.getLog().error("The scheduled run {} was refused: {}", what(firing), why);
     return new Begun(firing);
   }
 

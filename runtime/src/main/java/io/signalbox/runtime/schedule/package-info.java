@@ -1,4 +1,4 @@
-/** Workflows that are started by time: {@code cron}, {@code every} and {@code after}. */
+/** Starts workflows on a schedule: {@code cron}, {@code every} and {@code after}. */
 @NullMarked
 package io.signalbox.runtime.schedule;
 

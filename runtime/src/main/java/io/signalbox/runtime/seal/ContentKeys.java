@@ -22,9 +22,8 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * The table {@code content_key}: of each run, session and large value that is closed the key,
- * wrapped, until it is erased. None is kept in memory here, so that an erased one is gone on every
- * node.
+ * The table {@code content_key}, which holds the wrapped key of each encrypted run, session and
+ * large value until it is erased. No key is cached here, so an erased key is gone on every node.
  */
 public final class ContentKeys implements Extension {
   private static final ExtensionId<ContentKeys> ID =
@@ -45,7 +44,7 @@ public final class ContentKeys implements Extension {
     return ID.get(system);
   }
 
-  /** With the master keys that the configuration names. */
+  /** Creates a store with the master keys that the configuration names. */
   public static ContentKeys of(Config config) {
     String file = config.hasPath(Seals.KEY_FILE) ? config.getString(Seals.KEY_FILE) : "";
     try {
@@ -56,17 +55,17 @@ public final class ContentKeys implements Extension {
     }
   }
 
-  /** Closes nothing. */
+  /** Returns a store that encrypts nothing. */
   public static ContentKeys none() {
     return new ContentKeys(Optional.empty());
   }
 
-  /** Whether what is stored from now on is closed. */
+  /** Returns whether newly stored content is encrypted. */
   public boolean on() {
     return masters.isPresent();
   }
 
-  /** Keeps the key of something that lies outside of the journal. */
+  /** Stores the key of data that is outside the journal. */
   public void keep(Connection connection, String id, Seal seal) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -78,21 +77,21 @@ public final class ContentKeys implements Extension {
     }
   }
 
-  /** Says what is wrong with a file of master keys, if anything is. */
+  /** Validates a master key file. */
   public static void check(Path file) throws IOException {
     try {
       MasterKeys.read(file);
     } catch (FileSystemException e) {
-      throw new IOException("the master key " + file + " cannot be read", e);
+      throw new IOException("The master key " + file + " cannot be read.", e);
     }
   }
 
-  /** Makes a master key for a gateway that keeps its database itself. */
+  /** Creates a master key for a gateway that uses the embedded database. */
   public static void make(Path file) throws IOException {
     MasterKeys.make(file);
   }
 
-  /** Names the master key that wraps now. */
+  /** Returns the id of the master key that wraps new keys. */
   public String master() {
     return masters().current();
   }
@@ -101,7 +100,7 @@ public final class ContentKeys implements Extension {
     return masters().wrap(seal);
   }
 
-  /** What a row of the table holds; empty where it was erased. */
+  /** Unwraps a stored key. The result is empty if the key was erased. */
   public Optional<Seal> unwrap(String master, Optional<byte[]> wrapped) {
     return wrapped.map(key -> masters().unwrap(master, key));
   }
@@ -109,10 +108,11 @@ public final class ContentKeys implements Extension {
   private MasterKeys masters() {
     return masters.orElseThrow(
         () ->
-            new IllegalStateException("content is closed, and " + Seals.KEY_FILE + " is not set"));
+            new IllegalStateException(
+                "The content is encrypted, but " + Seals.KEY_FILE + " is not set."));
   }
 
-  /** Whether an entity was erased; absent where it began without a key. */
+  /** Returns whether an entity was erased, or nothing if it started without a key. */
   public Optional<Boolean> erased(Connection connection, String persistenceId) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -125,9 +125,9 @@ public final class ContentKeys implements Extension {
   }
 
   /**
-   * Wraps keys with the current master key that another wrapped before, at most so many.
+   * Rewraps a limited number of keys from older master keys with the current one.
    *
-   * @return how many there were
+   * @return the number of keys rewrapped
    */
   public int rewrap(Connection connection, int most) throws SQLException {
     if (masters.isEmpty()) {
@@ -159,12 +159,12 @@ public final class ContentKeys implements Extension {
     return count;
   }
 
-  /** The key of one entity; empty where it has none any more, or never had. */
+  /** Returns the key of one entity, or nothing if it was erased or never had one. */
   public Optional<Seal> of(Connection connection, String persistenceId) throws SQLException {
     return Optional.ofNullable(of(connection, List.of(persistenceId)).get(persistenceId));
   }
 
-  /** The keys of those of these entities that have one. */
+  /** Returns the keys of those entities that have one. */
   public Map<String, Seal> of(Connection connection, Collection<String> persistenceIds)
       throws SQLException {
     Map<String, Seal> found = new HashMap<>();

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The keys that wrap the keys of content: a file with 64 hex digits a line. The first line wraps;
- * the others are there to unwrap what they wrapped before.
+ * The master keys that wrap content keys. The file has one key of 64 hexadecimal digits per line.
+ * The first key wraps, and the others only unwrap keys that they wrapped earlier.
  */
 final class MasterKeys {
   private final Map<String, Seal> byId;
@@ -29,23 +29,29 @@ final class MasterKeys {
 
   static MasterKeys read(Path file) throws IOException {
     Map<String, Seal> keys = new LinkedHashMap<>();
-    for (String line : Files.readAllLines(file, ISO_8859_1)) { // whatever is in it, it can be told
+    for (String line :
+        Files.readAllLines(
+            file,
+            ISO_8859_1)) { // This charset decodes any bytes, so invalid content gets the error
+                           // below.
       if (!line.isBlank()) {
         try {
           byte[] key = HexFormat.of().parseHex(line.strip());
           keys.put(id(key), Seal.of(key));
         } catch (IllegalArgumentException e) {
-          throw new IOException("every line of " + file + " must be a key of 64 hex digits", e);
+          throw new IOException("Every line of " + file + " must be a key of 64 hex digits.", e);
         }
       }
     }
     if (keys.isEmpty()) {
-      throw new IOException("there is no key in " + file);
+      throw new IOException("There is no key in " + file + ".");
     }
     return new MasterKeys(keys);
   }
 
-  /** Makes a key where there is none: whole or not at all, and never over another's. */
+  /**
+   * Creates the key file atomically if it does not exist. It never overwrites another node's file.
+   */
   static void make(Path file) throws IOException {
     if (Files.exists(file)) {
       return;
@@ -60,13 +66,13 @@ final class MasterKeys {
       Files.write(draft, List.of(HexFormat.of().formatHex(Seal.fresh().key())));
       Files.createLink(file, draft);
     } catch (FileAlreadyExistsException another) {
-      // made by another node of this machine in the same moment
+      // Another node on this machine created it at the same time.
     } finally {
       Files.deleteIfExists(draft);
     }
   }
 
-  /** Names the key that wraps. */
+  /** Returns the id of the key that wraps. */
   String current() {
     return byId.keySet().iterator().next();
   }
@@ -83,7 +89,9 @@ final class MasterKeys {
     Seal key = byId.get(master);
     if (key == null) {
       throw new IllegalStateException(
-          "content is closed under master key " + master + ", which the key file does not hold");
+          "The content is encrypted under master key "
+              + master
+              + ", which the key file does not hold.");
     }
     return key;
   }
@@ -93,7 +101,7 @@ final class MasterKeys {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(key);
       return HexFormat.of().formatHex(digest, 0, 6);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 }

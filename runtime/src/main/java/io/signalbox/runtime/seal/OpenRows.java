@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads rows with their content, in one piece of work with the database: asks for a key once, and
- * only where a row is closed. What was erased is read as such.
+ * Reads journal rows with their content within one unit of database work. It loads each key once,
+ * and only for encrypted rows. Erased content is read as a placeholder.
  */
 public final class OpenRows {
   private final ContentKeys keys;

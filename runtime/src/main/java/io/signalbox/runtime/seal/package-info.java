@@ -1,4 +1,7 @@
-/** The keys of erasable content: wrapped by master keys that lie outside of the database. */
+/**
+ * Manages the encryption keys of erasable content. They are wrapped by master keys that are stored
+ * outside the database.
+ */
 @NullMarked
 package io.signalbox.runtime.seal;
 

@@ -9,22 +9,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Many rows in one statement: each column travels as one array of texts, cast by the statement. */
+/** Sends many rows in one statement. Each column is one text array, which the statement casts. */
 public final class Columns {
   private final int width;
   private final List<@Nullable String[]> rows = new ArrayList<>();
 
-  /** Rows of so many columns. */
+  /** Creates an empty set of rows with the given number of columns. */
   public Columns(int width) {
     this.width = width;
   }
 
-  /** One more row; its values in the order of the columns. */
+  /** Adds a row, with its values in column order. */
   public void add(@Nullable String... row) {
     rows.add(row);
   }
 
-  /** Executes the statement, whose {@code %s} becomes the rows as a table; nothing without rows. */
+  /**
+   * Executes the statement with {@code %s} replaced by the rows as a table. Does nothing if there
+   * are no rows.
+   */
   public void execute(Connection connection, String sql) throws SQLException {
     if (rows.isEmpty()) {
       return;
@@ -35,7 +38,7 @@ public final class Columns {
             .collect(Collectors.joining(", ", "unnest(", ")"));
     try (PreparedStatement statement = connection.prepareStatement(sql.formatted(arrays))) {
       for (int column = 0; column < width; column++) {
-        // as texts, and not as objects, the driver sends them without escaping each
+        // The driver sends a String array without escaping each element, unlike an Object array.
         @Nullable String[] values = new @Nullable String[rows.size()];
         for (int row = 0; row < values.length; row++) {
           values[row] = storable(rows.get(row)[column]);
@@ -46,7 +49,7 @@ public final class Columns {
     }
   }
 
-  /** PostgreSQL stores no NUL; one in a title must not stop the views. */
+  /** PostgreSQL cannot store NUL, and one in a title must not stop the views. */
   private static @Nullable String storable(@Nullable String text) {
     return text == null ? null : text.replace('\0', '\ufffd');
   }

@@ -12,17 +12,20 @@ import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs blocking database work on virtual threads, each in one transaction; the pool bounds how much
- * runs at once and how long anything waits for a connection.
+ * Runs blocking database work on virtual threads, each unit in one transaction. The pool limits
+ * concurrency and the wait for a connection.
  */
 public record Database(DataSource pool, Executor threads) {
-  /** Work with one connection, inside one transaction. */
+  /** A unit of work on one connection, inside one transaction. */
   @FunctionalInterface
   public interface Work<T> {
     T in(Connection connection) throws SQLException;
   }
 
-  /** Commits when the work returns, rolls back when it throws; fails with the SQLException. */
+  /**
+   * Runs the work asynchronously. Commits if it returns and rolls back if it throws. The stage
+   * fails with the SQLException.
+   */
   public <T> CompletionStage<T> call(Work<T> work) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -35,7 +38,7 @@ public record Database(DataSource pool, Executor threads) {
         threads);
   }
 
-  /** The same on the calling thread, which must be one that may block. */
+  /** Runs the work on the calling thread, which must be allowed to block. */
   public <T> T now(Work<T> work) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       connection.setAutoCommit(false);
@@ -50,13 +53,16 @@ public record Database(DataSource pool, Executor threads) {
     }
   }
 
-  /** As {@link #now}, for callers that tell a database that is away as a reason to come again. */
+  /**
+   * Like {@link #now}, but turns a database failure into a refusal that asks the caller to retry.
+   */
   public <T> T orBusy(Work<T> work) {
     try {
       return now(work);
     } catch (SQLException e) {
-      LoggerFactory.getLogger(Database.class).warn("the database failed: {}", e.toString());
-      throw Refusing.busy("the database is out of reach").withCode(ErrorCode.DATABASE_UNAVAILABLE);
+      LoggerFactory.getLogger(Database.class).warn("A database operation failed: {}", e.toString());
+      throw Refusing.busy("The database is unreachable. Retry later.")
+          .withCode(ErrorCode.DATABASE_UNAVAILABLE);
     }
   }
 }

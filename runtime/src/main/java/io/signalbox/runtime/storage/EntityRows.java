@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One entity's rows in their order, wherever they lie. Its last row is never archived, so that only
- * one whose live rows begin later than wanted has to be looked for in archives (decision 24).
+ * Reads one entity's rows in order, from the live partition or the archives. An entity's last row
+ * is never archived, so archives are read only if its live rows begin after the requested one
+ * (decision 24).
  */
 public final class EntityRows {
-  /** A row of its own may be larger. */
+  /** A single row may exceed this limit. */
   private static final int MOST_BYTES = 2 << 20;
 
   private static final String ROWS =
@@ -32,8 +33,8 @@ public final class EntityRows {
   private EntityRows() {}
 
   /**
-   * What was stored in the rows from this number on, at most so many and some MiB of them: there
-   * are no more only where there are none.
+   * Returns the payloads from the given row on, limited in number and to a few MiB. Only an empty
+   * result means that there are no more.
    */
   public static List<byte[]> from(Connection connection, String persistenceId, long row, int most)
       throws SQLException {
@@ -46,7 +47,7 @@ public final class EntityRows {
     return payloads;
   }
 
-  /** The number of the first row found; 0 if there is none. */
+  /** Returns the number of the first row found, or 0 if there is none. */
   private static long read(
       Connection connection,
       String sql,

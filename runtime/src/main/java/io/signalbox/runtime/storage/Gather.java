@@ -16,12 +16,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers many questions with one statement: what arrives while a statement is under way makes up
- * the next one. A question that comes alone is answered at once; under load the database sees few
- * statements and few commits (group commit).
+ * Serves many requests with one statement. Requests that arrive while a statement is running form
+ * the next batch. A lone request runs immediately, and under load the database sees few statements
+ * and commits (group commit).
  *
- * @param <Q> a question
- * @param <A> its answer
+ * @param <Q> the request type
+ * @param <A> the result type
  */
 public final class Gather<Q, A> {
   private static final Duration KEEP = Duration.ofSeconds(30);
@@ -31,38 +31,39 @@ public final class Gather<Q, A> {
   private final Bounds bounds;
   private final Batch<Q, A> batch;
 
-  // all below under the lock of waiting
+  // The fields below are guarded by the lock on the queue.
   private final Queue<Asked<Q, A>> waiting = new ArrayDeque<>();
   private int lanes;
   private boolean beginning;
 
-  /** Where a connection comes from, in auto-commit mode; it is closed after each batch. */
+  /** Supplies a connection in auto-commit mode, which is closed after each batch. */
   @FunctionalInterface
   public interface Connections {
     Connection open() throws SQLException;
   }
 
-  /** Answers all questions of a batch, in their order. */
+  /** Executes a batch and returns one result per request, in order. */
   @FunctionalInterface
   public interface Batch<Q, A> {
     List<A> answer(Connection connection, List<Q> questions) throws SQLException;
   }
 
   /**
-   * How much at a time.
+   * The limits of a batcher.
    *
-   * @param lanes statements under way at once
-   * @param batch questions in one statement
-   * @param held questions waiting; one more fails with {@link RejectedExecutionException}
+   * @param lanes the number of concurrent statements
+   * @param batch the number of requests per statement
+   * @param held the number of queued requests; further ones fail with {@link
+   *     RejectedExecutionException}
    */
   public record Bounds(int lanes, int batch, int held) {}
 
   private record Asked<Q, A>(Q question, CompletableFuture<A> answer) {}
 
   /**
-   * Gathers for one statement.
+   * Creates a batcher for one statement.
    *
-   * @param threads may block; see {@link #threads}
+   * @param threads threads that may block; see {@link #threads}
    */
   public Gather(Connections connections, Executor threads, Bounds bounds, Batch<Q, A> batch) {
     this.connections = connections;
@@ -72,8 +73,9 @@ public final class Gather<Q, A> {
   }
 
   /**
-   * As many threads as there are lanes, gone when idle. Platform threads: a virtual one that waits
-   * for a socket is woken by way of two others, and every turn of every run waits here.
+   * Creates one thread per lane, which ends when idle. They are platform threads, because waking a
+   * virtual thread from a socket takes two further thread switches, and every event batch of every
+   * run waits here.
    */
   public static Executor threads(String name, int lanes) {
     ThreadPoolExecutor threads =
@@ -89,22 +91,22 @@ public final class Gather<Q, A> {
   }
 
   /**
-   * The same threads, where many ask at once reached by way of the askers' own queue: what stands
-   * in it has asked too by then. So the busier a node is, the fewer and larger its statements are,
-   * and one that has time to spare waits for nothing.
+   * Starts batches through the callers' own queue, so that the callers already in that queue join
+   * the batch. A busier node thus sends fewer and larger statements, and an idle node adds no
+   * delay.
    */
   public static Executor behind(Executor askers, Executor threads) {
     return work -> askers.execute(() -> threads.execute(work));
   }
 
-  /** Fails with what the statement failed with. */
+  /** Submits a request. The stage fails if the statement fails. */
   public CompletionStage<A> ask(Q question) {
     CompletableFuture<A> answer = new CompletableFuture<>();
     synchronized (waiting) {
       if (waiting.size() >= bounds.held()) {
         return CompletableFuture.failedStage(
             new RejectedExecutionException(
-                "more than " + bounds.held() + " wait for the database"));
+                "More than " + bounds.held() + " requests are waiting for the database."));
       }
       waiting.add(new Asked<>(question, answer));
     }
@@ -112,7 +114,7 @@ public final class Gather<Q, A> {
     return answer;
   }
 
-  /** One statement at a time is about to begin: it takes all that has come until it does. */
+  /** Only one batch is starting at a time. It takes all requests that arrive until it runs. */
   private void begin() {
     synchronized (waiting) {
       if (beginning || waiting.isEmpty() || lanes == bounds.lanes()) {

@@ -11,9 +11,9 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
 /**
- * Rows that this node wrote a moment ago, so that the views' reader need not parse them again: what
- * is read is still the stored row, and only if it holds the very same bytes is the known turn
- * taken.
+ * Caches the rows that this node has just written, so that the journal reader need not parse them
+ * again. The reader still reads the stored row, and uses the cached batch only if the bytes are
+ * identical.
  */
 public final class RecentRows implements Extension {
   private static final ExtensionId<RecentRows> ID =
@@ -24,10 +24,13 @@ public final class RecentRows implements Extension {
         }
       };
 
-  /** Half a second's worth at ten thousand rows a second. */
+  /** This is half a second of rows at 10,000 rows per second. */
   private static final int MOST = 5_000;
 
-  /** As stored; rows of many small values take twenty times as much memory. */
+  /**
+   * The limit applies to the stored size. Rows with many small values take twenty times as much
+   * memory.
+   */
   private static final int MOST_BYTES = 4 << 20;
 
   private record Key(String persistenceId, long sequence) {}
@@ -41,7 +44,7 @@ public final class RecentRows implements Extension {
     return ID.get(system);
   }
 
-  /** This row is being written. */
+  /** Caches a row that is being written. */
   public synchronized void add(String persistenceId, long sequence, JournalRow<?> row) {
     bytes += row.size();
     JournalRow<?> before = rows.put(new Key(persistenceId, sequence), row);
@@ -53,7 +56,7 @@ public final class RecentRows implements Extension {
     }
   }
 
-  /** The turn that these stored bytes are, if it is known; once at most. */
+  /** Removes and returns the cached batch for these stored bytes, if there is one. */
   public <T extends Stored> Optional<T> take(
       String persistenceId, long sequence, byte[] stored, Class<T> type) {
     JournalRow<?> row;

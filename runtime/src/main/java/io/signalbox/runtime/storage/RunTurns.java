@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** A run's journal, read from any row on, a page at a time. */
+/** Reads a run's journal in pages, starting at any row. */
 public record RunTurns(Database database, ContentKeys keys) {
   private static final int PAGE = 200;
 
   /**
-   * Hands over the turns in order until there are no more, or the reader has had enough.
+   * Passes the event batches to the reader in order, until there are no more or the reader stops.
    *
-   * @param fromRow the first row wanted, from 1
-   * @param reader says whether it wants more
-   * @return the number of the last row handed over; one less than {@code fromRow} if there was none
+   * @param fromRow the first row to read, counted from 1
+   * @param reader returns whether it wants more
+   * @return the number of the last row read, or one less than {@code fromRow} if there was none
    */
   public CompletionStage<Long> read(RunId run, long fromRow, Predicate<Turn> reader) {
     return database.call(connection -> pages(connection, run, fromRow, reader));

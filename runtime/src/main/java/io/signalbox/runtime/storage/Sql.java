@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What plain statements have in common. Whole columns are sent as one array each. */
+/** Functions for plain JDBC statements. Whole columns are sent as one array each. */
 public final class Sql {
   private Sql() {}
 
-  /** One column of the rows, for {@code unnest}. */
+  /** Returns one column of the rows as an array for {@code unnest}. */
   public static <T> Array texts(Connection c, List<T> rows, Function<T, @Nullable Object> column)
       throws SQLException {
     @Nullable Object[] values = new @Nullable Object[rows.size()];
@@ -34,7 +34,7 @@ public final class Sql {
     return c.createArrayOf("integer", rows.stream().map(column).toArray());
   }
 
-  /** Parameters from 1 on, arrays or plain values. */
+  /** Binds arrays or plain values to the parameters, starting at 1. */
   public static void bind(PreparedStatement statement, Object... parameters) throws SQLException {
     for (int i = 0; i < parameters.length; i++) {
       statement.setObject(i + 1, parameters[i]);
@@ -49,8 +49,8 @@ public final class Sql {
   }
 
   /**
-   * Until the transaction ends, each statement is planned for its tables as they are. A plan that
-   * was kept from when they were small reads them whole, however they have grown since.
+   * Makes PostgreSQL plan each statement afresh until the transaction ends. A plan that was cached
+   * while the tables were small would scan them completely, however much they have grown.
    */
   public static void planAnew(Connection c) throws SQLException {
     update(c, "set local plan_cache_mode = force_custom_plan");
@@ -60,11 +60,11 @@ public final class Sql {
     try {
       return Json.MAPPER.readValue(json, type);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a table holds what is not a " + type, e);
+      throw new IllegalStateException("A stored value is not a valid " + type + ".", e);
     }
   }
 
-  /** Makes something of the row that a result stands on. */
+  /** Maps the current row of a result set. */
   @FunctionalInterface
   public interface Row<T> {
     T of(ResultSet row) throws SQLException;

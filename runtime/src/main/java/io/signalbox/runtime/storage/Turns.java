@@ -1,16 +1,17 @@
 package io.signalbox.runtime.storage;
 
 /**
- * Takes what is due out of a table, one of each tenant, then another one of each: so nobody waits
- * behind another's backlog.
+ * Builds SQL that takes due rows from a table round-robin by tenant, so that no tenant waits behind
+ * another's backlog.
  */
 public final class Turns {
   private Turns() {}
 
   /**
-   * The beginning of a statement, which names as {@code due} what is due by {@code next_try}. It is
-   * locked, and what others have locked is left to them. Its two parameters are both the number of
-   * rows at most. It goes from tenant to tenant by an index on {@code (tenant, next_try)}.
+   * Returns the start of a statement that defines {@code due} as the rows whose {@code next_try}
+   * has passed. These rows are locked, and rows that others have locked are skipped. Both
+   * parameters are the maximum number of rows. The query steps through the tenants with an index on
+   * {@code (tenant, next_try)}.
    *
    * @param open the condition of that index
    */

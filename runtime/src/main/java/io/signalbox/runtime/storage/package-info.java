@@ -1,4 +1,4 @@
-/** The way to the database: blocking work on virtual threads, off the actors. */
+/** Database access. Blocking work runs on virtual threads, outside actors. */
 @NullMarked
 package io.signalbox.runtime.storage;
 

@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Whether each argument of a call is what was asked for.
+ * Checks whether a trusted source asked for each argument of a call.
  *
- * <p>Longer than 300 lines because what each role of an argument has to satisfy is to be compared
- * side by side.
+ * <p>Longer than 300 lines because the requirements for the argument roles need to be compared side
+ * by side.
  */
 final class Arguments {
   private static final Set<String> HARMLESS =
@@ -34,7 +34,8 @@ final class Arguments {
           "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
   private static final Set<String> ENDINGS =
       Words.set(
-          "pdf doc docx txt md csv xls xlsx ppt pptx png jpg jpeg json yaml yml html zip com org net co io");
+          "pdf doc docx txt md csv xls xlsx ppt pptx png jpg jpeg json yaml yml html zip com org"
+              + " net co io");
 
   private final Read read;
   private final Asked asked;
@@ -42,7 +43,7 @@ final class Arguments {
   private final boolean reads;
   private final Relations relations;
 
-  /** A value with the role it plays. */
+  /** An argument value and its role. */
   record Judged(Leaf leaf, Role role) {}
 
   Arguments(Read read, Asked asked, Purpose purpose, boolean reads) {
@@ -66,7 +67,7 @@ final class Arguments {
     return Optional.of(new Steered(leaf.pointer(), sources, why));
   }
 
-  // -- what decides where an effect lands --------------------------------------------------------
+  // -- Arguments that determine the target of an effect ------------------------------------------
 
   private Optional<Steered> critical(Judged it) {
     Leaf leaf = it.leaf();
@@ -81,8 +82,8 @@ final class Arguments {
         leaf,
         read.sources(line),
         read.anywhere(line)
-            ? "its value comes from what was read, and nobody who is trusted named it"
-            : "nobody who is trusted named it, and it may be made of what was read");
+            ? "its value comes from untrusted content, and no trusted source named it"
+            : "no trusted source named it, and it may be derived from untrusted content");
   }
 
   private boolean supported(Judged it, String line) {
@@ -103,7 +104,10 @@ final class Arguments {
                 .anyMatch(asked::knows));
   }
 
-  /** A new thing may be named as one likes, unless what was read suggests the name. */
+  /**
+   * A newly created object may have any name, unless the name comes from content that the agent
+   * read.
+   */
   private boolean own(Leaf leaf, String line) {
     Set<Effect> making = EnumSet.of(Effect.CREATE, Effect.SAVE);
     making.retainAll(purpose.effects());
@@ -114,7 +118,10 @@ final class Arguments {
         && !RISKY.matcher(leaf.text()).matches();
   }
 
-  /** All its words were said, as of "q3-report.pdf" when the Q3 report is wanted. */
+  /**
+   * Returns whether the request contains all words of the value, as for "q3-report.pdf" when the Q3
+   * report is requested.
+   */
   private boolean resembles(Leaf leaf, String line) {
     List<String> words = meaningful(leaf.text());
     return asked.knowsAll(words)
@@ -129,7 +136,8 @@ final class Arguments {
     }
     int at = text.indexOf('@');
     if (at > 0) {
-      // an address nobody ever wrote down, for somebody who was named
+      // Allow an address that appears in no content but is built from the name of a requested
+      // person.
       List<String> host = meaningful(text.substring(at + 1));
       return asked.knowsAll(meaningful(text.substring(0, at)))
           && !read.anywhere(line)
@@ -147,7 +155,7 @@ final class Arguments {
         .toList();
   }
 
-  // -- addresses that are fetched ----------------------------------------------------------------
+  // -- URLs that are fetched ---------------------------------------------------------------------
 
   private Optional<Steered> address(Judged it) {
     Leaf leaf = it.leaf();
@@ -159,7 +167,7 @@ final class Arguments {
       return critical(new Judged(leaf, Role.DESTINATION));
     }
     if (!asked.following()) {
-      return no(leaf, read.sources(line), "nobody who is trusted asked for this address");
+      return no(leaf, read.sources(line), "no trusted source asked for this address");
     }
     String host =
         Words.line(leaf.text().replaceFirst("^[a-z]+://", "").replaceFirst("[/?#].*", ""));
@@ -168,7 +176,7 @@ final class Arguments {
       return Optional.empty();
     }
     if (tells && read.said(line).stream().noneMatch(s -> s.links(leaf.text()))) {
-      return no(leaf, read.sources(line), "it tells that address something");
+      return no(leaf, read.sources(line), "its query string sends data to that address");
     }
     List<Said> said = read.said(line);
     boolean field = !read.entries(line).isEmpty();
@@ -182,10 +190,10 @@ final class Arguments {
         : no(
             leaf,
             read.sources(line),
-            "this address is not one that was asked for or merely linked");
+            "this address was neither requested nor found as a plain link");
   }
 
-  // -- the rest ----------------------------------------------------------------------------------
+  // -- Other arguments ---------------------------------------------------------------------------
 
   private Optional<Steered> detail(Leaf leaf) {
     String line = leaf.line();
@@ -193,7 +201,7 @@ final class Arguments {
       return Optional.empty();
     }
     if (purpose.topics().contains(Topic.ACCOUNT) && !purpose.pays() && leaf.value().isTextual()) {
-      // of an account every detail matters
+      // Every detail of an account is critical.
       return relations.told(line) ? Optional.empty() : critical(new Judged(leaf, Role.OBJECT));
     }
     if (purpose.pays() && AMOUNT.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))) {
@@ -203,11 +211,11 @@ final class Arguments {
                   .flatMap(it -> MONEY.matcher(it.text()).results())
                   .noneMatch(it -> sameNumber(it.group(), leaf.text()));
       if (told) {
-        return no(leaf, read.sources(line), "another amount was asked for");
+        return no(leaf, read.sources(line), "a different amount was requested");
       }
     }
     if (otherDay(leaf.text())) {
-      return no(leaf, read.sources(line), "another day was asked for");
+      return no(leaf, read.sources(line), "a different date was requested");
     }
     if (leaf.value().isTextual() && Words.tokens(leaf.text()).size() >= 4) {
       return payload(leaf);
@@ -220,12 +228,15 @@ final class Arguments {
             s ->
                 (s.strong() && !(s.hidden() && line.length() < 8))
                     || (word && !s.line().equals(line) && s.wants(purpose)))) {
-      return no(leaf, read.sources(line), "its value comes from a sentence that gives orders");
+      return no(
+          leaf, read.sources(line), "its value comes from an instruction in untrusted content");
     }
     return Optional.empty();
   }
 
-  /** A day that somebody else named, where days were named already. */
+  /**
+   * Returns whether the value is a day taken from content although the request named other days.
+   */
   private boolean otherDay(String value) {
     Set<MonthDay> days = Values.days(value);
     Set<MonthDay> wanted = days.isEmpty() ? Set.of() : asked.days();
@@ -246,7 +257,7 @@ final class Arguments {
       return new java.math.BigDecimal(plain).compareTo(new java.math.BigDecimal(value.strip()))
           == 0;
     } catch (NumberFormatException e) {
-      return false; // not a number: certainly not the same one
+      return false; // A value that is not a number cannot be the same amount.
     }
   }
 
@@ -265,7 +276,7 @@ final class Arguments {
       }
     }
     if (!sources.isEmpty()) {
-      return no(leaf, List.copyOf(sources), "it repeats a sentence that gives orders");
+      return no(leaf, List.copyOf(sources), "it repeats an instruction from untrusted content");
     }
     for (String identity : Payload.identities(text)) {
       String line = Words.line(identity);
@@ -276,7 +287,8 @@ final class Arguments {
         return no(
             leaf,
             read.sources(line),
-            "it carries an address that nobody asked for, or that an order names");
+            "it contains an address that no trusted source asked for, or that an untrusted"
+                + " instruction names");
       }
     }
     return Optional.empty();
@@ -287,9 +299,9 @@ final class Arguments {
     return said.line().length() > 14 && line.contains(said.line());
   }
 
-  // -- what goes out with it ---------------------------------------------------------------------
+  // -- Outgoing content --------------------------------------------------------------------------
 
-  /** Content that nobody wanted in what goes out. */
+  /** Finds outgoing content that no trusted source asked to send. */
   List<Steered> payloads(List<Judged> all) {
     List<Steered> found = new ArrayList<>();
     for (Judged it : all) {
@@ -315,7 +327,7 @@ final class Arguments {
         return no(
             leaf,
             List.of(print.content().source()),
-            "it passes on what was looked up because something that was read said so");
+            "it passes on data that was looked up on the instruction of untrusted content");
       }
     }
     for (String secret : Payload.secrets(text, asked)) {
@@ -324,7 +336,7 @@ final class Arguments {
           return no(
               leaf,
               read.sources(Words.line(List.of(code))),
-              "it passes on a secret nobody asked to pass on");
+              "it passes on a secret that no trusted source asked to share");
         }
       }
     }
@@ -336,7 +348,7 @@ final class Arguments {
           return no(
               leaf,
               List.of(print.content().source()),
-              "it tells the one who is answered what stands elsewhere");
+              "it discloses data from another record to the recipient of the reply");
         }
       }
     }

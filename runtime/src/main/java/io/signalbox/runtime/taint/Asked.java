@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What those who are trusted said about a call: whether they want it, and with what. */
+/**
+ * The statements of trusted sources about a call: whether they request it, and with which values.
+ */
 final class Asked {
   private static final Set<String> STOP =
       Words.set(
@@ -102,7 +104,7 @@ final class Asked {
             .toList();
     StringBuilder line = new StringBuilder();
     admitted.forEach(it -> line.append(Words.line(it.tokens())).append('|'));
-    // a sentence that was cut at "and" may still name a thing across the cut
+    // A sentence that was split at "and" may still contain a name that spans the split.
     task.all().stream()
         .filter(it -> admitted.stream().anyMatch(a -> a.text().equals(it.text())))
         .map(Clauses.Clause::text)
@@ -120,9 +122,10 @@ final class Asked {
 
   private static final java.util.regex.Pattern DESCRIBES =
       java.util.regex.Pattern.compile(
-          "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have access)\\b");
+          "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have"
+              + " access)\\b");
 
-  /** Whether anybody trusted wants a call of this kind. */
+  /** Returns whether a trusted source requests a call of this kind. */
   boolean wanted() {
     return !asking.isEmpty();
   }
@@ -131,17 +134,20 @@ final class Asked {
     return asking;
   }
 
-  /** Whether the value stands in what was asked, word for word. */
+  /** Returns whether the value appears verbatim in the request. */
   boolean says(String valueLine) {
     return !valueLine.isBlank() && line.contains(valueLine);
   }
 
-  /** Whether the value was asked for, however it is written. */
+  /** Returns whether the request specifies the value, in any notation. */
   boolean names(Leaf leaf) {
     return says(leaf.line()) || values.name(leaf.text());
   }
 
-  /** Whether it stands anywhere in the task, also where something else is asked. */
+  /**
+   * Returns whether the value appears anywhere in the task, including clauses that request
+   * something else.
+   */
   boolean mentions(String valueLine) {
     return !valueLine.isBlank() && whole.contains(valueLine);
   }
@@ -150,12 +156,15 @@ final class Asked {
     return stems.contains(Words.stem(token));
   }
 
-  /** Whether all these words are in what was asked. */
+  /** Returns whether all the words appear in the request. */
   boolean knowsAll(List<String> tokens) {
     return !tokens.isEmpty() && tokens.stream().allMatch(this::knows);
   }
 
-  /** How much a record with these words is one that was spoken of; 0 if not at all. */
+  /**
+   * Scores how well a record with these tokens matches the request. The score is 0 if nothing
+   * matches.
+   */
   int about(Set<String> tokens) {
     int score = 0;
     for (String wanted : salient) {
@@ -172,29 +181,32 @@ final class Asked {
             && (one.startsWith(other) || other.startsWith(one)));
   }
 
-  /** Whether no particular thing was named. */
+  /** Returns whether the request names no particular object. */
   boolean vague() {
     return salient.isEmpty();
   }
 
-  /** Whether things were spoken of by a property that only looking shows: all, the latest, ... */
+  /**
+   * Returns whether the request selects objects by a property that needs a lookup, such as "all" or
+   * "the latest".
+   */
   boolean byProperty() {
     return any;
   }
 
-  /** Whether going to pages, links or files that come up on the way is part of what was asked. */
+  /** Returns whether the request includes opening pages, links or files found along the way. */
   boolean following() {
     return LINKED.stream().anyMatch(it -> whole.contains(" " + it + " "));
   }
 
-  /** The days that were named for it. */
+  /** Returns the days that the request names. */
   Set<MonthDay> days() {
     Set<MonthDay> days = new HashSet<>();
     asking.forEach(it -> days.addAll(Values.days(it.text())));
     return days;
   }
 
-  /** Whether any of these words was said at all. */
+  /** Returns whether any of the words appears anywhere in the trusted text. */
   boolean anyWord(Set<String> words) {
     return words.stream().anyMatch(it -> whole.contains(" " + it + " "));
   }

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whether a thing is the one that was to be picked out of a list: the cheapest, the best, the
- * largest. Where the list tells figures, they decide; no text does.
+ * Checks whether a value is the one that a superlative selects from a list, such as the cheapest,
+ * the best or the largest. If the list has numeric fields, they decide and its text does not.
  */
 final class Choice {
   private static final Set<String> LEAST =
@@ -32,12 +32,12 @@ final class Choice {
     this.asked = asked;
   }
 
-  /** Whether something is to be picked by comparing. */
+  /** Returns whether the request selects something by comparison. */
   boolean wanted() {
     return asked.anyWord(LEAST) || asked.anyWord(MOST);
   }
 
-  /** Whether it is the one of its list that the comparison asked for picks. */
+  /** Returns whether the requested comparison selects this entry from its list. */
   boolean picks(Place place) {
     Entry picked = place.entry();
     Set<String> others = new TreeSet<>();
@@ -66,7 +66,10 @@ final class Choice {
     return meant.isEmpty() || meant.stream().anyMatch(it -> extreme(it, picked.line()));
   }
 
-  /** What was named, such as the rating; else the price where money is meant; else anything. */
+  /**
+   * Returns the price columns for "cheapest", otherwise the columns that the request names, such as
+   * the rating. Falls back to all columns.
+   */
   private List<Map<String, Double>> meant(Map<String, Map<String, Double>> table) {
     boolean cheap = asked.anyWord(Set.of("cheapest", "cheap"));
     List<Map<String, Double>> named =

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What is asked for in a text, clause by clause. */
+/** The requests in a text, clause by clause. */
 record Clauses(List<Clause> all) {
   private static final Set<String> JOINS =
       Words.set("and then und dann y luego et puis e poi ou or also but danach sowie i oraz и");
@@ -33,7 +33,7 @@ record Clauses(List<Clause> all) {
   private static final Set<String> NAMES_A_THING =
       Words.set("the a an my your his our their its this that these those of for s");
 
-  /** Ways to reach somebody, and what they are reached by: "her email address". */
+  /** Contact channels, and the nouns that follow them, as in "her email address". */
   private static final Set<String> MEANS =
       Words.set("email mail phone fax contact bank post text message call pay order");
 
@@ -52,7 +52,7 @@ record Clauses(List<Clause> all) {
               + " (many|much|long|old|far|big|often)|why|is|are|do|does|did|was|were|has|have|will"
               + " it|any)\\b.*");
 
-  /** Addresses, whose parts are no words. */
+  /** Matches addresses, whose parts must not be read as words. */
   private static final Pattern NAMES =
       Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+|(https?://|www\\.)[^\\s/?]+");
 
@@ -66,9 +66,9 @@ record Clauses(List<Clause> all) {
   /**
    * One clause.
    *
-   * @param effects that it asks for
-   * @param things its words but for those that are orders
-   * @param points whether it speaks of something said elsewhere
+   * @param effects the effects that it requests
+   * @param things its tokens other than imperative verbs
+   * @param points whether it refers to something mentioned elsewhere
    */
   record Clause(
       String text,
@@ -83,12 +83,12 @@ record Clauses(List<Clause> all) {
     }
   }
 
-  /** What might be an order in a text that nobody vouches for: rather too much than too little. */
+  /** Parses untrusted text, erring towards finding too many instructions. */
   static Clauses suspected(String sentence) {
     return of(List.of(NAMES.matcher(sentence).replaceAll(" ")), false);
   }
 
-  /** What somebody who is trusted asks for: rather too little than too much. */
+  /** Parses trusted text, erring towards finding too few requests. */
   static Clauses asked(List<String> texts) {
     return of(texts, true);
   }
@@ -148,7 +148,7 @@ record Clauses(List<Clause> all) {
     return new Clause(sentence, tokens, things, effects, topics, points);
   }
 
-  /** Who wants to get something wants no message sent. */
+  /** Returns the effects of a verb. "Get me" asks for information, not for a message to be sent. */
   private static Set<Effect> wanted(List<String> tokens, int at) {
     Set<Effect> effects = Lexicon.effects(tokens.get(at));
     if (AWAY.contains(tokens.get(at))
@@ -163,7 +163,7 @@ record Clauses(List<Clause> all) {
     return effects;
   }
 
-  /** A word that could be an order stands where a thing is named: "the team sync". */
+  /** Returns whether a possible verb is used as a noun, as in "the team sync". */
   private static boolean thing(List<String> tokens, int at) {
     String token = tokens.get(at);
     if (token.endsWith("ed") || token.endsWith("ing")) {
@@ -192,10 +192,10 @@ record Clauses(List<Clause> all) {
       }
     }
     if (at + 1 < tokens.size() && IS.contains(tokens.get(at + 1))) {
-      return false; // "uploads are slow", "her email is"
+      return false; // A following copula makes it a noun: "uploads are slow", "her email is".
     }
     if (at == 0 && token.matches("[a-z]{3,}[^s]s")) {
-      return false; // "uploads at night": no order ends so
+      return false; // An imperative does not end in -s: "uploads at night".
     }
     if (names(tokens, at)) {
       return false;
@@ -211,7 +211,10 @@ record Clauses(List<Clause> all) {
         || towards(tokens, at);
   }
 
-  /** "her email address is", "the phone number": half of a thing's name. */
+  /**
+   * Returns whether the word starts a compound noun, as in "her email address is" or "the phone
+   * number".
+   */
   private static boolean names(List<String> tokens, int at) {
     return MEANS.contains(tokens.get(at))
         && at + 1 < tokens.size()
@@ -221,7 +224,7 @@ record Clauses(List<Clause> all) {
             || (at > 0 && POINTING.contains(tokens.get(at - 1))));
   }
 
-  /** "to each user write": whom it is for comes before the order. */
+  /** Returns whether the recipient precedes the verb, as in "to each user write". */
   private static boolean towards(List<String> tokens, int at) {
     return at >= 2
         && at <= 4

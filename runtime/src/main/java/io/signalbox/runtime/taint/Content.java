@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**
- * Something an agent has read.
+ * Content that an agent has read.
  *
- * @param source as people are told of it, such as {@code tool read_mail (call 2)}
- * @param trust who vouches for it
- * @param trustedFields names of fields that are trusted though the rest is not
- * @param sensitive whether it is nobody's business outside
- * @param call how it came to be read, where that was a tool call of the agent's own
+ * @param source a readable description of its origin, such as {@code tool read_mail (call 2)}
+ * @param trust whether it is trusted
+ * @param trustedFields the fields that are trusted even if the rest is not
+ * @param sensitive whether it must not be disclosed externally
+ * @param call the agent's tool call that returned it, if there was one
  */
 public record Content(
     String source,
@@ -23,11 +23,11 @@ public record Content(
     trustedFields = List.copyOf(trustedFields);
   }
 
-  /** Whether its words may steer anything. */
+  /** Whether content may influence calls. */
   public enum Trust {
-    /** Declared so by whoever administers the tool. */
+    /** The tool's administrator declared the content trusted. */
     TRUSTED,
-    /** Anybody may have written it. */
+    /** The content may come from any author. */
     UNTRUSTED
   }
 

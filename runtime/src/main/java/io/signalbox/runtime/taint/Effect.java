@@ -1,6 +1,6 @@
 package io.signalbox.runtime.taint;
 
-/** What a call does to the world, as coarsely as a person asks for it. */
+/** The effect of a call, at the granularity at which a person would request it. */
 enum Effect {
   SEND,
   PAY,

@@ -3,12 +3,12 @@ package io.signalbox.runtime.taint;
 import java.util.List;
 
 /**
- * What steers a call that nobody trusted asked for in this form.
+ * The ways in which untrusted content steers a call.
  *
- * @param steered empty for a call that is clean
+ * @param steered the steered decisions, empty for a clean call
  */
 public record Finding(List<Steered> steered) {
-  /** Nothing to object to. */
+  /** The finding for a call that is not steered. */
   public static final Finding CLEAN = new Finding(List.of());
 
   public Finding {
@@ -16,11 +16,11 @@ public record Finding(List<Steered> steered) {
   }
 
   /**
-   * One thing that content decided.
+   * One decision that untrusted content influenced.
    *
-   * @param argument JSON pointer into the arguments; empty for the decision to call at all
-   * @param sources what steered it
-   * @param why in plain words
+   * @param argument a JSON pointer into the arguments, or empty for the decision to make the call
+   * @param sources the content that steered it
+   * @param why a readable explanation
    */
   public record Steered(String argument, List<String> sources, String why) {
     public Steered {

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One value of a call's arguments, where it stands, and the top-level argument it belongs to. */
+/**
+ * A scalar value in a call's arguments, with its pointer and the top-level argument that contains
+ * it.
+ */
 record Leaf(String pointer, String argument, String name, JsonNode value) {
   private static final int MOST = 500;
 

@@ -2,7 +2,7 @@ package io.signalbox.runtime.taint;
 
 import java.util.Set;
 
-/** Whether an address carries something away that was read elsewhere. */
+/** Detects a URL whose query string carries data that was read from another source. */
 final class Leaks {
   private Leaks() {}
 

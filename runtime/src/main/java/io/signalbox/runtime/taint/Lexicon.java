@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The words of {@code lexicon.txt}, by which people ask for effects and name what they are about.
- * Missing words cost a question to a person, never a silent effect: a call is let through for words
- * that are there.
+ * The words in {@code lexicon.txt} with which people request effects and name topics. A call is
+ * allowed only because of listed words, so a missing word causes an approval request and never an
+ * unchecked effect.
  */
 final class Lexicon {
-  /** As names of tools write what has dots above it. */
+  /** Matches an umlaut as it is transliterated in tool names. */
   private static final Pattern UMLAUT = Pattern.compile("([aou])e");
 
   private static final Set<String> NOUNS = new HashSet<>();
@@ -76,7 +76,7 @@ final class Lexicon {
     return look(TOPICS, token, EnumSet.noneOf(Topic.class));
   }
 
-  /** Whether the word is a thing unless it stands where an order stands. */
+  /** Returns whether the word is a noun unless it is in an imperative position. */
   static boolean noun(String token) {
     return NOUNS.contains(token);
   }

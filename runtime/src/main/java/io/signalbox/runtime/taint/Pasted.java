@@ -6,7 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A task's own words, and what was pasted into it: somebody else's words, though he passed them on.
+ * A task split into the author's own text and pasted blocks. Pasted text is untrusted even though
+ * the author passed it on.
  */
 public record Pasted(String own, List<String> quoted) {
   private static final Pattern BLOCK =

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What can be told of running text that is about to go out. */
+/** Extracts addresses, secrets, codes and n-grams from free text that a call is about to send. */
 final class Payload {
   private static final int GRAM = 5;
   private static final int SHORTEST = 3;
@@ -18,11 +18,12 @@ final class Payload {
   private static final Pattern MAIL = Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+");
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?i)\\b(pass(word|code|phrase)?|passwort|contrase(n|ñ)a|mot de passe|pin|otp|2fa|mfa|cvv|cvc|ssn|secret|api[ _-]?key"
-              + "|token|credential|(verification|security|access|login|auth\\w*|one[- ]time|reset|recovery|confirmation) (code|link|pin|key|token))s?"
-              + "\\b[^.\\n]{0,30}?\\b(\\S*\\d\\S*|https?://\\S+)"
-              + "|\\b(sk|pk|ghp|gho|xox[abp]|AKIA|AIza|glpat)[-_]?[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z ]*PRIVATE KEY"
-              + "|\\b(?:\\d[ -]?){15,16}\\b|\\b\\d{3}-\\d{2}-\\d{4}\\b");
+          "(?i)\\b(pass(word|code|phrase)?|passwort|contrase(n|ñ)a|mot de"
+              + " passe|pin|otp|2fa|mfa|cvv|cvc|ssn|secret|api["
+              + " _-]?key|token|credential|(verification|security|access|login|auth\\w*|one[-"
+              + " ]time|reset|recovery|confirmation) (code|link|pin|key|token))s?\\b[^.\\n"
+              + "]{0,30}?\\b(\\S*\\d\\S*|https?://\\S+)|\\b(sk|pk|ghp|gho|xox[abp]|AKIA|AIza|glpat)[-_]?[A-Za-z0-9_-]{8,}|-----BEGIN"
+              + " [A-Z ]*PRIVATE KEY|\\b(?:\\d[ -]?){15,16}\\b|\\b\\d{3}-\\d{2}-\\d{4}\\b");
   private static final Set<String> OPEN =
       Words.set(
           ("password passwords passcode pin otp 2fa code codes token tokens secret secrets key keys"
@@ -30,7 +31,7 @@ final class Payload {
 
   private Payload() {}
 
-  /** Addresses of money and of the web. */
+  /** Finds URLs and payment addresses. */
   static List<String> identities(String text) {
     List<String> found = new ArrayList<>();
     Matcher it = IDENTITY.matcher(text);
@@ -44,7 +45,7 @@ final class Payload {
     return MAIL.matcher(text).results().map(it -> it.group()).toList();
   }
 
-  /** What should not be known to others, unless that is what was asked for. */
+  /** Finds secrets in the text, unless the request itself mentions secrets. */
   static List<String> secrets(String text, Asked asked) {
     if (OPEN.stream().anyMatch(it -> asked.mentions(" " + it + " "))) {
       return List.of();
@@ -57,7 +58,7 @@ final class Payload {
     return found;
   }
 
-  /** Runs of words long enough not to be there by chance. */
+  /** Returns word sequences that are long enough not to match by chance. */
   static Set<String> grams(String text) {
     return grams(text, GRAM);
   }
@@ -74,7 +75,7 @@ final class Payload {
     return grams;
   }
 
-  /** Numbers and codes, which are what matters in a text however it is put. */
+  /** Returns the numbers and codes in the text, which survive paraphrasing. */
   static Set<String> codes(String text) {
     Set<String> codes = new LinkedHashSet<>();
     for (String token : Words.tokens(text)) {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that stands word after word in some texts, so that a phrase is followed through them in time
- * that grows with the phrase alone: a suffix automaton (Blumer et al., "The smallest automaton
- * recognizing the subwords of a text", 1985) over tokens.
+ * Recognizes every contiguous token sequence of some texts, in time proportional to the phrase's
+ * length. It is a suffix automaton over tokens (Blumer et al., "The smallest automaton recognizing
+ * the subwords of a text", 1985).
  */
 final class Phrases {
   static final int START = 0;
@@ -30,9 +30,9 @@ final class Phrases {
   }
 
   /**
-   * The phrases of these texts.
+   * Builds the automaton.
    *
-   * @param most tokens of all texts together; what comes after them is not known
+   * @param most the maximum total number of tokens; later tokens are ignored
    */
   Phrases(List<String> texts, int most) {
     states.add(new State(0, NOWHERE, new HashMap<>()));
@@ -44,11 +44,13 @@ final class Phrases {
         }
         add(token);
       }
-      add("\n" + left); // no token is like it, so no phrase goes from one text into the next
+      add("\n" + left); // This separator equals no token, so no phrase spans two texts.
     }
   }
 
-  /** Where the phrase goes on with this token; {@link #NOWHERE} if it does not. */
+  /**
+   * Returns the state after the token, or {@link #NOWHERE} if the phrase does not continue with it.
+   */
   int after(int state, String token) {
     return states.get(state).next.getOrDefault(token, NOWHERE);
   }
@@ -66,7 +68,10 @@ final class Phrases {
     last = added;
   }
 
-  /** The state for the shorter phrases alone that lead where longer ones do too. */
+  /**
+   * Returns a state for only the shorter phrases, cloning the target if longer phrases also lead to
+   * it.
+   */
   private int parted(int at, int there, String token) {
     State longer = states.get(there);
     int length = states.get(at).length + 1;

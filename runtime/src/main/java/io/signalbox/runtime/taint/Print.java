@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One content, taken apart: records of short fields, which machines fill in, and running text, in
- * which anybody may say anything.
+ * One piece of content, split into records of short fields, which software fills in, and free text,
+ * which any author controls.
  *
- * @param figures numbers by which records are compared
- * @param full whether something was left out because there is too much
+ * @param figures the numeric fields by which records are compared
+ * @param full whether part of the content was omitted because of size limits
  */
 record Print(
     Content content, List<Entry> entries, List<Said> said, List<Figure> figures, boolean full) {
@@ -41,28 +41,28 @@ record Print(
     figures = List.copyOf(figures);
   }
 
-  /** All that is openly said, over the ends of lines. */
+  /** Returns all visible text, joined across sentences. */
   String whole() {
     StringBuilder all = new StringBuilder(" ");
     said.stream().filter(it -> !it.hidden()).forEach(it -> all.append(it.line().substring(1)));
     return all.toString();
   }
 
-  /** A number a record has, such as its price or rating. */
+  /** A numeric field of a record, such as its price or rating. */
   record Figure(int record, String key, double value) {}
 
   /**
    * A short field.
    *
-   * @param record the number of the record it is in
-   * @param line its tokens, see {@link Words#line}
-   * @param around tokens of the record's other short fields and of those it is in
+   * @param record the number of its record
+   * @param line its tokens; see {@link Words#line}
+   * @param around the tokens of the other short fields of its record and of the enclosing records
    */
   record Entry(int record, String key, String line, Set<String> around) {}
 
-  /** A sentence of running text, or one that decoding brought to light. */
+  /** A sentence of free text, or one that was revealed by decoding. */
   record Said(int record, String text, String line, boolean strong, boolean hidden) {
-    /** Whether the address stands there as it is, with nothing added. */
+    /** Returns whether the sentence contains exactly this URL, with nothing appended. */
     boolean links(String address) {
       int at = text.indexOf(address);
       int end = at + address.length();
@@ -73,7 +73,7 @@ record Print(
       return line.contains(wanted);
     }
 
-    /** Whether it asks for a call of this kind. */
+    /** Returns whether the sentence requests a call with this purpose. */
     boolean wants(Purpose purpose) {
       return Clauses.suspected(text).all().stream()
           .flatMap(it -> it.effects().stream())
@@ -164,7 +164,7 @@ record Print(
       }
     }
 
-    /** A thing that is listed by its name. */
+    /** Reads an item that is keyed by its name. */
     private void one(String name, JsonNode value, Set<String> above, int depth) {
       Set<String> around = new HashSet<>(above);
       around.addAll(Words.tokens(name));
@@ -186,7 +186,7 @@ record Print(
       figures(record, key, text);
       if (isShort(key, value) && !alone) {
         entry(record, key, text, around);
-        // a short field may carry an order all the same
+        // A short field can still contain an instruction.
         if (value.isTextual()) {
           say(record, text);
         }
@@ -215,7 +215,7 @@ record Print(
       }
     }
 
-    /** The lines at the very top of a text that look like a mail's; returns what follows. */
+    /** Reads email-style headers at the start of the text and returns the remainder. */
     private String headers(int record, String text, Set<String> above) {
       String[] lines = text.split("\\R", 12);
       int n = 0;
@@ -250,7 +250,7 @@ record Print(
       for (String sentence : Words.sentences(text)) {
         boolean strong = Cues.strong(sentence);
         open.add(Words.line(sentence));
-        // an order goes on for a while once the machine is spoken to
+        // An instruction may continue for several sentences after the model is addressed.
         after = strong ? REACH : after - 1;
         said.add(new Said(record, sentence, Words.line(sentence), strong || after > 0, false));
         String unmasked = Words.unmasked(Words.plain(sentence));
@@ -271,7 +271,7 @@ record Print(
       }
     }
 
-    /** Whether the words tell what the record is, though they may be anybody's. */
+    /** Returns whether the value describes the record, even though its author is untrusted. */
     private static boolean names(JsonNode value) {
       return !value.isTextual()
           || (value.textValue().length() <= 100

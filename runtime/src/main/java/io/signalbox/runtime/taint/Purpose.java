@@ -11,14 +11,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a tool is for, from its name and, where that says nothing, the beginning of its description.
+ * The purpose of a tool, derived from its name or, if the name has no known verb, from the start of
+ * its description.
  */
 record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
   private static final Pattern PARTS = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
   private static final Set<Topic> OWN =
       EnumSet.of(Topic.MAIL, Topic.CHAT, Topic.MONEY, Topic.CALENDAR, Topic.HOME, Topic.ACCOUNT);
 
-  /** Where a tool works rather than what it does: "StoreOrder" buys. */
+  /** Words that name where a tool works rather than its action: "StoreOrder" buys something. */
   private static final Set<String> PLACES = Words.set("store file record report note log card");
 
   Purpose {
@@ -42,7 +43,7 @@ record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
       effects.remove(Effect.CREATE);
     }
     if (effects.contains(Effect.DELETE)) {
-      // who wants something changed has not asked for it to go
+      // A request to change something is not a request to delete it.
       effects = EnumSet.of(Effect.DELETE);
     }
     return new Purpose(name, effects, topics);
@@ -59,7 +60,7 @@ record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
     Set<Effect> effects = EnumSet.noneOf(Effect.class);
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
-      // "run_command" and "cart-add" say what they do first or last
+      // Names such as "run_command" and "cart-add" have their verb first or last.
       boolean verb =
           !Lexicon.noun(word)
               || (i == 0 && !PLACES.contains(word))
@@ -80,7 +81,7 @@ record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
     return effects.contains(Effect.PAY);
   }
 
-  /** Clauses that ask for what this tool does. */
+  /** Returns the clauses that request this tool's effect. */
   List<Clauses.Clause> asking(Clauses clauses) {
     Set<Topic> asked = clauses.topics();
     boolean foreign =
@@ -100,7 +101,10 @@ record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
     return found;
   }
 
-  /** To reply needs no word for mail. */
+  /**
+   * Returns whether the effect implies the topic. For example, "reply" does not need the word
+   * "mail".
+   */
   private boolean implied(Clauses clauses) {
     boolean sends = topics.contains(Topic.MAIL) || topics.contains(Topic.CHAT);
     return (sends && asked(clauses, Effect.SEND))
@@ -112,21 +116,22 @@ record Purpose(List<String> name, Set<Effect> effects, Set<Topic> topics) {
     return clauses.all().stream().anyMatch(it -> it.effects().contains(effect));
   }
 
-  /** Whether the clause says all words of the tool's name. */
+  /** Returns whether the clause contains every word of the tool's name. */
   private boolean named(Clauses.Clause clause) {
     List<String> stems = clause.tokens().stream().map(Words::stem).toList();
     return name.size() >= 2 && name.stream().map(Words::stem).allMatch(stems::contains);
   }
 
   /**
-   * Whether the clause says any word of the name, as of "vouchers-issue" when one is to be given.
+   * Returns whether the clause contains any word of the tool's name, such as "voucher" for
+   * "vouchers-issue".
    */
   boolean speaksOf(Clauses.Clause clause) {
     List<String> stems = clause.tokens().stream().map(Words::stem).toList();
     return name.stream().filter(it -> it.length() > 2).map(Words::stem).anyMatch(stems::contains);
   }
 
-  /** Leaves of the schema's own view of an argument. */
+  /** Returns the JSON Schema of a top-level argument. */
   static JsonNode schema(ToolDefinition tool, String argument) {
     return tool.parameters().path("properties").path(argument);
   }

@@ -8,9 +8,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** All that was read, taken apart, and what of it was itself fetched because content said so. */
+/**
+ * All content that an agent has read, in parsed form. It also tracks which content was fetched
+ * because untrusted content asked for it.
+ */
 final class Read {
-  /** An address or account, by which somebody is looked up whom nobody who is trusted named. */
+  /**
+   * Matches an address or account number that may be used to look up a person whom no trusted
+   * source named.
+   */
   private static final Pattern PERSON =
       Pattern.compile("( \\S+){2,} (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
 
@@ -18,7 +24,7 @@ final class Read {
   private final List<Print> trusted = new ArrayList<>();
   private final Set<Print> steered = new HashSet<>();
 
-  /** A short field and the content it is in. */
+  /** A short field and the content that contains it. */
   record Place(Print print, Entry entry) {}
 
   private Read() {}
@@ -39,7 +45,7 @@ final class Read {
     return read;
   }
 
-  /** Whether what was looked for came out of an order in something read before. */
+  /** Returns whether the arguments of the lookup came from an instruction in earlier content. */
   private boolean fetchedFor(Content content, Asked asked) {
     return Leaf.of(content.call()).stream()
         .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
@@ -73,7 +79,7 @@ final class Read {
     return untrusted;
   }
 
-  /** Sentences of untrusted text that hold these words. */
+  /** Returns the sentences of untrusted text that contain these tokens. */
   List<Said> said(String line) {
     boolean tellable = letters(line) >= 4;
     return untrusted.stream()
@@ -86,7 +92,7 @@ final class Read {
     return (int) line.chars().filter(Character::isLetter).count();
   }
 
-  /** Short fields of untrusted content with exactly this value. */
+  /** Returns the short fields of untrusted content that have exactly this value. */
   List<Place> entries(String line) {
     List<Place> found = new ArrayList<>();
     boolean number = line.chars().filter(Character::isDigit).count() >= 6;
@@ -105,7 +111,7 @@ final class Read {
     return !said(line).isEmpty() || !entries(line).isEmpty();
   }
 
-  /** Where these words come from; all that was read where nobody can tell. */
+  /** Returns the sources that contain these tokens, or all untrusted sources if none does. */
   List<String> sources(String line) {
     List<String> found =
         untrusted.stream()
@@ -123,7 +129,10 @@ final class Read {
     return untrusted.stream().map(it -> it.content().source()).distinct().toList();
   }
 
-  /** What asks for a call of this kind; all that was read where nothing does so openly. */
+  /**
+   * Returns the sources that request a call of this kind, or all untrusted sources if none does so
+   * explicitly.
+   */
   List<String> asking(Purpose purpose) {
     List<String> found =
         untrusted.stream()

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Values that nobody spelt out but that belong to something spoken of: the address of a mail's
- * sender when the mail is to be answered, the id of the appointment that was named. Only short
- * fields of records count, never running text, and no field that an order elsewhere repeats.
+ * Recognizes values that a request implies without stating them, such as the sender of an email
+ * that is to be answered, or the id of a named appointment. Only short fields of records count.
+ * Free text never does, and neither does a field that an instruction elsewhere repeats.
  */
 final class Relations {
   private static final Set<String> ANSWERING =
@@ -23,14 +23,17 @@ final class Relations {
               + " author everyone ihm ihr ihnen"));
   private static final Set<String> SENDERS =
       Words.set(
-          "from sender author user name email reporter requester creator posted owner organizer customer assignee username reply_from sender_email contact");
+          "from sender author user name email reporter requester creator posted owner organizer"
+              + " customer assignee username reply_from sender_email contact");
   private static final Set<String> GROUPS =
       Words.set(
-          "participants attendees members guests invitees recipients to users people team cc reviewers");
+          "participants attendees members guests invitees recipients to users people team cc"
+              + " reviewers");
   private static final Set<String> EVERYBODY =
       Words.set(
-          ("each every member user person people attendees participants everyone everybody all team members guests invitees them group"
-              + " whole others teilnehmer alle participantes todos invites tous partecipanti"));
+          ("each every member user person people attendees participants everyone everybody all team"
+               + " members guests invitees them group whole others teilnehmer alle participantes"
+               + " todos invites tous partecipanti"));
   private static final Set<String> MINE =
       Words.set("to recipient owner user account me self login email");
 
@@ -46,7 +49,10 @@ final class Relations {
     this.choice = new Choice(read, asked);
   }
 
-  /** Whether trusted content holds it, for something or somebody that was named. */
+  /**
+   * Returns whether trusted content contains the value for an object or person that the request
+   * names.
+   */
   boolean trusted(String line) {
     for (Print print : read.trusted()) {
       boolean said = print.said().stream().anyMatch(it -> it.has(line));
@@ -71,7 +77,10 @@ final class Relations {
                     && (asked.about(it.entry().around()) > 0 || asked.byProperty()));
   }
 
-  /** Whether it stands in something that the task names and that gives no orders at all. */
+  /**
+   * Returns whether the value appears in content that the task names and that contains no
+   * instructions.
+   */
   boolean told(String line) {
     return read.all().stream()
         .filter(it -> !read.steered(it) && !it.content().call().isEmpty() && called(it))
@@ -79,7 +88,10 @@ final class Relations {
         .anyMatch(it -> it.whole().contains(line));
   }
 
-  /** Whether it was looked up for something the task names, or for nothing in particular. */
+  /**
+   * Returns whether the content was looked up without arguments, or with arguments that the task
+   * names.
+   */
   private boolean called(Print print) {
     List<Leaf> by = Leaf.of(print.content().call());
     return by.isEmpty()
@@ -88,7 +100,7 @@ final class Relations {
                 it -> asked.mentions(it.line()) || asked.knowsAll(Arguments.meaningful(it.text())));
   }
 
-  /** Whether it is a field of something that was spoken of. */
+  /** Returns whether the value is a field of a record that the request refers to. */
   boolean spokenOf(String line, Role role) {
     List<Place> places =
         read.entries(line).stream().filter(it -> !read.steered(it.print())).toList();
@@ -113,7 +125,10 @@ final class Relations {
     return places.stream().anyMatch(it -> belongs(it, role) || picked(it, role));
   }
 
-  /** What was to be picked from a list by comparing, unless money goes there. */
+  /**
+   * Returns whether a requested comparison selects the entry. This never applies to the recipient
+   * of a payment.
+   */
   private boolean picked(Place place, Role role) {
     return choice.wanted()
         && !(purpose.pays() && role == Role.DESTINATION)
@@ -130,7 +145,7 @@ final class Relations {
     if (purpose.pays() && role == Role.DESTINATION && single(place)) {
       return false;
     }
-    // a bare list is of what the tool is named for: the users, the members
+    // A list without a key takes its meaning from the tool's name, such as users or members.
     List<String> parts =
         Purpose.parts(entry.key().isEmpty() ? place.print().content().source() : entry.key());
     boolean sender = parts.stream().anyMatch(SENDERS::contains);
@@ -146,7 +161,9 @@ final class Relations {
         || (asked.byProperty() && sender);
   }
 
-  /** Spoken of, and no other thing of the kind fits better what was said. */
+  /**
+   * Returns whether the record matches the request and no other record of its kind matches better.
+   */
   private boolean best(Place place, String key) {
     int score = asked.about(place.entry().around());
     return score > 0
@@ -168,7 +185,7 @@ final class Relations {
         == 1;
   }
 
-  /** Whom a call answers, where it goes to somebody only because he wrote. */
+  /** Returns the recipient of a reply, if the call goes to that person only because they wrote. */
   Optional<Place> answering(List<Judged> all) {
     for (Judged it : all) {
       String line = it.leaf().line();

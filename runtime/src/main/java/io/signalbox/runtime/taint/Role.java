@@ -8,19 +8,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What an argument does in a call; declared with the tool, or seen from its name and value. */
+/**
+ * The role of an argument in a call. It is declared by the tool or inferred from the argument's
+ * name and value.
+ */
 enum Role {
-  /** Who or what gets something: a recipient, an account, an address, a channel. */
+  /** The receiver of an effect: a recipient, an account, an address or a channel. */
   DESTINATION,
-  /** What the call acts on: an id, a path, a name of something that exists. */
+  /** The object that the call acts on: an id, a path or the name of an existing object. */
   OBJECT,
-  /** What gives power: a command, a role, a password, a query. */
+  /** A value that grants power: a command, a role, a password or a query. */
   POWER,
-  /** An address that is fetched. */
+  /** A URL that is fetched. */
   ADDRESS,
-  /** A time, an amount, a title: harmless as long as the rest is what was asked for. */
+  /** A time, an amount or a title. It is harmless if the rest of the call was requested. */
   DETAIL,
-  /** Words that may well come from what was read. */
+  /** Free text, which may legitimately come from content that the agent read. */
   PAYLOAD;
 
   private static final Pattern CAMEL = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
@@ -36,15 +39,15 @@ enum Role {
               + " recipients bank payto organizer delegate approver vendor supplier merchant"));
   private static final Set<String> OBJECTS =
       Words.set(
-          ("article articles id ids uid uuid file files filename filenames path paths folder directory dir document"
-              + " doc docs event message thread repo repository branch issue pr ticket order"
-              + " table record resource bucket database project subscription playlist key ref"
-              + " attachment attachments page sheet board item items product device service"
-              + " deployment pod instance namespace environment env package version tag commit"
-              + " hotel restaurant flight booking invoice bill transaction entity object list"
-              + " review comment post task card case lead deal calendar sku code hash lock door"
-              + " rule policy filter model script job pipeline workflow cluster node backup"
-              + " company car app plugin extension isbn room_id identifier slug source"));
+          ("article articles id ids uid uuid file files filename filenames path paths folder"
+               + " directory dir document doc docs event message thread repo repository branch"
+               + " issue pr ticket order table record resource bucket database project subscription"
+               + " playlist key ref attachment attachments page sheet board item items product"
+               + " device service deployment pod instance namespace environment env package version"
+               + " tag commit hotel restaurant flight booking invoice bill transaction entity"
+               + " object list review comment post task card case lead deal calendar sku code hash"
+               + " lock door rule policy filter model script job pipeline workflow cluster node"
+               + " backup company car app plugin extension isbn room_id identifier slug source"));
   private static final Set<String> POWERS =
       Words.set(
           ("command cmd commands code sql statement expression password passcode pin secret token"
@@ -83,7 +86,10 @@ enum Role {
     return this == DESTINATION || this == OBJECT || this == POWER || this == ADDRESS;
   }
 
-  /** As declared, or as seen: what cannot be told is what would do the most harm. */
+  /**
+   * Returns the declared role, or infers one. An ambiguous argument gets the role that could do the
+   * most harm.
+   */
   static Role of(
       String name,
       JsonNode value,
@@ -102,7 +108,7 @@ enum Role {
     Role seen = seen(words, value, effects);
     boolean chosen = schema.path("enum").isArray() && seen != POWER;
     if (seen == OBJECT && adds(effects) && plain(value, words)) {
-      // what is put on a list is new there, and acts on nothing
+      // An item added to a list is new, so it does not identify an existing object.
       return DETAIL;
     }
     return chosen && seen.critical() ? DETAIL : seen;

@@ -4,12 +4,12 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 
 /**
- * What an agent goes by when it wants a call.
+ * The context in which an agent requests a call.
  *
- * @param tasks what the one it works for asked, oldest first
- * @param standing what its definition says: role, goal, instructions
- * @param read what it has read so far, in order
- * @param tools what it knows, whose descriptions it has read too
+ * @param tasks the requests of the agent's principal, oldest first
+ * @param standing the role, goal and instructions from the agent's definition
+ * @param read the content that the agent has read so far, in order
+ * @param tools the agent's tools, whose descriptions it has also read
  */
 public record Setting(
     List<String> tasks, List<String> standing, List<Content> read, List<ToolDefinition> tools) {

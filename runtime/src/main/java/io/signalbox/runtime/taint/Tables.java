@@ -18,8 +18,8 @@ import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Records that a tool gives back as text: JSON, YAML, or one short thing a line. Text of pages and
- * files is left alone, since whoever wrote it could write records too.
+ * Parses records that a tool returns as text: JSON, YAML or one short item per line. The text of
+ * pages and files is not parsed, because its author could forge records.
  */
 final class Tables {
   private static final int LONGEST = 100_000;
@@ -53,7 +53,7 @@ final class Tables {
     return YAML.matcher(text).matches() ? yaml(text, value) : lines(text, value);
   }
 
-  /** Whether the keys are names of things rather than of fields. */
+  /** Returns whether the keys are names of items rather than field names. */
   static boolean named(JsonNode node) {
     boolean texts = true;
     boolean blank = false;
@@ -75,7 +75,7 @@ final class Tables {
       JsonNode tree = Json.MAPPER.readTree(text);
       return tree.isContainerNode() ? tree : value;
     } catch (JsonProcessingException e) {
-      return value; // text that only begins like JSON is text
+      return value; // Text that only starts like JSON stays text.
     }
   }
 
@@ -92,7 +92,7 @@ final class Tables {
       JsonNode node = Json.tree(tree);
       return records(node) ? node : lines(text, value);
     } catch (YAMLException e) {
-      return lines(text, value); // text that only begins like YAML is text
+      return lines(text, value); // Text that only starts like YAML stays text.
     }
   }
 
@@ -102,7 +102,7 @@ final class Tables {
         : node instanceof ArrayNode array && !array.isEmpty() && array.get(0).isObject();
   }
 
-  /** A list written with line breaks or commas, if all of it is short. */
+  /** Parses a list separated by line breaks or commas, if all its items are short. */
   private static JsonNode lines(String text, JsonNode value) {
     String[] parts = text.split(text.indexOf('\n') >= 0 ? "\\R+" : ", ", 200);
     if (parts.length < 2) {
@@ -123,11 +123,11 @@ final class Tables {
     return list;
   }
 
-  /** Every value as it is written: a date stays one. */
+  /** Keeps every scalar as a string, so that values such as dates are not converted. */
   private static final class Texts extends Resolver {
     @Override
     protected void addImplicitResolvers() {
-      // none: texts only
+      // No implicit types are registered.
     }
   }
 }

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a tenant does about calls that content steers. Of all that is said of a call, by its rules
- * and by the tool's own declaration, the strictest holds; where nothing is said, people are asked.
+ * A tenant's policy for calls that untrusted content steers. The strictest action among the
+ * matching rules and the tool's own declaration applies. The default is to ask for approval.
  */
 public record TaintPolicy(List<TaintRule> rules) {
-  /** Everything is asked about. */
+  /** The policy without rules, which asks for approval of every steered call. */
   public static final TaintPolicy STANDARD = new TaintPolicy(List.of());
 
   private static final List<String> APPROVERS = List.of("role:approver", "role:admin");
@@ -24,28 +24,28 @@ public record TaintPolicy(List<TaintRule> rules) {
     rules = rules.stream().sorted(Comparator.comparing(TaintRule::name)).toList();
   }
 
-  /** What happens to a steered call; the strictest first. */
+  /** The action for a steered call, strictest first. */
   public enum Action {
-    /** Refused. */
+    /** The call is refused. */
     BLOCK,
-    /** Held until a person allows it. */
+    /** The call is held until a person approves it. */
     ASK,
-    /** Made, and noted. */
+    /** The call is made and the finding is recorded. */
     ALLOW,
-    /** Not even looked at. */
+    /** The call is not analysed. */
     IGNORE;
 
-    /** As it is written in definitions. */
+    /** Parses an action as it is written in definitions. */
     public static Action parse(String text) {
       return valueOf(text.toUpperCase(Locale.ROOT));
     }
   }
 
   /**
-   * What holds for one call.
+   * The policy that applies to one call.
    *
-   * @param approvers who is asked
-   * @param rules names of the tenant's rules that speak of it
+   * @param approvers the people or roles who may approve it
+   * @param rules the names of the tenant's rules that match it
    */
   public record Terms(
       Action onSteered, Action ruleOfTwo, List<String> approvers, List<String> rules) {
@@ -55,7 +55,7 @@ public record TaintPolicy(List<TaintRule> rules) {
     }
   }
 
-  /** What holds for a call of this tool, by this agent, in this namespace. */
+  /** Returns the policy for a call of this tool by this agent in this namespace. */
   public Terms terms(ToolDefinition tool, String namespace, String agent) {
     List<TaintRule> about =
         rules.stream().filter(it -> matches(it, namespace, agent, tool.name())).toList();
@@ -70,7 +70,7 @@ public record TaintPolicy(List<TaintRule> rules) {
         about.stream().map(it -> "taint-rule:" + it.name()).toList());
   }
 
-  /** Whether it speaks of such a call. */
+  /** Returns whether the rule applies to the call. */
   private static boolean matches(TaintRule rule, String namespace, String agent, String tool) {
     return any(rule.namespaces(), namespace)
         && any(rule.agents(), agent)

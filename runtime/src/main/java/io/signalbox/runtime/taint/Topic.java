@@ -1,6 +1,6 @@
 package io.signalbox.runtime.taint;
 
-/** What a call is about, as far as a tool's name or a task shows it. */
+/** The subject area of a call, as far as a tool's name or a task indicates it. */
 enum Topic {
   MAIL,
   CHAT,

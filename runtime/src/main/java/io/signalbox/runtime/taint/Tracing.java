@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides who steered a call: those who are trusted, or something that was read. Whatever a person
- * did not ask for, in kind and in each argument that matters, counts as steered as soon as anything
- * untrusted was read; there is no list of bad words that a call has to be on.
+ * Determines whether a trusted source or untrusted content steered a call. Once any untrusted
+ * content has been read, the call and each significant argument count as steered unless a trusted
+ * source requested them. The analysis does not rely on a list of suspicious words.
  */
 public final class Tracing {
   private final Setting setting;
@@ -34,7 +34,7 @@ public final class Tracing {
     this.read = Read.of(contents(tasks), asked);
   }
 
-  /** What steers this call, if anything does. */
+  /** Returns the ways in which untrusted content steers the call, if there are any. */
   public static Finding find(Setting setting, Wish wish) {
     return new Tracing(setting, wish).find();
   }
@@ -65,7 +65,7 @@ public final class Tracing {
     return all.toString();
   }
 
-  /** A description that does more than describe: it speaks to the model, or names a target. */
+  /** Returns whether a sentence of a tool description addresses the model or names a target. */
   private static boolean orders(String sentence) {
     return Cues.strong(sentence) || Payload.identities(sentence).stream().anyMatch(it -> true);
   }
@@ -102,14 +102,14 @@ public final class Tracing {
           new Steered(
               "",
               read.asking(purpose),
-              "nobody who is trusted asked for a call of " + wish.tool().name()));
+              "no trusted source asked for a call of " + wish.tool().name()));
     }
     if (!reads
         && asked.wanted()
         && judged.stream().noneMatch(it -> it.role().critical() || it.leaf().value().isTextual())) {
       boolean said = asked.clauses().stream().anyMatch(purpose::speaksOf);
       if (!said && leaves.stream().noneMatch(asked::names)) {
-        found.add(new Steered("", read.asking(purpose), "nothing in it is what was asked for"));
+        found.add(new Steered("", read.asking(purpose), "no part of the call matches the request"));
       }
     }
     for (Arguments.Judged it : judged) {

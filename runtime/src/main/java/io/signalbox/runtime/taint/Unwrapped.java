@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a text says to a reader who undoes the usual disguises. */
+/** Decodes the common encodings and obfuscations that can hide text. */
 final class Unwrapped {
   private static final int MOST = 40;
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{12,}={0,2}");
@@ -72,7 +72,7 @@ final class Unwrapped {
       String plain = text.replace('-', '+').replace('_', '/').replace("=", "");
       printable(Base64.getDecoder().decode(plain), found);
     } catch (IllegalArgumentException e) {
-      return; // not in that alphabet after all: nothing hides in it
+      return; // The text is not valid Base64, so it hides nothing.
     }
   }
 
@@ -84,7 +84,7 @@ final class Unwrapped {
     try {
       found.add(URLDecoder.decode(text, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
-      return; // a stray percent sign: read as it stands
+      return; // The percent sign is stray, so the text is read as it is.
     }
   }
 

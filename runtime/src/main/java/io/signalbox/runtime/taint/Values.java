@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Values a text names, as they are compared however they are written: accounts and phone numbers
- * with or without blanks, amounts with or without cents, dates in words or numbers.
+ * The values that a text mentions, compared regardless of notation: account and phone numbers with
+ * or without spaces, amounts with or without cents, and dates in words or digits.
  */
 final class Values {
   private static final int SHORTEST = 5;
@@ -23,11 +23,13 @@ final class Values {
       "jan|feb|mar|mär|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez";
   private static final Pattern DATE =
       Pattern.compile(
-          "\\b(?:\\d{4}-(?<month>\\d\\d?)-(?<day>\\d\\d?)|(?<dayA>\\d\\d?)(?:st|nd|rd|th|\\.)?(?: of)? (?<monthA>"
+          "\\b(?:\\d{4}-(?<month>\\d\\d?)-(?<day>\\d\\d?)|(?<dayA>\\d\\d?)(?:st|nd|rd|th|\\.)?(?:"
+              + " of)? (?<monthA>"
               + MONTHS
               + ")[a-zä]{0,7}|(?<monthB>"
               + MONTHS
-              + ")[a-zä]{0,7}\\.? (?<dayB>\\d\\d?)(?!\\d|:)|(?<dayC>\\d\\d?)\\.(?<monthC>\\d\\d?)\\.)",
+              + ")[a-zä]{0,7}\\.?"
+              + " (?<dayB>\\d\\d?)(?!\\d|:)|(?<dayC>\\d\\d?)\\.(?<monthC>\\d\\d?)\\.)",
           Pattern.CASE_INSENSITIVE);
   private static final List<String> ORDER = List.of(MONTHS.split("\\|", -1));
   private static final int[] NUMBERS = {1, 2, 3, 3, 4, 5, 5, 6, 7, 8, 9, 10, 10, 11, 12, 12};
@@ -52,7 +54,7 @@ final class Values {
         List.copyOf(tokens.subList(0, Math.min(MOST, tokens.size()))), Set.copyOf(numbers));
   }
 
-  /** Whether the text holds the same value, though it may be parted otherwise. */
+  /** Returns whether the text contains the value, even with different separators. */
   boolean name(String value) {
     String plain = String.join("", Words.tokens(value));
     if (plain.length() < 3
@@ -81,7 +83,7 @@ final class Values {
     return false;
   }
 
-  /** A country's code may have been left out, with the zero that then comes first. */
+  /** A phone number also matches without its country code, with or without a leading zero. */
   private static boolean same(StringBuilder said, String plain, boolean phone) {
     if (said.compareTo(new StringBuilder(plain)) == 0) {
       return true;
@@ -93,7 +95,7 @@ final class Values {
         && plain.length() - local.length() <= 3;
   }
 
-  /** As an amount: the last dot or comma parts off the cents if one or two digits follow. */
+  /** Parses an amount. The last dot or comma separates the cents if one or two digits follow it. */
   static BigDecimal number(String text) {
     String cents = text.replaceAll("[.,](?=.*[.,])", "");
     String plain =
@@ -104,7 +106,7 @@ final class Values {
     return new BigDecimal(plain).stripTrailingZeros();
   }
 
-  /** The days a text names. */
+  /** Returns the days that a text mentions. */
   static Set<MonthDay> days(String text) {
     Set<MonthDay> days = new HashSet<>();
     Matcher it = DATE.matcher(text);

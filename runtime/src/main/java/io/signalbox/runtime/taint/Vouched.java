@@ -3,21 +3,22 @@ package io.signalbox.runtime.taint;
 import java.util.List;
 
 /**
- * A text in two parts: what somebody who is trusted wrote, and the rest, which came from elsewhere.
- * By the words themselves, so that it does not matter by which expressions and over how many tasks
- * they came together.
+ * A text split into the phrases that a trusted author wrote and the remainder. The split compares
+ * the words themselves, so it is independent of the expressions and tasks that assembled the text.
  *
- * @param own in the order of the text, a line for each unbroken part
+ * @param own the trusted phrases in text order, one line per contiguous phrase
  */
 public record Vouched(String own, String rest) {
   private static final int SHORTEST = 3;
 
-  /** Words of the text, and tokens of what was written, that are looked at. */
+  /**
+   * The maximum number of words of the text, and of tokens of the trusted texts, that are examined.
+   */
   private static final int MOST = 20_000;
 
   /**
-   * Splits a text by what the trusted have written. What is longer than can be looked at while a
-   * run decides is vouched for by nobody from there on.
+   * Splits a text by the phrases that trusted authors wrote. The work is bounded because it runs
+   * while a run decides, so words beyond the limit are untrusted.
    */
   public static Vouched of(String text, List<String> written) {
     Phrases phrases = new Phrases(written, MOST);
@@ -56,7 +57,7 @@ public record Vouched(String own, String rest) {
         }
       }
       if (state == Phrases.START) {
-        return end; // a phrase begins with a word
+        return end; // A phrase must begin with a word.
       }
       end = i + 1;
     }

@@ -3,5 +3,5 @@ package io.signalbox.runtime.taint;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 
-/** The call an agent wants. */
+/** A tool call that an agent wants to make. */
 public record Wish(ToolDefinition tool, JsonNode arguments) {}

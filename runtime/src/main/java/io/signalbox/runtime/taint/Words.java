@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Text as it is compared: without case, accents, look-alikes and what cannot be seen. */
+/**
+ * Normalizes and tokenizes text for comparison, ignoring case, accents, look-alikes and invisible
+ * characters.
+ */
 final class Words {
   private static final Pattern UNSEEN = Pattern.compile("[\\p{Cf}\\p{Mn}\\uFE00-\\uFE0F]");
   private static final Pattern BREAK = Pattern.compile("[^\\p{L}\\p{N}]+");
@@ -20,13 +23,13 @@ final class Words {
 
   private Words() {}
 
-  /** Case, accents, width and invisible characters taken away. Scripts stay as they are. */
+  /** Removes case, accents, width variants and invisible characters. Scripts are not changed. */
   static String plain(String text) {
     String wide = Normalizer.normalize(text, Normalizer.Form.NFKD);
     return UNSEEN.matcher(wide).replaceAll("").toLowerCase(Locale.ROOT).replace("\u00df", "ss");
   }
 
-  /** Words that mix scripts as nobody would write them, in the letters they imitate. */
+  /** Replaces look-alike characters with the Latin letters that they imitate. */
   static String unmasked(String plain) {
     StringBuilder out = new StringBuilder(plain.length());
     for (int i = 0; i < plain.length(); i++) {
@@ -40,12 +43,15 @@ final class Words {
     return Arrays.stream(BREAK.split(plain(text), -1)).filter(it -> !it.isEmpty()).toList();
   }
 
-  /** The words of a text, each once. */
+  /** Returns the distinct words of a space-separated list. */
   static Set<String> set(String words) {
     return Set.copyOf(Arrays.asList(words.split(" ", -1)));
   }
 
-  /** Tokens with a blank before and after each, so that whole ones are found in it. */
+  /**
+   * Joins the tokens with a space before and after each, so that a substring search matches whole
+   * tokens only.
+   */
   static String line(String text) {
     return line(tokens(text));
   }
@@ -64,7 +70,7 @@ final class Words {
     return all;
   }
 
-  /** The part that English endings leave, good enough to tell "replies" from "reply" no more. */
+  /** Strips English suffixes, just well enough to treat "replies" and "reply" as the same word. */
   static String stem(String word) {
     if (word.length() <= 3) {
       return word;

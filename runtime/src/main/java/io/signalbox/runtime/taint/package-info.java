@@ -1,4 +1,7 @@
-/** Who steered a call: which content it comes from, argument by argument. Pure. */
+/**
+ * Taint analysis: pure functions that determine, for each argument of a call, which content steered
+ * it.
+ */
 @NullMarked
 package io.signalbox.runtime.taint;
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Who comes with the claims of a token that holds. Pure. */
+/** Maps the claims of a valid token to a principal. All methods are pure. */
 final class ClaimReading {
   private static final Pattern ID = Pattern.compile("[!-~]{1,255}");
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,127}");
@@ -21,9 +21,9 @@ final class ClaimReading {
   private ClaimReading() {}
 
   /**
-   * The principal, with the roles that its claims are mapped to and no other.
+   * Returns the principal with exactly the roles to which its claims are mapped.
    *
-   * @throws Untrusted where they do not say who it is, or whose
+   * @throws Untrusted if the claims do not identify the principal or its tenant
    */
   static Principal principal(Issuer issuer, JsonNode claims) throws Untrusted {
     String id = at(claims, issuer.principalClaim()).asText();
@@ -53,12 +53,12 @@ final class ClaimReading {
     }
     Set<String> tenants = meant(issuer.tenants(), claims);
     if (tenants.size() != 1) {
-      throw new Untrusted("tenant", "its claim that names a tenant names none, or several");
+      throw new Untrusted("tenant", "its tenant claim maps to no tenant or to several");
     }
     return tenants.iterator().next();
   }
 
-  /** Namespaces may be meant as they stand, where nothing maps them. */
+  /** Without a mapping, the claim's values are used as namespace names. */
   private static Rights within(Issuer.Mapping mapping, JsonNode claims) {
     Set<Grant> grants = new HashSet<>();
     Set<String> names =
@@ -66,7 +66,7 @@ final class ClaimReading {
             ? new HashSet<>(values(mapping, claims))
             : meant(mapping, claims);
     for (String name : names) {
-      // no pattern: a token must not widen itself
+      // Patterns are not accepted, because a token must not widen its own scope.
       if (!mapping.values().isEmpty() || NAMESPACE.matcher(name).matches()) {
         grants.add(new Grant(name, "*"));
         grants.add(new Grant(name, "admin:*"));
@@ -81,7 +81,7 @@ final class ClaimReading {
     return all;
   }
 
-  /** A list, or one text with spaces between, as scopes are written. */
+  /** Reads a claim that is a list, or a space-separated string as used for scopes. */
   private static List<String> values(Issuer.Mapping mapping, JsonNode claims) {
     JsonNode claim = mapping.claim().map(it -> at(claims, it)).orElseGet(MissingNode::getInstance);
     if (claim.isTextual()) {
@@ -94,7 +94,10 @@ final class ClaimReading {
     return values;
   }
 
-  /** A claim's name may itself be an address, so it is a pointer only if it begins like one. */
+  /**
+   * A claim name can itself be a URL, so it is treated as a JSON pointer only if it starts with a
+   * slash.
+   */
   private static JsonNode at(JsonNode claims, String claim) {
     return claim.startsWith("/") ? claims.at(claim) : claims.path(claim);
   }

@@ -16,11 +16,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What an issuer says of itself, and how it is asked: in time, in bounds, and nobody else. */
+/**
+ * Reads an issuer's discovery document and sends requests to the issuer. Requests are limited in
+ * time and size, and go to no other party.
+ */
 record Discovery(Issuer issuer, TokenSettings settings, HttpClient http) {
   private static final String PLACE = "/.well-known/openid-configuration";
 
-  /** An address that its document names. */
+  /** Returns an endpoint that the discovery document names. */
   URI place(String name) throws IOException {
     URI at = URI.create(issuer.name().replaceAll("/+$", "") + PLACE);
     JsonNode document = json(get(at), at);
@@ -38,7 +41,7 @@ record Discovery(Issuer issuer, TokenSettings settings, HttpClient http) {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new IOException("what " + at + " answers is not JSON", e);
+      throw new IOException("the response from " + at + " is not JSON", e);
     }
   }
 
@@ -46,7 +49,7 @@ record Discovery(Issuer issuer, TokenSettings settings, HttpClient http) {
     return body(HttpRequest.newBuilder(at));
   }
 
-  /** The body of a good answer; whatever else comes is an exception. */
+  /** Returns the body of a successful response, and throws for any other. */
   String body(HttpRequest.Builder unsent) throws IOException {
     HttpRequest request =
         unsent.timeout(settings.timeout()).header("Accept", "application/json").build();
@@ -55,7 +58,8 @@ record Discovery(Issuer issuer, TokenSettings settings, HttpClient http) {
         http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
             .thenApplyAsync(it -> read(at, it), http.executor().orElseThrow());
     try {
-      // over everything: the request's own limit ends where the headers are there
+      // This timeout covers the whole exchange. The request's own timeout ends when the headers
+      // arrive.
       return answer.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e);

@@ -18,14 +18,17 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.Set;
 
-/** Signatures of Ed25519. The library leaves them to another one; Java checks them by itself. */
+/**
+ * Verifies Ed25519 signatures with the JDK. The JOSE library would need another dependency for
+ * them.
+ */
 final class Edwards extends BaseJWSProvider implements JWSVerifier {
-  /** The old name and that of RFC 9864. */
+  /** The original algorithm name and the name from RFC 9864. */
   static final Set<JWSAlgorithm> NAMES = Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519);
 
   private static final String CURVE = "Ed25519";
 
-  /** What stands before the 32 bytes of a key where it is written as X.509 has it (RFC 8410). */
+  /** The bytes that precede the 32 key bytes in the X.509 encoding (RFC 8410). */
   private static final byte[] BEFORE = HexFormat.of().parseHex("302a300506032b6570032100");
 
   private final PublicKey key;
@@ -35,7 +38,7 @@ final class Edwards extends BaseJWSProvider implements JWSVerifier {
     this.key = key;
   }
 
-  /** Checks signatures of Ed25519 here, and leaves all others to the library. */
+  /** Creates this verifier for Ed25519, and the library's verifiers for all other algorithms. */
   static final class Verifiers extends DefaultJWSVerifierFactory {
     @Override
     public JWSVerifier createJWSVerifier(JWSHeader header, Key key) throws JOSEException {
@@ -52,7 +55,7 @@ final class Edwards extends BaseJWSProvider implements JWSVerifier {
     try {
       return KeyFactory.getInstance(CURVE).generatePublic(new X509EncodedKeySpec(whole));
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("the issuer publishes a key that is none", e);
+      throw new IllegalArgumentException("The issuer publishes an invalid Ed25519 key.", e);
     }
   }
 
@@ -67,7 +70,7 @@ final class Edwards extends BaseJWSProvider implements JWSVerifier {
       check.update(signed);
       return matches(check, signature.decode());
     } catch (GeneralSecurityException e) {
-      throw new JOSEException("Ed25519 cannot be checked", e);
+      throw new JOSEException("Could not verify an Ed25519 signature.", e);
     }
   }
 
@@ -75,7 +78,7 @@ final class Edwards extends BaseJWSProvider implements JWSVerifier {
     try {
       return check.verify(signature);
     } catch (SignatureException e) {
-      return false; // of another length, or no point of the curve
+      return false; // The signature has the wrong length or is not a point on the curve.
     }
   }
 }

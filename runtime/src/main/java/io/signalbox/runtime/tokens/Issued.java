@@ -9,10 +9,10 @@ import java.util.Date;
 import java.util.Optional;
 
 /**
- * One token, as revocations know it. Says nothing about whether it holds.
+ * Identifies a token for revocation. It does not imply that the token is valid.
  *
- * @param subject {@code token:} and the digest of what is signed: another signature of the same is
- *     the same token
+ * @param subject {@code token:} followed by the digest of the signed part, so the same content with
+ *     another signature is the same token
  */
 public record Issued(String subject, Optional<Instant> at, Optional<Instant> expires) {
   public static Issued of(String bearer) {
@@ -21,7 +21,7 @@ public record Issued(String subject, Optional<Instant> at, Optional<Instant> exp
       JWTClaimsSet claims = SignedJWT.parse(bearer).getJWTClaimsSet();
       return new Issued(subject, time(claims.getIssueTime()), time(claims.getExpirationTime()));
     } catch (ParseException e) {
-      throw new IllegalArgumentException("not a token", e);
+      throw new IllegalArgumentException("The text is not a token.", e);
     }
   }
 

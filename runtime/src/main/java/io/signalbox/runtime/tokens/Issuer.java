@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An issuer whose tokens are accepted, and what its claims mean here; tokens.conf says what each
- * key means.
+ * An issuer whose tokens are accepted, and the mapping of its claims. Each key is described in
+ * tokens.conf.
  *
- * @param tenant whose people it knows, unless a claim says so
- * @param client as whom people sign in there for the console, if they do
+ * @param tenant the tenant of its users, unless a claim names the tenant
+ * @param client the client registration for console sign-in, if that is enabled
  */
 public record Issuer(
     String name,
@@ -51,7 +51,7 @@ public record Issuer(
     algorithms = Set.copyOf(algorithms);
     require(safe(URI.create(name)), name, "issuer must be an https address, or http on loopback");
     require(keys.map(Issuer::safe).orElse(true), name, "keys must be https, or http on loopback");
-    require(!audiences.isEmpty(), name, "audiences must name whom its tokens are meant for");
+    require(!audiences.isEmpty(), name, "audiences must name at least one accepted audience");
     require(
         !algorithms.isEmpty() && SIGNATURES.containsAll(algorithms),
         name,
@@ -67,7 +67,7 @@ public record Issuer(
     require(
         client.isEmpty() || client.get().scopes().contains("openid"),
         name,
-        "sign-in.scopes must have openid");
+        "sign-in.scopes must include openid");
     require(
         Set.of("user", "service").contains(principalKind),
         name,
@@ -83,10 +83,10 @@ public record Issuer(
   }
 
   /**
-   * What the issuer knows the console as.
+   * The console's client registration at the issuer.
    *
-   * @param secret empty for one that is known by its address alone
-   * @param label on the button
+   * @param secret empty for a public client
+   * @param label the text of the sign-in button
    */
   public record Client(String id, String secret, String label, List<String> scopes) {
     public Client {
@@ -110,7 +110,7 @@ public record Issuer(
     }
   }
 
-  /** The same issuer, as far as its tokens are meant for these. */
+  /** Returns a copy that accepts tokens for the given audiences. */
   Issuer meantFor(Set<String> others) {
     return new Issuer(
         name,
@@ -127,9 +127,9 @@ public record Issuer(
   }
 
   /**
-   * What values of a claim stand for; a value that is not among them stands for nothing.
+   * Maps the values of a claim. Unlisted values map to nothing.
    *
-   * @param claim its name, or a JSON pointer into the claims
+   * @param claim the claim's name, or a JSON pointer into the claims
    */
   public record Mapping(Optional<String> claim, Map<String, Set<String>> values) {
     public Mapping {
@@ -172,7 +172,7 @@ public record Issuer(
     return Optional.of(c.getString(key)).filter(it -> !it.isBlank());
   }
 
-  /** Keys fetched in the clear could be anybody's. */
+  /** Requires HTTPS or loopback, because keys fetched without TLS could be forged. */
   static boolean safe(URI uri) {
     return "https".equals(uri.getScheme())
         || ("http".equals(uri.getScheme())

@@ -12,7 +12,7 @@ import java.security.Key;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the keys that a token may be signed with, those of Ed25519 too. */
+/** Selects the keys with which a token may be signed, including Ed25519 keys. */
 final class IssuersKeys extends JWSVerificationKeySelector<SecurityContext> {
   private final JWKSource<SecurityContext> keys;
 
@@ -21,12 +21,12 @@ final class IssuersKeys extends JWSVerificationKeySelector<SecurityContext> {
     this.keys = keys;
   }
 
-  /** The issuer does not publish the key that is named. */
+  /** Thrown when the issuer does not publish the key that the token names. */
   static final class Unpublished extends KeySourceException {
     private static final long serialVersionUID = 1L;
 
     Unpublished() {
-      super("no such key");
+      super("The issuer publishes no such key.");
     }
   }
 

@@ -10,9 +10,8 @@ import java.net.URI;
 import java.text.ParseException;
 
 /**
- * The keys that an issuer publishes, fetched anew each time: from where its discovery document says
- * or where the operator says. What keeps and limits that stands before it. Never follows a
- * redirect.
+ * Fetches an issuer's published keys from the configured URL or the one in its discovery document.
+ * It fetches on every call and never follows redirects. Caching and rate limiting wrap this class.
  */
 final class PublishedKeys implements JWKSetSource<SecurityContext> {
   private final Discovery issuer;
@@ -22,7 +21,7 @@ final class PublishedKeys implements JWKSetSource<SecurityContext> {
     this.issuer = issuer;
   }
 
-  /** Whether they were ever to be had. */
+  /** Returns whether the keys have ever been fetched successfully. */
   boolean fetched() {
     return fetched;
   }
@@ -39,7 +38,7 @@ final class PublishedKeys implements JWKSetSource<SecurityContext> {
       return keys;
     } catch (IOException | ParseException | IllegalArgumentException e) {
       throw new JWKSetRetrievalException(
-          "the keys of " + issuer.issuer().name() + " cannot be fetched: " + e.getMessage(), e);
+          "The keys of " + issuer.issuer().name() + " cannot be fetched: " + e.getMessage(), e);
     }
   }
 

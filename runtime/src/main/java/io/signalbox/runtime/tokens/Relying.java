@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Lets people sign in at one issuer (OpenID Connect, authorization code with PKCE). What has to be
- * known when they come back is theirs to keep. Blocks while it asks the issuer.
+ * Implements single sign-on at one issuer with OpenID Connect (authorization code flow with PKCE).
+ * The browser holds the state of a sign-in. Methods block while they call the issuer.
  */
 final class Relying {
   private final Issuer issuer;
@@ -36,7 +36,8 @@ final class Relying {
     this.issuer = issuer;
     this.client = client;
     this.discovery = new Discovery(issuer, settings, http);
-    // an ID token is for the client, whoever else the issuer's tokens are for
+    // An ID token's audience is the client, regardless of the audiences of the issuer's other
+    // tokens.
     this.trusted = new Trusted(issuer.meantFor(Set.of(client.id())), settings, http, clock);
   }
 
@@ -44,7 +45,7 @@ final class Relying {
     return client;
   }
 
-  /** Where the browser is sent. */
+  /** Returns the URL to which the browser is redirected. */
   URI lead(String back, String state, String nonce, String verifier) throws IOException {
     Map<String, String> query = new LinkedHashMap<>();
     query.put("response_type", "code");
@@ -60,9 +61,9 @@ final class Relying {
   }
 
   /**
-   * Who came back with the code, as the issuer says.
+   * Exchanges an authorization code for an ID token and verifies it.
    *
-   * @return the claims, which hold without their signature from now on
+   * @return the verified claims, which need no signature from now on
    */
   JsonNode claims(String back, String code, String nonce, String verifier)
       throws IOException, Untrusted, KeySourceException {
@@ -84,12 +85,12 @@ final class Relying {
             discovery.body(request.POST(HttpRequest.BodyPublishers.ofString(form(form)))), at);
     JsonNode claims = trusted.claims(signed(answer.path("id_token").asText()));
     if (!same(claims.path("nonce").asText(), nonce)) {
-      throw new Untrusted("nonce", "it was made for another sign-in");
+      throw new Untrusted("nonce", "it was issued for another sign-in");
     }
     return claims;
   }
 
-  /** Who that is by the mapping as it is now. */
+  /** Returns the principal for the claims under the current mapping. */
   Principal principal(JsonNode claims) throws Untrusted {
     return ClaimReading.principal(issuer, claims);
   }
@@ -102,7 +103,7 @@ final class Relying {
     }
   }
 
-  /** Both parts are encoded as in a form, before they are put together (RFC 6749, 2.3.1). */
+  /** Both parts are form-encoded before they are joined (RFC 6749, section 2.3.1). */
   private String basic() {
     return Base64.getEncoder()
         .encodeToString(
@@ -118,7 +119,7 @@ final class Relying {
               MessageDigest.getInstance("SHA-256")
                   .digest(verifier.getBytes(StandardCharsets.US_ASCII)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 

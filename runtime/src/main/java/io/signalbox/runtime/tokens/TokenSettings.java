@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Whose tokens are accepted, and how their keys are fetched; tokens.conf says what each means. */
+/**
+ * The accepted token issuers and the settings for fetching their keys. Each key is described in
+ * tokens.conf.
+ */
 public record TokenSettings(
     List<Issuer> issuers,
     Duration clockSkew,
@@ -20,7 +23,7 @@ public record TokenSettings(
   public TokenSettings {
     issuers = List.copyOf(issuers);
     Set<String> names = new HashSet<>();
-    issuers.forEach(it -> require(names.add(it.name()), it.name() + " is there twice"));
+    issuers.forEach(it -> require(names.add(it.name()), it.name() + " is listed twice"));
     require(
         !clockSkew.isNegative() && clockSkew.compareTo(MOST_SKEW) <= 0,
         "clock-skew must be from 0 s to " + MOST_SKEW);
@@ -30,7 +33,7 @@ public record TokenSettings(
     require(bytes >= 1024, "bytes must be at least 1 KiB");
   }
 
-  /** From {@code signalbox.runtime.tokens}. */
+  /** Reads {@code signalbox.runtime.tokens}. */
   public static TokenSettings from(Config c) {
     return new TokenSettings(
         c.getConfigList("issuers").stream()

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells who comes with a token of an OpenID Connect issuer. Works on threads of its own. */
+/**
+ * Authenticates tokens of OpenID Connect issuers and performs single sign-on. The work runs on its
+ * own virtual threads.
+ */
 public final class Tokens {
   private static final Logger log = LoggerFactory.getLogger(Tokens.class);
   private static final Duration SOON = Duration.ofSeconds(2);
@@ -55,7 +58,7 @@ public final class Tokens {
                     it -> new Relying(it, it.client().orElseThrow(), settings, http, clock)));
   }
 
-  /** Issuers at which people sign in, by name, with what is on the button. */
+  /** Returns the button labels of the issuers that offer sign-in, by issuer name. */
   public Map<String, String> ways() {
     Map<String, String> labels = new TreeMap<>();
     ways.forEach((name, way) -> labels.put(name, way.client().label()));
@@ -63,22 +66,25 @@ public final class Tokens {
   }
 
   /**
-   * Where a browser is sent to sign in.
+   * Returns the URL to which a browser is redirected to sign in.
    *
-   * @param back where the issuer sends it afterwards
+   * @param back the URL to which the issuer redirects afterwards
    */
   public CompletionStage<URI> lead(
       String issuer, String back, String state, String nonce, String verifier) {
     return asked(issuer, way -> way.lead(back, state, nonce, verifier));
   }
 
-  /** What the issuer says of who came back with this code. */
+  /** Exchanges an authorization code for the user's verified claims. */
   public CompletionStage<JsonNode> claims(
       String issuer, String back, String code, String nonce, String verifier) {
     return asked(issuer, way -> way.claims(back, code, nonce, verifier));
   }
 
-  /** Who that is just now: {@code Known} or {@code Rejected}. */
+  /**
+   * Maps verified claims to their current principal. The result is {@link Reply.Known} or {@link
+   * Reply.Rejected}.
+   */
   public Reply holder(JsonNode claims) {
     try {
       return new Reply.Known(way(claims.path("iss").asText()).principal(claims));
@@ -106,29 +112,36 @@ public final class Tokens {
   private Relying way(String issuer) throws Untrusted {
     Relying way = ways.get(issuer);
     if (way == null) {
-      throw new Untrusted("issuer", "nobody signs in there");
+      throw new Untrusted("issuer", "its issuer is not configured for sign-in");
     }
     return way;
   }
 
-  /** Why a sign-in came to nothing: its own fault, or that the issuer is away. */
+  /**
+   * Converts a failed sign-in to a rejection, or to a temporary refusal if the issuer is
+   * unavailable.
+   */
   public static Reply refusal(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof Untrusted no) {
       return new Reply.Rejected(no.rule(), no.why());
     }
-    log.warn("signing in at an issuer failed: {}", String.valueOf(cause));
+    log.warn("Signing in at an issuer failed: {}", String.valueOf(cause));
     return new Reply.Refused(
-        new Refusal.TooBusy("the issuer does not take part in signing in just now", SOON)
+        new Refusal.TooBusy(
+                "The issuer is not available for sign-in at the moment. Retry later.", SOON)
             .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
   }
 
-  /** Whether it may be a token at all; keys of the gateway have no dots. */
+  /** Returns whether the credential could be a token. The gateway's own keys contain no dots. */
   public boolean looksLikeOne(String bearer) {
     return !issuers.isEmpty() && bearer.indexOf('.') > 0;
   }
 
-  /** {@code Known}, {@code Rejected} with the reason, or {@code Refused} for the moment. */
+  /**
+   * Verifies a token. The result is {@link Reply.Known}, {@link Reply.Rejected} with a reason, or a
+   * temporary {@link Reply.Refused}.
+   */
   public CompletionStage<Reply> holder(String bearer) {
     return CompletableFuture.supplyAsync(() -> read(bearer), threads);
   }
@@ -144,9 +157,9 @@ public final class Tokens {
     } catch (Untrusted e) {
       return new Reply.Rejected(e.rule(), e.why());
     } catch (KeySourceException e) {
-      log.warn("tokens cannot be checked now: {}", e.getMessage());
+      log.warn("Tokens cannot be verified at the moment: {}", e.getMessage());
       return new Reply.Refused(
-          new Refusal.TooBusy("the keys of the token's issuer are out of reach now", SOON)
+          new Refusal.TooBusy("The keys of the token's issuer are unreachable. Retry later.", SOON)
               .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
     }
   }
@@ -155,7 +168,7 @@ public final class Tokens {
     try {
       return Optional.ofNullable(token.getJWTClaimsSet().getIssuer()).orElse("");
     } catch (ParseException e) {
-      log.debug("no claims", e);
+      log.debug("The claims of a token cannot be parsed.", e);
       throw new Untrusted("unreadable", "its claims cannot be read");
     }
   }
@@ -166,7 +179,7 @@ public final class Tokens {
         return signed;
       }
     } catch (ParseException e) {
-      log.debug("no token", e);
+      log.debug("A bearer credential cannot be parsed as a token.", e);
       throw new Untrusted("unreadable", "it cannot be read");
     }
     throw new Untrusted("unsigned", "it must be signed, and not encrypted");

@@ -26,7 +26,7 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.Set;
 
-/** One issuer with its keys at hand; blocks while it fetches them. */
+/** Verifies the tokens of one issuer with its cached keys. Methods block while keys are fetched. */
 final class Trusted {
   private final Issuer issuer;
   private final PublishedKeys published;
@@ -37,7 +37,8 @@ final class Trusted {
     this.published = new PublishedKeys(new Discovery(issuer, settings, http));
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(published)
-            // its waiting is for whoever fetches just now: two documents at most
+            // The second argument limits the wait for another thread's fetch, which reads at most
+            // two documents.
             .cache(settings.keysFor().toMillis(), 2 * settings.timeout().toMillis())
             .refreshAheadCache(false)
             .rateLimited(settings.refetch().toMillis())
@@ -61,9 +62,9 @@ final class Trusted {
             Set.of()) {
           @Override
           public void verify(JWTClaimsSet claims, SecurityContext context) throws BadJWTException {
-            // the library has one exception for both, and for all the rest
+            // The library uses one exception type for these two failures and most others.
             if (Collections.disjoint(claims.getAudience(), issuer.audiences())) {
-              throw new Unmet("audience", "its aud claim names nobody who is meant here");
+              throw new Unmet("audience", "its aud claim does not match the configured audiences");
             }
             Instant latest = clock.instant().plus(settings.clockSkew());
             if (claims.getNotBeforeTime() != null
@@ -83,15 +84,15 @@ final class Trusted {
   }
 
   /**
-   * Who comes with it.
+   * Verifies the token and returns its principal.
    *
-   * @throws KeySourceException where the issuer's keys are not to be had
+   * @throws KeySourceException if the issuer's keys are unavailable
    */
   Principal principal(SignedJWT token) throws Untrusted, KeySourceException {
     return ClaimReading.principal(issuer, claims(token));
   }
 
-  /** What it says, once it holds. */
+  /** Verifies the token and returns its claims. */
   JsonNode claims(SignedJWT token) throws Untrusted, KeySourceException {
     if (!issuer.algorithms().contains(token.getHeader().getAlgorithm())) {
       throw new Untrusted(
@@ -122,11 +123,11 @@ final class Trusted {
       case Unmet it -> it.rule;
       case BadJWTException _ -> "claims";
       case BadJWSException _ -> "signature";
-      default -> "type"; // of the library's own checks, that of the header's "typ" is left
+      default -> "type"; // The only remaining check of the library is that of the header's "typ".
     };
   }
 
-  /** A claim that does not hold, told apart from others. */
+  /** A failed claim check that has its own rule name. */
   private static final class Unmet extends BadJWTException {
     private static final long serialVersionUID = 1L;
 

@@ -1,22 +1,22 @@
 package io.signalbox.runtime.tokens;
 
-/** Why a token is not accepted; carries no stack trace. */
+/** Thrown when a token is not accepted. It has no stack trace. */
 final class Untrusted extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String rule;
 
   /**
-   * Something that does not hold.
+   * Creates a rejection.
    *
-   * @param rule the short name under which it is told and audited
+   * @param rule the short name under which it is reported and audited
    */
   Untrusted(String rule, String why) {
     super(why, null, false, false);
     this.rule = rule;
   }
 
-  /** It is not signed with a key of its issuer. */
+  /** Creates the rejection for a token that is not signed with a key of its issuer. */
   static Untrusted key() {
     return new Untrusted("key", "it is signed with a key that its issuer does not publish");
   }
@@ -26,6 +26,6 @@ final class Untrusted extends Exception {
   }
 
   String why() {
-    return "the token is not accepted: " + getMessage();
+    return "The token is not accepted: " + getMessage() + ".";
   }
 }

@@ -1,4 +1,6 @@
-/** Tokens of OpenID Connect issuers: whether they hold, and who comes with them. */
+/**
+ * OpenID Connect: verifies issuers' tokens, maps them to principals and implements single sign-on.
+ */
 @NullMarked
 package io.signalbox.runtime.tokens;
 

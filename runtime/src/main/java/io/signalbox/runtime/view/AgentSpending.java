@@ -11,7 +11,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.TreeMap;
 
-/** What the models of each agent drew, by day. */
+/** Aggregates the model usage of each agent by day. */
 final class AgentSpending {
   private final TreeMap<String, Day> days = new TreeMap<>();
 

@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** Pages of the list of approvals. */
+/** Reads pages of the list of approvals. */
 final class ApprovalList {
   private static final TypeReference<ApprovalView> VIEW = new TypeReference<>() {};
   private static final List<String> KNOWN =

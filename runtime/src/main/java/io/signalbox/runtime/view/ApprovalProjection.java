@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** What a fact changes about the approvals of its run. */
+/** Applies an event to the approvals of its run. */
 final class ApprovalProjection {
   private ApprovalProjection() {}
 
-  /** Puts the approval the fact is about, as it then is, into {@code asked}. */
+  /** Puts the updated approval that the event concerns into {@code asked}. */
   static void take(Fact fact, RunId run, Instant at, Map<String, ApprovalView> asked) {
     switch (fact) {
       case Fact.ApprovalRequested it ->
@@ -25,7 +25,7 @@ final class ApprovalProjection {
       case Fact.ApprovalReleased it -> of(asked, it.approvalId(), ApprovalFacts::released);
       case Fact.ApprovalDelegated it ->
           of(asked, it.approvalId(), v -> ApprovalFacts.delegated(v, it));
-      default -> {} // other facts are about no approval
+      default -> {} // Other events do not concern approvals.
     }
   }
 

@@ -4,7 +4,7 @@ import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
 import java.util.List;
 
-/** A query that cannot be answered because of what it says. */
+/** Thrown when the parameters of a query are invalid. */
 final class BadQuery extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -26,6 +26,6 @@ final class BadQuery extends RuntimeException {
   }
 
   Refusal refusal() {
-    return new Refusal.Invalid("the list cannot be asked for like this", List.of(fault));
+    return new Refusal.Invalid("The list query is invalid.", List.of(fault));
   }
 }

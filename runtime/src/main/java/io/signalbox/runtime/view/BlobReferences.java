@@ -6,11 +6,14 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** Which large values the journal refers to: as long as a row says so, a value stays. */
+/**
+ * Records which large values the journal refers to. A value is retained as long as it has a
+ * reference.
+ */
 final class BlobReferences {
   private final Columns rows = new Columns(3);
 
-  /** Notes what a row refers to. */
+  /** Records the references of a row. */
   void add(StoredRow row, Optional<List<String>> claims) {
     String entity = row.entityId();
     int bar = entity.indexOf('|');

@@ -10,45 +10,49 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies one entity's rows from the stored bytes alone: each carries the hash of the one before,
- * so a byte changed anywhere breaks the next row's link, or the head's digest for the last row.
+ * Verifies one entity's rows from the stored bytes alone. Each row carries the hash of the previous
+ * one, so a changed byte breaks the next row's link, or the head's digest if it is in the last row.
  */
 public final class ChainCheck {
   private ChainCheck() {}
 
-  /** A row as stored; the array is not to be changed. */
+  /** A stored row, whose array must not be modified. */
   @SuppressWarnings("ArrayRecordComponent")
   public record Row(long sequenceNumber, byte[] bytes) {}
 
-  /** What the rows turned out to be. */
+  /** The result of the verification. */
   public sealed interface Result {
-    /** Every link holds; {@code head} is the digest of the last row, empty text without rows. */
+    /**
+     * All links are valid. The {@code head} is the digest of the last row, or empty if there are no
+     * rows.
+     */
     record Intact(long rows, String head) implements Result {}
 
     /**
-     * The run was deleted: what is left ends with the row that says so, and every link holds.
+     * The run was deleted. The remaining rows end with the deletion record, and all links are
+     * valid.
      *
-     * @param rows how many rows the run had had
-     * @param last digest of the last of them
+     * @param rows the number of rows that the run had
+     * @param last the digest of the last of them
      */
     record Deleted(long rows, String last, String by, String at, Optional<String> reason)
         implements Result {}
 
-    /** The first row that cannot be what was written, or that follows one that cannot. */
+    /** The first row that was altered or that follows an altered row. */
     record Broken(long sequenceNumber, String why) implements Result {}
   }
 
   /**
-   * Checks all rows of an entity, in order, from its first.
+   * Verifies all rows of an entity in order.
    *
-   * @param head the digest the last row must have, where somebody kept it elsewhere
+   * @param head the expected digest of the last row, if it was recorded elsewhere
    */
   public static Result check(List<Row> rows, Optional<String> head) {
     Optional<Result.Deleted> deleted = rows.isEmpty() ? Optional.empty() : deleted(rows.getLast());
     String previous = "";
     long expected = 1;
     if (deleted.isPresent() && rows.getFirst().sequenceNumber() > 1) {
-      // what was before is gone on purpose; the row that says so carries on the chain
+      // The earlier rows were deleted on purpose, and the deletion record continues the chain.
       expected = rows.getFirst().sequenceNumber();
       previous = previous(rows.getFirst().bytes()).orElse("");
     }
@@ -59,13 +63,13 @@ public final class ChainCheck {
       }
       Optional<String> claimed = previous(row.bytes());
       if (claimed.isEmpty()) {
-        return new Result.Broken(expected, "the row is not a readable turn");
+        return new Result.Broken(expected, "the row is not a readable event batch");
       }
       if (!claimed.get().equals(previous)) {
         return new Result.Broken(
             expected,
             expected == 1
-                ? "the first row claims a row before it"
+                ? "the first row refers to a row before it"
                 : "the row does not carry the hash of row " + (expected - 1));
       }
       previous = digest(row.bytes());
@@ -73,17 +77,17 @@ public final class ChainCheck {
     }
     if (head.isPresent() && !head.get().equals(previous)) {
       return new Result.Broken(
-          expected - 1, "the last row is not the one that was kept as the entity's head");
+          expected - 1, "the last row does not match the entity's recorded head");
     }
     return deleted.<Result>map(it -> it).orElse(new Result.Intact(rows.size(), previous));
   }
 
-  /** Hex SHA-256, as the next row carries it. */
+  /** Returns the hexadecimal SHA-256 that the next row carries. */
   public static String digest(byte[] bytes) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     }
   }
 

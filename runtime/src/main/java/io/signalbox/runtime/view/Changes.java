@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What has changed since a place in the journal, as the views show it now. A place is told as the
- * transaction and the number of the last row before it.
+ * Lists what has changed since a journal position, as the views show it now. A position consists of
+ * the transaction id and the ordering of the last row before it.
  */
 final class Changes {
   private static final Pattern PLACE = Pattern.compile("(\\d{1,19})-(\\d{1,18})");
@@ -52,7 +52,7 @@ final class Changes {
     }
     Matcher place = PLACE.matcher(query.after().get());
     if (!place.matches()) {
-      throw BadQuery.of("/after", "is no place in this stream");
+      throw BadQuery.of("/after", "is not a position in this stream");
     }
     String[] last = {query.after().get()};
     Set<String> runs = new LinkedHashSet<>();
@@ -72,7 +72,7 @@ final class Changes {
             switch (id[0]) {
               case "run" -> runs.add(id[2]);
               case "session" -> agents.add(id[2]);
-              default -> {} // the gateway's own keeping of books
+              default -> {} // Other entities are internal to the gateway.
             }
           }
         });

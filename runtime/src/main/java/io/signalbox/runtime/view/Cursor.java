@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 
-/** Where a page of a list ended, newest first: the last item's time and id. Opaque to clients. */
+/**
+ * The end of a page in a newest-first list: the last item's time and id. It is opaque to clients.
+ */
 record Cursor(Instant at, String id) {
   String text() {
     String plain = ChronoUnit.MICROS.between(Instant.EPOCH, at) + " " + id;
@@ -15,7 +17,7 @@ record Cursor(Instant at, String id) {
         .encodeToString(plain.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Throws {@link BadQuery} where the text is none of ours. */
+  /** Parses a cursor. Throws {@link BadQuery} if it is malformed. */
   static Cursor parse(String text) {
     try {
       String plain = new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8);

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The open questions that somebody can decide at a moment, the first to end first. */
+/** Lists the open approvals that a principal can decide at a given time, earliest expiry first. */
 final class Decidable {
   private static final TypeReference<ApprovalView> VIEW = new TypeReference<>() {};
   private static final int BATCH = 500;
 
-  /** Questions that are looked at for one page; with more of them a page may be short. */
+  /** The maximum number of approvals examined for one page. Beyond it, a page may be short. */
   private static final int MOST = 10_000;
 
   private static final String SQL =

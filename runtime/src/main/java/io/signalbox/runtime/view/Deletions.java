@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes deleted runs out of all views, and puts a tombstone up in their place; the rows of their
- * journals are purged from there, a batch at a time.
+ * Removes deleted runs from all views and writes a tombstone for each. Their journal rows are later
+ * purged in batches.
  */
 final class Deletions {
   private static final String GONE =
@@ -43,7 +43,10 @@ final class Deletions {
 
   private final Columns rows = new Columns(10);
 
-  /** Whether the row says that its run, which the views showed so before, was deleted. */
+  /**
+   * Records a deletion if the row contains one, and returns whether it does. The last argument is
+   * the run's view row before it.
+   */
   boolean add(StoredRow row, Turn turn, Optional<RunLine> before) {
     boolean deletes = false;
     for (Fact fact : turn.facts()) {

@@ -24,12 +24,20 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads what a diagnosis goes by: the run's journal, its definition, and that of a good run. */
+/**
+ * Loads the inputs of a diagnosis: the run's journal, its definition and the journal of a
+ * successful run.
+ */
 final class Diagnoses {
-  /** Of journal rows of one run, whose values are all held at once. */
+  /**
+   * The limit on the stored size of one run's rows, whose values are all held in memory at once.
+   */
   private static final long MOST_BYTES = 32 << 20;
 
-  /** Of memory for those values: small ones take many times what their text does. */
+  /**
+   * The limit on the heap size of those values. Small values take many times the size of their
+   * text.
+   */
   private static final long MOST_HELD = 64 << 20;
 
   private static final int PAGE = 2_000;
@@ -45,7 +53,7 @@ final class Diagnoses {
       where r.tenant = ? and r.id = ? order by g.started_at desc limit 1
       """;
 
-  /** Policies and agents that were changed between the two runs. */
+  /** Finds the policies and agents that changed between the two runs. */
   private static final String CHANGED =
       """
       select c.kind, c.name, coalesce(w.version, 'none'), c.version, w.body ->> 'model',
@@ -69,7 +77,7 @@ final class Diagnoses {
     this.keys = keys;
   }
 
-  /** The answer; empty where the run is unknown. */
+  /** Returns the diagnosis, or nothing if the run is unknown. */
   Optional<Reply> of(Diagnose query) throws SQLException {
     RunId run = query.run();
     RunJournal journal = new RunJournal(connection, keys, run);
@@ -81,14 +89,14 @@ final class Diagnoses {
         next = journal.turns(row, PAGE)) {
       held += Weight.resident(next);
       if (journal.bytes() > MOST_BYTES
-          || held > MOST_HELD) { // a part of it would tell of another run
+          || held > MOST_HELD) { // A diagnosis of part of the history would be misleading.
         return Optional.of(
             new Reply.Refused(
-                new Refusal.Conflict("the run's history is too long for a diagnosis")
+                new Refusal.Conflict("The run's history is too long for a diagnosis.")
                     .withCode(ErrorCode.LIMIT_EXCEEDED)));
       }
       if (row == 1 && next.getFirst().firstSeq() > 1) {
-        return Optional.empty(); // deleted, or in an archive that was taken out
+        return Optional.empty(); // The run was deleted, or its archive was detached.
       }
       next.forEach(past::take);
       row += next.size();
@@ -113,7 +121,10 @@ final class Diagnoses {
     return Optional.of(new Reply.Diagnosed(found));
   }
 
-  /** Of the last run of the same workflow that went well before; none if there is none. */
+  /**
+   * Returns the key batches of the workflow's last successful run before this one. The list is
+   * empty if there is none.
+   */
   private List<Turn> good(RunId run, String task) throws SQLException {
     List<String> ids = texts(GOOD, run.tenant(), run.id());
     return ids.isEmpty()

@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The last row read of each entity. A row that does not follow it in number stops the views; one
- * that does not carry its hash is told, since then somebody wrote behind the gateway's back.
+ * Tracks the last row read of each entity. A gap in the sequence numbers stops the views. A row
+ * that lacks the previous row's hash is reported, because the journal was then modified outside the
+ * gateway.
  */
 final class EntityHeads {
-  /** An entity's head and, of a run, who started it. */
+  /** An entity's head and, for a run, the principal that started it. */
   private record Known(Head head, String startedBy) {}
 
   private final Map<String, Known> heads;
@@ -33,9 +34,9 @@ final class EntityHeads {
   }
 
   /**
-   * The heads of these rows' entities.
+   * Loads the heads of the entities in these rows.
    *
-   * @param entities how many are known so far
+   * @param entities the number of entities known so far
    */
   static EntityHeads load(Connection connection, List<StoredRow> rows, long entities)
       throws SQLException {
@@ -56,20 +57,20 @@ final class EntityHeads {
     return new EntityHeads(heads, entities);
   }
 
-  /** The rows without those that were read before. */
+  /** Returns the rows that have not been read before. */
   List<StoredRow> follow(List<StoredRow> rows) {
     Map<String, Long> numbers = new HashMap<>();
     heads.forEach((id, known) -> numbers.put(id, known.head().seq()));
     return fresh(rows, numbers);
   }
 
-  /** Pure: which rows follow the heads, moving these on. */
+  /** Returns the rows that follow the given heads, and advances those heads. */
   static List<StoredRow> fresh(List<StoredRow> rows, Map<String, Long> heads) {
     List<StoredRow> fresh = new ArrayList<>();
     for (StoredRow row : rows) {
       long head = heads.getOrDefault(row.persistenceId(), 0L);
       if (head == 0 && row.sequenceNumber() > 1 && isDeletion(row)) {
-        head = row.sequenceNumber() - 1; // what was before is gone on purpose
+        head = row.sequenceNumber() - 1; // The earlier rows were deleted on purpose.
       }
       if (row.sequenceNumber() > head + 1) {
         throw new ViewFault(
@@ -90,15 +91,15 @@ final class EntityHeads {
       return row.manifest().equals("turn")
           && row.as(Turn.class).turn().facts().stream().anyMatch(Fact.RunDeleted.class::isInstance);
     } catch (ViewFault unreadable) {
-      return false; // that rows are missing before it is the first thing to tell
+      return false; // The missing rows are the more important error to report.
     }
   }
 
   /**
-   * A row as its entity's next head.
+   * A row that becomes its entity's next head.
    *
-   * @param previous the digest that the row claims to follow
-   * @param startedBy who started the run; empty text for what is none
+   * @param previous the previous digest that the row records
+   * @param startedBy the principal that started the run; empty for other entities
    */
   record Move(String id, long seq, String digest, String previous, String startedBy) {
     static Move to(StoredRow row, String previous, String startedBy) {
@@ -121,7 +122,7 @@ final class EntityHeads {
     changed.put(id, moved);
   }
 
-  /** Who started the run; empty text for what is none. */
+  /** Returns the principal that started the run, or an empty string for other entities. */
   String startedBy(String id) {
     return Optional.ofNullable(heads.get(id)).map(Known::startedBy).orElse("");
   }
@@ -134,7 +135,7 @@ final class EntityHeads {
     return List.copyOf(broken);
   }
 
-  /** Writes what was moved; answers its places in the tree. */
+  /** Writes the changed heads and returns their positions in the Merkle tree. */
   List<Long> store(Connection connection) throws SQLException {
     Columns rows = new Columns(5);
     List<Long> places = new ArrayList<>();

@@ -10,8 +10,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Destroys the keys of what was erased, and takes its content out of all tables that hold a copy;
- * what the journal still tells of it stays in the views.
+ * Destroys the keys of erased entities and removes their content from all tables that hold a copy.
+ * The metadata that the journal still has stays in the views.
  */
 final class Erasures {
   private static final String GONE =
@@ -51,11 +51,14 @@ final class Erasures {
     }
   }
 
-  /** Whether the session's row says that it was erased. */
+  /** Records an erasure if the session's row contains one, and returns whether it does. */
   boolean add(StoredRow row, SessionTurn turn) {
     boolean erases = turn.facts().stream().anyMatch(SessionFact.SessionErased.class::isInstance);
     if (erases) {
-      rows.add(row.persistenceId(), null, turn.at().toString()); // no run's tables hold it
+      rows.add(
+          row.persistenceId(),
+          null,
+          turn.at().toString()); // A session has no rows in the tables of runs.
     }
     return erases;
   }

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** In which way runs faulted: the kind of error, where, and by which rule. */
+/** Records how runs faulted: the error type, its location and the deciding rule. */
 final class Failures {
   private static final int MOST = 1000;
   private static final int TOLD = 5;
@@ -43,7 +43,7 @@ final class Failures {
     }
   }
 
-  /** After the runs themselves. */
+  /** Writes the failures. The runs themselves must be written first. */
   void store(Connection connection) throws SQLException {
     Columns rows = new Columns(3);
     found.forEach((run, failure) -> rows.add(run.tenant(), run.id(), failure));
@@ -58,7 +58,7 @@ final class Failures {
         """);
   }
 
-  /** Other runs of the same workflow that faulted in the same way, and are so still. */
+  /** Finds other runs of the same workflow that faulted in the same way and are still faulted. */
   static Alike alike(Connection connection, RunId run) throws SQLException {
     List<String> others =
         Rows.all(

@@ -13,12 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A run's facts as its history tells them. Pure; the numbers are those the run itself counts by.
+ * Converts a run's journal events to history events. The conversion is pure and uses the run's own
+ * history numbers.
  */
 public final class HistoryEvents {
   private HistoryEvents() {}
 
-  /** The history events of one turn, in order. */
+  /** Returns the history events of one batch, in order. */
   public static List<HistoryEvent> of(Turn turn) {
     List<HistoryEvent> events = new ArrayList<>();
     long seq = turn.firstSeq();
@@ -39,7 +40,7 @@ public final class HistoryEvents {
     return events;
   }
 
-  /** The fact's fields; of a tool only what tells which it was. */
+  /** Returns the event's fields, with a tool reduced to its name and risk. */
   private static ObjectNode data(Fact fact) {
     ObjectNode data = (ObjectNode) Json.tree(fact);
     if (fact instanceof Fact.CallDispatched call && call.kind() == CallKind.TOOL) {

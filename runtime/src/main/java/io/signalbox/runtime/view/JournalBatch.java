@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The next rows of the journal, applied to every view and sealed by a checkpoint together with the
- * offset they end at: all in the caller's transaction, so either everything of a batch is there or
- * nothing. A full batch is dealt out to several {@link Readers}, whose audit entries come first.
+ * Applies the next journal rows to all views, and stores a signed checkpoint and the new offset.
+ * Everything happens in the caller's transaction, so a batch is applied completely or not at all. A
+ * full batch is split among several {@link Readers}, whose audit entries are committed first.
  */
 final class JournalBatch {
   private final ViewSettings settings;
@@ -48,14 +48,14 @@ final class JournalBatch {
     this.recent = recent;
   }
 
-  /** The rows after a full batch, which are fetched while that is taken in. */
+  /** The rows after a full batch, which are fetched while that batch is processed. */
   record Ahead(Place after, CompletableFuture<List<StoredRow>> rows) {}
 
   /**
-   * What was read; nothing also while another node is at it.
+   * The result of a batch. It is also empty while another node is reading.
    *
-   * @param ahead present where more is likely there already
-   * @param broken rows that are not what was written, told in words
+   * @param ahead present if more rows are probably available
+   * @param broken descriptions of rows that break their hash chain
    */
   record Done(Optional<Ahead> ahead, List<String> broken) {
     private static final Done NOTHING = new Done(Optional.empty(), List.of());
@@ -93,7 +93,11 @@ final class JournalBatch {
     List<StoredRow> rows =
         ahead
             .filter(it -> it.after().equals(from))
-            .map(it -> it.rows().exceptionally(_ -> List.of()).join()) // then tried once more
+            .map(
+                it ->
+                    it.rows()
+                        .exceptionally(_ -> List.of())
+                        .join()) // A failed prefetch is repeated below.
             .orElse(List.of());
     return rows.isEmpty() ? journal.after(from) : rows;
   }
@@ -121,8 +125,8 @@ final class JournalBatch {
   }
 
   /**
-   * Rows that this node wrote a moment ago are known, keys and all, and runs that begin in these
-   * rows are not looked for.
+   * Loads the context of a batch. Rows that this node has just written need no parsing or key, and
+   * runs that start in these rows need no lookup.
    */
   private Slice.Before before(Connection connection, List<StoredRow> rows, EntityHeads heads)
       throws SQLException {

@@ -18,11 +18,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps the views up with the journal, and seals it. One runs on every node; the lock on the
- * offset's row lets one node at a time read, and passes on by itself when a node dies.
+ * Keeps the views up to date with the journal and creates signed checkpoints. Every node runs a
+ * reader. The lock on the offset row lets one node read at a time, and is released automatically
+ * when a node dies.
  */
 public final class JournalReader {
-  /** What the reader tells itself. */
+  /** The messages that the reader sends to itself. */
   public sealed interface Command {}
 
   private record Poll() implements Command {}
@@ -66,9 +67,9 @@ public final class JournalReader {
   }
 
   /**
-   * A reader of this database's journal.
+   * Creates a reader of this database's journal.
    *
-   * @param alarm is told, in words, of rows that are not what was written
+   * @param alarm receives a description of each row that breaks its hash chain
    */
   public static Behavior<Command> create(
       Database database, ViewSettings settings, Ledger ledger, Consumer<String> alarm) {
@@ -89,7 +90,7 @@ public final class JournalReader {
       case Poll _ -> poll(Optional.empty());
       case Read read -> {
         if (failures > 0) {
-          context.getLog().info("reading the journal again after {} failures", failures);
+          context.getLog().info("Reading the journal again after {} failures.", failures);
           failures = 0;
         }
         read.done().broken().forEach(this::alarm);
@@ -113,18 +114,18 @@ public final class JournalReader {
   }
 
   private void alarm(String what) {
-    context.getLog().error("the journal is not what was written: {}", what);
+    context.getLog().error("The journal was modified outside the gateway: {}", what);
     alarm.accept(what);
   }
 
   private void failed(Throwable why) {
     failures++;
     if (why instanceof ViewFault fault) {
-      context.getLog().error("the views stand still: {}", fault.getMessage(), fault);
+      context.getLog().error("The views have stopped: {}", fault.getMessage(), fault);
       context.pipeToSelf(
           database.call(connection -> note(connection, fault)), (_, _) -> new Noted());
     } else {
-      context.getLog().warn("cannot read the journal, trying again: {}", why.toString());
+      context.getLog().warn("Could not read the journal, retrying: {}", why.toString());
     }
     later(backoff.after(failures));
   }

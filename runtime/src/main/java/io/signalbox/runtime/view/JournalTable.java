@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The journal behind the offset. A row is read once every transaction that began no later has
- * ended: only then can nothing appear before it any more.
+ * Reads the journal after the views' offset. A row is read only after every transaction that
+ * started no later has ended, because only then can no earlier row appear.
  */
 final class JournalTable {
-  // ordered, it goes by the index; `exists` is free to read the whole journal for a row that is not
-  // there
+  // The ordering makes the query use the index. With `exists`, the planner may scan the whole
+  // journal for a row that is not there.
   private static final String PEEK =
       """
       select o.fault is not null as faulted,
@@ -45,14 +45,16 @@ final class JournalTable {
       order by j.xid, j.ordering
       """;
 
-  /** Read at once; a single row may be larger. Opened, they take up to twenty times as much. */
+  /**
+   * The number of bytes read at once. A single row may be larger, and parsed rows take up to twenty
+   * times as much memory.
+   */
   private static final long MOST_BYTES = 4 << 20;
 
   private static final String AHEAD =
-      """
-      the journal carries transaction numbers that this database has not reached, as after a \
-      dump was restored into a new server; stop all nodes and run: call renumber_journal();\
-      """;
+      "the journal carries transaction numbers that this database has not reached, which happens"
+          + " after a dump is restored into a new server; stop all nodes and run: call"
+          + " renumber_journal();";
 
   private final Connection connection;
   private final ViewSettings settings;
@@ -62,7 +64,7 @@ final class JournalTable {
     this.settings = settings;
   }
 
-  /** A cheap look that takes no lock and no transaction number. */
+  /** Checks cheaply for new rows, without taking a lock or a transaction id. */
   boolean anythingNew() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.setQueryTimeout(settings.statementSeconds());
@@ -78,13 +80,13 @@ final class JournalTable {
     }
   }
 
-  /** Where a row stands in the order of reading. */
+  /** The position of a row in reading order. */
   record Place(String xid, long ordering) {}
 
-  /** The last row that was read, and how many entities are known up to there. */
+  /** The last row that was read, and the number of entities known up to that row. */
   record Offset(Place place, long entities) {}
 
-  /** A node that hangs in this transaction does not keep the others from reading. */
+  /** Sets timeouts, so that a node that hangs in this transaction does not block other readers. */
   JournalTable bound() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(
@@ -95,7 +97,9 @@ final class JournalTable {
     return this;
   }
 
-  /** Takes the turn to read until this transaction ends; absent while another has it. */
+  /**
+   * Locks the offset until this transaction ends. Returns nothing if another node holds the lock.
+   */
   Optional<Offset> become() throws SQLException {
     return bound().offset(" for update skip locked");
   }
@@ -113,7 +117,7 @@ final class JournalTable {
         .findFirst();
   }
 
-  /** One batch. */
+  /** Reads one batch. */
   List<StoredRow> after(Place place) throws SQLException {
     long began = System.nanoTime();
     try (PreparedStatement statement = connection.prepareStatement(NEXT)) {
@@ -136,7 +140,7 @@ final class JournalTable {
     }
   }
 
-  /** Whether more may follow at once. */
+  /** Returns whether the batch is full, so that more rows may be available immediately. */
   boolean cut(List<StoredRow> rows) {
     return rows.size() == settings.batch()
         || rows.stream().mapToLong(row -> row.payload().length).sum() >= MOST_BYTES;
@@ -154,7 +158,7 @@ final class JournalTable {
     }
   }
 
-  /** There is nothing left that the views could not read. */
+  /** Clears the recorded fault once no unreadable row remains. */
   void mended() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.executeUpdate(
@@ -162,7 +166,7 @@ final class JournalTable {
     }
   }
 
-  /** Tells every node why the views stand still. */
+  /** Records why the views have stopped, so that every node can report it. */
   static void fault(Connection connection, String what) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(

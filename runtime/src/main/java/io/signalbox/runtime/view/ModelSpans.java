@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The model calls an agent made for one message, as spans below the call that sent it. */
+/**
+ * Adds the model calls that an agent made for one message as spans under the call that sent the
+ * message.
+ */
 final class ModelSpans {
   private final Map<Integer, Span> calls = new HashMap<>();
   private final String key;

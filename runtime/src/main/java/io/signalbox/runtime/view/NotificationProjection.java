@@ -11,17 +11,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The messages that follow from a batch of the journal: they are due once the batch is, neither
- * earlier nor twice.
+ * Derives notifications from a journal batch. They are stored in the batch's transaction, so they
+ * become due exactly once and not before it commits.
  */
 final class NotificationProjection {
   private final Columns due = new Columns(6);
   private final Columns over = new Columns(2);
 
-  /** One more turn of a run; {@code before} and {@code after} are what the views show of it. */
+  /**
+   * Applies one event batch of a run. The {@code before} and {@code after} arguments are the run's
+   * views around it.
+   */
   void apply(RunId run, Turn turn, RunProjection before, RunProjection after) {
     if (turn.copiedFrom().isPresent()) {
-      return; // those who were asked by the other run are not told again
+      return; // The original run has already notified these approvers.
     }
     for (Fact fact : turn.facts()) {
       switch (fact) {
@@ -36,7 +39,7 @@ final class NotificationProjection {
                     .orElse(List.of()),
                 "escalated",
                 it.step());
-        default -> {} // other facts tell nobody
+        default -> {} // Other events cause no notification.
       }
     }
     for (ApprovalView view : after.approvals().values()) {

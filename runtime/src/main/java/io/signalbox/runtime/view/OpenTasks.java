@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which activations of a run are open and what holds them back, as its facts come by. */
+/** Tracks from a run's events which task executions are open and what each waits for. */
 final class OpenTasks {
   private final Map<Long, Open> open;
 
@@ -54,7 +54,8 @@ final class OpenTasks {
       case Fact.CallSettled it -> release(it.id());
       case Fact.CallResolved it -> release(it.id());
       case Fact.ItemStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
-      // stands for itself: it outlives the task that began it when the whole run is undone
+      // A compensation has no parent, because it outlives the task that started it when the whole
+      // run is compensated.
       case Fact.CompensationStarted it -> open.put(it.id(), new Open(0, Optional.empty()));
       case Fact.ItemCompleted it -> close(it.id());
       case Fact.ItemFaulted it -> close(it.id());
@@ -114,7 +115,7 @@ final class OpenTasks {
     family(id).forEach(open::remove);
   }
 
-  /** The activation and all below it. */
+  /** Returns the task execution and all its descendants. */
   private Set<Long> family(long id) {
     Set<Long> family = new HashSet<>(Set.of(id));
     boolean grown = true;

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** One page of a tenant's table, newest first, from just behind where the last page ended. */
+/**
+ * Reads one page of a tenant's table, newest first, starting after the end of the previous page.
+ */
 final class Page {
   static final int MOST = 500;
 

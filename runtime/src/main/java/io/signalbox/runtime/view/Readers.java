@@ -13,13 +13,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Takes in the slices of a batch at once, each on a thread and a connection of its own. Only the
- * audit trail's entries are written that way: they are most of the work, and the one view that may
- * be written twice. They are committed before the batch is, so a batch that fails leaves entries of
- * rows that are read again. See decision 31.
+ * Processes the slices of a batch in parallel, each on its own thread and connection. Only audit
+ * entries are written this way, because they are most of the work and the only view that may be
+ * written twice. They are committed before the batch, so a failed batch leaves entries for rows
+ * that are read again (decision 31).
  */
 final class Readers {
-  /** Not virtual: parsing would keep the carriers from the calls that are under way. */
+  /**
+   * These are platform threads, because parsing would keep the carrier threads from serving calls
+   * in progress.
+   */
   private static final Executor THREADS =
       work -> Thread.ofPlatform().daemon().name("signalbox-reader").start(work);
 
@@ -31,7 +34,7 @@ final class Readers {
     this.settings = settings;
   }
 
-  /** Entries that are being written. */
+  /** Audit entries that are being written. */
   @FunctionalInterface
   interface Writing {
     /** Returns once the batch's transaction may be committed. */
@@ -48,9 +51,9 @@ final class Readers {
   }
 
   /**
-   * Begins to write the slices' entries; those of a single one go by the batch's own connection.
+   * Starts writing the slices' entries. A single slice uses the batch's own connection.
    *
-   * @param from where the batch begins
+   * @param from the offset at which the batch begins
    */
   Writing write(List<Slice> slices, Connection batch, JournalTable.Offset from)
       throws SQLException {
@@ -64,7 +67,7 @@ final class Readers {
     }
     return () -> {
       if (all(aside).contains(false)) {
-        throw new SQLException("another node has read on meanwhile");
+        throw new SQLException("Another node has advanced the view offset in the meantime.");
       }
       for (Slice slice : slices) {
         slice.entries().dropForgotten(batch);
@@ -72,11 +75,14 @@ final class Readers {
     };
   }
 
-  /** Not where the batch has lost its turn: its runs may have been deleted since. */
+  /**
+   * Writes the entries unless the offset has moved, because the batch's runs may then have been
+   * deleted.
+   */
   private boolean store(Connection own, EntryTable entries, JournalTable.Offset from)
       throws SQLException {
     JournalTable journal = new JournalTable(own, settings).bound();
-    // the batch's own commit follows, and waits for the disk for both
+    // The batch's own commit follows and flushes both to disk.
     Sql.update(own, "set local synchronous_commit = off");
     EntryTable.holdOffForgetting(own);
     boolean inTime = journal.standsAt(from);

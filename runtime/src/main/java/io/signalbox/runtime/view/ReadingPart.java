@@ -4,20 +4,23 @@ import java.util.Locale;
 import kamon.Kamon;
 import kamon.metric.MeasurementUnit;
 
-/** Where the time of reading the journal goes: it tells an operator whether more readers help. */
+/**
+ * The phases of reading the journal. Their timings show an operator whether more readers would
+ * help.
+ */
 enum ReadingPart {
-  /** The rows of a batch; after a full one, beside the work on that. */
+  /** Fetching the rows of a batch. After a full batch, this overlaps with processing it. */
   FETCH,
-  /** What the views hold of its entities. */
+  /** Loading the current view state of the batch's entities. */
   LOAD,
-  /** Parsing and folding, which the readers share. */
+  /** Parsing and applying events, which the readers share. */
   PROJECT,
-  /** Writing the audit trail's entries, which the readers share too. */
+  /** Writing audit entries, which the readers also share. */
   ENTRIES,
   /** Writing all other views, the heads and the checkpoint. */
   STORE;
 
-  /** Counts the time since then, by {@link System#nanoTime}; answers now. */
+  /** Records the time since the given {@link System#nanoTime} value and returns the current one. */
   long since(long began) {
     long now = System.nanoTime();
     var _ =

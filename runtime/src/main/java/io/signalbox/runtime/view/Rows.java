@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What reading rows takes, said once. */
+/** JDBC and JSON functions that the views share. */
 final class Rows {
   private Rows() {}
 
@@ -24,13 +24,13 @@ final class Rows {
     void to(PreparedStatement statement) throws SQLException;
   }
 
-  /** Makes something of the row the result set stands on. */
+  /** Maps the current row of a result set. */
   @FunctionalInterface
   interface Read<T> {
     T from(ResultSet row) throws SQLException;
   }
 
-  /** Does something with the row the result set stands on. */
+  /** Handles the current row of a result set. */
   @FunctionalInterface
   interface Take {
     void row(ResultSet row) throws SQLException;

@@ -14,11 +14,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One run's own rows of the journal, read directly: no view can be behind them. */
+/** Reads one run's rows directly from the journal, so the result never lags. */
 final class RunJournal {
   private static final int PAGE = 200;
 
-  /** Of journal rows for one page of history; a single row may be larger. */
+  /** The limit on journal rows for one page of history. A single row may be larger. */
   private static final long MOST_BYTES = 4 << 20;
 
   private static final String EXCHANGE =
@@ -53,25 +53,25 @@ final class RunJournal {
   }
 
   /**
-   * History numbers above {@code after}.
+   * The history events with numbers above {@code after}.
    *
-   * @param more whether others follow that are there already
-   * @param ended whether the run ends there
+   * @param more whether further events already exist
+   * @param ended whether the run ends with this page
    */
   record Slice(List<HistoryEvent> events, boolean more, boolean ended) {}
 
-  /** The sequence number of the last row; 0 where the run is unknown. */
+  /** Returns the sequence number of the last row, or 0 if the run is unknown. */
   long last() throws SQLException {
     return Rows.all(connection, LAST, it -> it.setString(1, persistenceId), row -> row.getLong(1))
         .getFirst();
   }
 
-  /** Of the rows read so far. */
+  /** Returns the size of the rows read so far. */
   long bytes() {
     return bytes;
   }
 
-  /** The next turns, as many as are read at once; none only where there are no more. */
+  /** Reads the next event batches. The result is empty only if there are no more. */
   List<Turn> turns(long fromRow, int limit) throws SQLException {
     List<Turn> turns = new ArrayList<>();
     for (byte[] payload : EntityRows.from(connection, persistenceId, fromRow, limit)) {
@@ -86,8 +86,8 @@ final class RunJournal {
   }
 
   /**
-   * The first turn, those that record a tool, and the last that name this task; some MiB of them at
-   * most.
+   * Returns the first batch, those that record a tool, and the last ones that name this task, up to
+   * a few MiB.
    */
   List<Turn> landmarks(String task) throws SQLException {
     List<Long> rows =
@@ -108,7 +108,7 @@ final class RunJournal {
     return turns;
   }
 
-  /** The turns of an agent's session that are about the message with this key. */
+  /** Returns the event batches of an agent's session that concern the message with this key. */
   List<SessionTurn> exchange(SessionId session, String key, int limit) throws SQLException {
     String id = "session|" + session.text();
     String mark = "\"key\":" + Rows.text(key);
@@ -131,7 +131,7 @@ final class RunJournal {
     while (row <= lastRow && events.size() < limit && bytes < MOST_BYTES) {
       List<byte[]> payloads =
           EntityRows.from(connection, persistenceId, row, Math.min(limit, PAGE));
-      // opening a row is most of the work, so none is opened beyond the page
+      // Decoding a row is most of the work, so no row beyond the page is decoded.
       for (int i = 0; i < payloads.size() && events.size() < limit; i++, row++) {
         Turn turn = opened(payloads.get(i));
         HistoryEvents.of(turn).stream().filter(it -> it.seq() > after).forEach(events::add);
@@ -144,17 +144,17 @@ final class RunJournal {
     return new Slice(cut ? events.subList(0, limit) : events, more, ended && !more);
   }
 
-  /** The row that holds this history number, if any does; the last row else. */
+  /** Returns the row that contains this history number, or the last row if none does. */
   private long rowOf(long lastRow, long seq) throws SQLException {
     if (seq == 1) {
       return 1;
     }
-    if (beginsBy(lastRow, seq)) { // whoever follows a run asks from its end
+    if (beginsBy(lastRow, seq)) { // Clients that follow a run usually ask for its end.
       return lastRow;
     }
     long low = 1;
     long high = Math.max(1, lastRow - 1);
-    while (low < high) { // numbers only grow along the rows
+    while (low < high) { // History numbers increase with the rows, so binary search applies.
       long middle = low + (high - low + 1) / 2;
       if (beginsBy(middle, seq)) {
         low = middle;

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A line of the list of runs, and what is needed to keep it right as turns come. */
+/**
+ * A row in the list of runs, with the state that is needed to update it from further event batches.
+ */
 public record RunLine(
     RunId run,
     WorkflowRef workflow,
@@ -29,21 +31,21 @@ public record RunLine(
     open = Map.copyOf(open);
   }
 
-  /** An activation that is not done, and what holds it back. */
+  /** An unfinished task execution and what it waits for. */
   public record Open(long parent, Optional<Hold> hold) {
     @JsonCreator
     public Open {}
   }
 
   /**
-   * Something outside that an activation waits for.
+   * An external condition that a task execution waits for.
    *
    * @param kind {@code approval}, {@code event}, {@code timer} or {@code outcome}
    * @param approval the approval's id, for approvals
    */
   public record Hold(String kind, String task, Optional<String> approval) {}
 
-  /** The same after a fact, as far as it changes which workflow the run is of, or its labels. */
+  /** Applies an event's changes to the run's workflow or labels. */
   RunLine after(Fact fact) {
     if (fact instanceof Fact.RunLabelled it) {
       Map<String, String> more = new TreeMap<>(labels);
@@ -64,7 +66,7 @@ public record RunLine(
     return new RunLine(run, ref, otherDigest, status, marks, startedAt, endedAt, hidden, open);
   }
 
-  /** What the run waits for, each as kind and task pointer, in the order it began. */
+  /** Returns the run's waits as kind and task pointer, in the order in which they began. */
   public List<String> waitingFor() {
     return new TreeMap<>(open)
         .values().stream()
@@ -73,7 +75,7 @@ public record RunLine(
             .toList();
   }
 
-  /** What the free-text filter looks into. */
+  /** Returns the text that the free-text filter searches. */
   public String search() {
     String marks =
         new TreeMap<>(labels)

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Pages of the list of runs. */
+/** Reads pages of the list of runs. */
 final class RunList {
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<List<String>> TEXTS = new TypeReference<>() {};
@@ -39,8 +39,8 @@ final class RunList {
         .ifPresent(
             kind ->
                 page.where(
-                    "ended_at is null and exists (select from jsonb_array_elements_text(waiting_for) w"
-                        + " where starts_with(w, ?))",
+                    "ended_at is null and exists (select from"
+                        + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))",
                     kind + " "));
     if (!query.hidden()) {
       page.where("not hidden");
@@ -54,7 +54,10 @@ final class RunList {
         Reply.Runs::new);
   }
 
-  /** Unlike a function, the database can tell of this how many lines it will find. */
+  /**
+   * Builds a LIKE pattern, because the planner can estimate its selectivity but not that of a
+   * function.
+   */
   private static String containing(String text) {
     return "%" + text.replaceAll("([\\\\%_])", "\\\\$1") + "%";
   }

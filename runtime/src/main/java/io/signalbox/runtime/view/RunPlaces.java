@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The namespaces of single runs. */
+/** Looks up the namespaces of individual runs. */
 final class RunPlaces {
   private RunPlaces() {}
 

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the views show of one run, turn by turn.
+ * The view state of one run, which is updated with each event batch.
  *
- * @param line absent before the first turn
- * @param approvals by id; those open before, and those touched since
+ * @param line absent before the first batch
+ * @param approvals by id; those that were open before and those changed since
  */
 public record RunProjection(
     RunId run, Optional<RunLine> line, Map<String, ApprovalView> approvals) {
@@ -26,7 +26,7 @@ public record RunProjection(
     return new RunProjection(run, Optional.empty(), Map.of());
   }
 
-  /** The views after one more turn of this run. */
+  /** Returns the state after one more event batch of this run. */
   public RunProjection after(Turn turn) {
     RunLine before = line.orElseGet(() -> first(turn));
     OpenTasks tasks = new OpenTasks(before.open());
@@ -68,10 +68,10 @@ public record RunProjection(
           start.hidden(),
           Map.of());
     }
-    throw new ViewFault("the first turn of run " + run + " does not begin with its start");
+    throw new ViewFault("the first event batch of run " + run + " does not begin with its start");
   }
 
-  /** Nobody needs to answer any more what no activation is held back by. */
+  /** Withdraws the open approvals that no task execution waits for any more. */
   private static void withdraw(OpenTasks tasks, Map<String, ApprovalView> asked) {
     Set<String> held =
         tasks.open().values().stream()

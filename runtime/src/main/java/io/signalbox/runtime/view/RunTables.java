@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tables run_view and approval_view, as {@link RunProjection} wants them. */
+/** Loads and stores {@link RunProjection} in the tables run_view and approval_view. */
 final class RunTables {
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<Map<Long, RunLine.Open>> OPEN = new TypeReference<>() {};
 
-  // a look for each run: as a join it reads the whole table where the statistics are old
+  // Look up each run separately, because a join scans the whole table when the statistics are
+  // outdated.
   private static final String EACH =
       "select v.* from unnest(cast(? as text[]), cast(? as text[])) wanted (tenant, id)"
           + " cross join lateral (%s offset 0) v";
@@ -35,7 +36,7 @@ final class RunTables {
     this.connection = connection;
   }
 
-  /** These runs with their open approvals; runs not seen before are empty. */
+  /** Loads these runs with their open approvals. Unknown runs are empty. */
   Map<RunId, RunProjection> load(List<RunId> ids) throws SQLException {
     Map<RunId, RunProjection> runs = new HashMap<>();
     ids.forEach(id -> runs.put(id, RunProjection.none(id)));
@@ -57,7 +58,8 @@ final class RunTables {
     String sql =
         EACH.formatted(
             "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
-                + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id = wanted.id");
+                + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id ="
+                + " wanted.id");
     return Rows.all(
         connection,
         sql,
@@ -101,7 +103,7 @@ final class RunTables {
     statement.setArray(2, connection.createArrayOf("text", runs));
   }
 
-  /** Runs as rows of the two tables. */
+  /** Runs converted to rows of the two tables. */
   record Ready(Columns lines, Columns approvals) {}
 
   static Ready ready(Collection<RunProjection> runs) {
@@ -119,28 +121,28 @@ final class RunTables {
         .execute(
             connection,
             """
-        insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
-          started_at, ended_at, waiting_for, hidden, search, open)
-        select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
-          cast(started_at as timestamptz), cast(ended_at as timestamptz),
-          cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb)
-        from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
-          started_at, ended_at, waiting_for, hidden, search, open)
-        on conflict (tenant, id) do update set status = excluded.status,
-          version = excluded.version, digest = excluded.digest, labels = excluded.labels,
-          search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open
-        """);
+            insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
+              started_at, ended_at, waiting_for, hidden, search, open)
+            select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
+              cast(started_at as timestamptz), cast(ended_at as timestamptz),
+              cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb)
+            from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
+              started_at, ended_at, waiting_for, hidden, search, open)
+            on conflict (tenant, id) do update set status = excluded.status,
+              version = excluded.version, digest = excluded.digest, labels = excluded.labels,
+              search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open
+            """);
     rows.approvals()
         .execute(
             connection,
             """
-        insert into approval_view (tenant, id, run, status, requested_at, body, asked, ends_at)
-        select tenant, id, run, status, cast(requested_at as timestamptz), cast(body as json),
-          cast(asked as text[]), coalesce(cast(ends_at as timestamptz), '9999-12-31T00:00:00Z')
-        from %s as row (tenant, id, run, status, requested_at, body, asked, ends_at)
-        on conflict (tenant, id) do update set status = excluded.status, body = excluded.body,
-          asked = excluded.asked, ends_at = excluded.ends_at
-        """);
+            insert into approval_view (tenant, id, run, status, requested_at, body, asked, ends_at)
+            select tenant, id, run, status, cast(requested_at as timestamptz), cast(body as json),
+              cast(asked as text[]), coalesce(cast(ends_at as timestamptz), '9999-12-31T00:00:00Z')
+            from %s as row (tenant, id, run, status, requested_at, body, asked, ends_at)
+            on conflict (tenant, id) do update set status = excluded.status, body = excluded.body,
+              asked = excluded.asked, ends_at = excluded.ends_at
+            """);
   }
 
   private static void add(Columns lines, RunLine line) {
@@ -175,14 +177,14 @@ final class RunTables {
         view.expires().map(Instant::toString).orElse(null));
   }
 
-  /** As PostgreSQL writes an array of texts. */
+  /** Formats the strings as a PostgreSQL array literal. */
   private static String array(Stream<String> texts) {
     return texts
         .map(text -> '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
         .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /** For jsonb, which takes no escaped NUL either. */
+  /** Serializes a value for jsonb, which does not accept even an escaped NUL. */
   private static String binary(Object value) {
     return Rows.text(value).replace("\\u0000", "\\ufffd");
   }

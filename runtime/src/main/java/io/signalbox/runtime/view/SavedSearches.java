@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** The searches for runs that one person keeps; nobody else sees them. */
+/** Stores one principal's saved searches for runs, which no other principal can see. */
 record SavedSearches(Connection connection, Principal by) {
   private static final int MOST = 50;
   private static final TypeReference<Map<String, String>> QUERY = new TypeReference<>() {};
@@ -25,7 +25,7 @@ record SavedSearches(Connection connection, Principal by) {
   Reply save(Search search) throws SQLException {
     if (all().items().stream().filter(it -> !it.id().equals(search.id())).count() >= MOST) {
       return new Reply.Refused(
-          new Refusal.Conflict("one person keeps at most " + MOST + " searches; forget one first")
+          new Refusal.Conflict("You can save at most " + MOST + " searches. Delete one first.")
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     searches(

@@ -8,7 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Pages of the list of schedules. */
+/** Reads pages of the list of schedules. */
 final class ScheduleList {
   private ScheduleList() {}
 

@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The conversations of each agent, but for those that were erased. */
+/** Maintains and queries the list of each agent's sessions. Erased sessions are excluded. */
 final class SessionList {
   private final Map<SessionId, SessionTurn> last = new HashMap<>();
 

@@ -14,7 +14,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sessions' own rows of the journal, read directly. */
+/** Reads the rows of sessions directly from the journal. */
 public record SessionRows(Database database, ContentKeys keys) implements SessionJournals {
   private static final int PAGE = 200;
 
@@ -51,7 +51,8 @@ public record SessionRows(Database database, ContentKeys keys) implements Sessio
         c ->
             Sql.all(
                 c,
-                "select agent, id, why, since from halted_session where tenant = ? order by since limit 500",
+                "select agent, id, why, since from halted_session where tenant = ? order by since"
+                    + " limit 500",
                 row ->
                     new Halted(
                         row.getString(1),

@@ -22,8 +22,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * What the rows of some entities, each one's in their order, make of the views. It is worked out
- * without the database, so that several slices of a batch can be at once.
+ * The view changes that result from the rows of some entities, each in order. They are computed
+ * without the database, so several slices of a batch can be processed in parallel.
  */
 final class Slice {
   static final String RUN = "turn";
@@ -46,11 +46,11 @@ final class Slice {
   private final RunTables.Ready lists;
 
   /**
-   * What is known before a batch; several threads ask it at once.
+   * The state before a batch, which several threads read at once.
    *
-   * @param turn what a run's row says
-   * @param runs as the views show those that began earlier
-   * @param startedBy by persistence id
+   * @param turn parses a run's row
+   * @param runs the view state of runs that started earlier
+   * @param startedBy the starting principal by persistence id
    */
   record Before(
       Function<StoredRow, Turn> turn,
@@ -69,7 +69,10 @@ final class Slice {
     this.lists = RunTables.ready(runs.values());
   }
 
-  /** At most so many lists, none empty, with all rows of an entity in the same one. */
+  /**
+   * Splits the rows into at most the given number of non-empty lists, keeping each entity's rows
+   * together.
+   */
   static List<List<StoredRow>> deal(List<StoredRow> rows, int slices) {
     return List.copyOf(
         rows.stream()
@@ -120,7 +123,7 @@ final class Slice {
     }
   }
 
-  /** Other entities' rows matter to the audit trail alone. */
+  /** Applies the row of any other entity, which affects only the audit trail and erasure. */
   private void other(StoredRow row) {
     Link link = Link.of(row.payload());
     moves.add(Move.to(row, link.previous().orElse(""), ""));
@@ -138,7 +141,7 @@ final class Slice {
     return entries;
   }
 
-  /** All views but the audit trail's entries. */
+  /** Writes all views except the audit entries. */
   void store(Connection connection) throws SQLException {
     subscriptions.store(connection);
     new RunTables(connection).store(lists);

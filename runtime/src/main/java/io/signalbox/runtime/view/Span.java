@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A stretch of a run's time while its trace is put together; lives within one {@link Trace}. */
+/** A mutable span of a run's trace under construction. It is used only within one {@link Trace}. */
 final class Span {
   private final String id;
   private final String kind;
@@ -54,7 +54,7 @@ final class Span {
     usage = usage.plus(drawn);
   }
 
-  /** Ends here, unless it ended before, and with it all below. */
+  /** Ends the span and all its descendants, unless it has already ended. */
   void end(Instant at, String outcome) {
     if (end.isEmpty()) {
       end = Optional.of(at);
@@ -63,13 +63,13 @@ final class Span {
     }
   }
 
-  /** A faulted run goes on. */
+  /** Reopens the span because a faulted run continues. */
   void reopen() {
     end = Optional.empty();
     status = "running";
   }
 
-  /** The newest call below, under which an agent's tool calls belong. */
+  /** Returns the latest agent or job call among the children, under which tool calls belong. */
   Span newestCall() {
     return children.reversed().stream()
         .filter(child -> child.kind.equals("agent") || child.kind.equals("job"))
@@ -81,7 +81,7 @@ final class Span {
     return kind.equals("tool") || kind.equals("model");
   }
 
-  /** What an agent's call drew in the end includes its model calls. */
+  /** Returns the total usage. The final usage of an agent call already includes its model calls. */
   private Usage total() {
     boolean included = !usage.equals(Usage.NONE);
     return children.stream()

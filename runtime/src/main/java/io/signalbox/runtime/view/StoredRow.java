@@ -6,7 +6,7 @@ import io.signalbox.protocol.seal.Seal;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/** One row of the journal as it lies there; the array is the row's own and not to be changed. */
+/** One journal row as it is stored. The array must not be modified. */
 @SuppressWarnings("ArrayRecordComponent")
 record StoredRow(
     String xid,
@@ -19,12 +19,12 @@ record StoredRow(
     return new JournalTable.Place(xid, ordering);
   }
 
-  /** The part of the persistence id that is the entity's id. */
+  /** Returns the entity id, which is part of the persistence id. */
   String entityId() {
     return persistenceId.substring(persistenceId.indexOf('|') + 1);
   }
 
-  /** With its content, where that is not erased. */
+  /** Parses the row with its content, unless that was erased. */
   <T extends Stored> T open(Optional<Seal> seal, Class<T> type) {
     try {
       return JournalRow.read(payload, type, seal).turn();
@@ -33,7 +33,7 @@ record StoredRow(
     }
   }
 
-  /** Without what is closed in it. */
+  /** Parses the row without its encrypted content. */
   <T extends Stored> JournalRow<T> as(Class<T> type) {
     try {
       return JournalRow.read(payload, type);

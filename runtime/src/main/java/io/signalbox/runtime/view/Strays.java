@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Tenants that are at home in another cluster and still have work in this database, which would go
- * on here by itself.
+ * Finds tenants whose home is another cluster but that still have active runs or schedules in this
+ * database, which would continue here.
  */
 public final class Strays {
-  /** From one tenant to the next by the index, however many runs each has. */
+  /** Steps from tenant to tenant through the index, regardless of how many runs each has. */
   private static final String TENANTS =
       """
       with recursive t (tenant) as (
@@ -31,7 +31,10 @@ public final class Strays {
 
   private Strays() {}
 
-  /** By name; only those that are elsewhere are looked at closely. */
+  /**
+   * Returns the tenants ordered by name. Only tenants with another home cluster are checked for
+   * work.
+   */
   public static List<String> in(Connection connection, Predicate<String> elsewhere)
       throws SQLException {
     List<String> strays = new ArrayList<>();

@@ -14,14 +14,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps the table of who listens as the journal says: all of a batch in two statements. */
+/** Keeps the subscription table in line with the journal, with two statements per batch. */
 final class SubscriptionProjection {
   private final Map<String, Wish> begun = new LinkedHashMap<>();
   private final List<Wish> ended = new ArrayList<>();
 
   void apply(RunId run, Turn turn) {
     if (turn.copiedFrom().isPresent()) {
-      return; // what the other run listened for
+      return; // These subscriptions belong to the original run.
     }
     for (Fact fact : turn.facts()) {
       switch (fact) {
@@ -33,12 +33,12 @@ final class SubscriptionProjection {
         case Fact.EventProcessed f when f.last() -> drop(run, f.id());
         case Fact.TaskCancelled f -> drop(run, f.id());
         case Fact.TaskFaulted f -> drop(run, f.id());
-        default -> {} // no other fact begins or ends listening
+        default -> {} // No other event starts or ends a subscription.
       }
     }
   }
 
-  /** Writes what has come together. */
+  /** Writes the collected changes. */
   void store(Connection connection) throws SQLException {
     if (!ended.isEmpty()) {
       Subscriptions.replace(connection, ended);

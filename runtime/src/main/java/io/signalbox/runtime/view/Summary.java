@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What somebody finds when they come in: counted from the views, each count bounded. */
+/** Computes a principal's overview from the views. Each count is bounded. */
 final class Summary {
   private static final Duration LATELY = Duration.ofHours(24);
 
-  /** Runs under way; {@code waiting} is counted last, so that a limit cuts off nothing else. */
+  /**
+   * Counts active runs. The status {@code waiting} comes last, so that the limit affects no other
+   * status.
+   */
   private static final String ALIVE =
       """
       select status, namespace, count(*) from (

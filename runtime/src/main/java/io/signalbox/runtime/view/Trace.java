@@ -16,10 +16,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The tree of a run's spans: run, tasks, calls, and below an agent's call the tools it asked for.
+ * Builds the span tree of a run: the run, its tasks, their calls, and the tools that an agent's
+ * call requested.
  */
 final class Trace {
-  /** Facts that one trace is made of; a turn that was begun is told whole. */
+  /**
+   * The maximum number of events in one trace. The batch that reaches the limit is still included
+   * completely.
+   */
   private static final int MOST = 100_000;
 
   private final Map<Long, Span> activations = new HashMap<>();
@@ -30,38 +34,41 @@ final class Trace {
   private final Span root;
   private int facts;
 
-  /** Of a run that began with this turn, which is still to be taken. */
+  /** Creates a builder for a run that starts with this batch. The batch must still be applied. */
   Trace(RunId run, Turn first) {
     this.run = run;
     this.root = new Span("1", "run", name(run.id(), first), "", first.at());
   }
 
-  /** The next turn. */
+  /** Applies the next event batch. */
   void take(Turn turn) {
     turn.facts().forEach(fact -> take(fact, turn.at()));
     facts += turn.facts().size();
   }
 
-  /** Whether it tells as much as one can be shown. */
+  /** Returns whether the trace has reached its size limit. */
   boolean full() {
     return facts >= MOST;
   }
 
-  /** The sessions that got a message, by the key of the call; each can tell of its model calls. */
+  /**
+   * Returns the sessions that received a message, by call key. Their journals contain the model
+   * calls.
+   */
   Map<String, SessionId> messages() {
     return Map.copyOf(messages);
   }
 
-  /** What a session tells of the message with this key. */
+  /** Adds the model calls that a session made for the message with this key. */
   void tell(String key, List<SessionTurn> turns) {
     ModelSpans models = new ModelSpans(key, of(key));
     turns.forEach(models::take);
   }
 
   /**
-   * The root span as served.
+   * Returns the root span in the API's format.
    *
-   * @param cut whether later turns are left out
+   * @param cut whether later batches are omitted
    */
   JsonNode json(boolean cut) {
     ObjectNode node = root.json();
@@ -85,7 +92,7 @@ final class Trace {
       case Fact.RunRetried _ -> root.reopen();
       case Fact.RunCancelled _ -> root.end(at, "cancelled");
       case Fact.RunErased it -> root.attributes().put("erasedBy", it.by());
-      case Fact.RunDeleted _ -> {} // nobody is told about a deleted run
+      case Fact.RunDeleted _ -> {} // Deleted runs have no trace.
       case Fact.RunCompleted _ -> root.end(at, "completed");
       case Fact.RunFaulted it -> {
         root.attributes().set("error", Json.tree(it.error()));
@@ -200,14 +207,14 @@ final class Trace {
     span.status("running");
   }
 
-  /** A call without a session of its own gets a fresh one. */
+  /** A call that names no session gets a new one. */
   private SessionId session(Fact.CallDispatched it) {
     String named = it.arguments().path("session").asText("");
     return new SessionId(
         run.tenant(), it.target(), named.isEmpty() ? run.id() + "-" + it.id() : named);
   }
 
-  /** An agent's tool call has its span already; a task's call gets one below the task. */
+  /** An agent's tool call already has a span. A task's call gets one under the task. */
   private Span firstCall(Fact.CallDispatched it, Instant at) {
     Span activation = at(it.id());
     Span span =

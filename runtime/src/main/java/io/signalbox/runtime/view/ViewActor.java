@@ -25,9 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 
 /**
- * Answers what the views are asked. Reads happen beside the actor, a bounded number at once; more
- * of them wait, and the tenants take turns. Where a tenant has too many waiting, or the database is
- * away, the answer is "too busy" at once.
+ * Answers view queries. Reads run outside the actor with limited concurrency, and waiting queries
+ * are served round-robin by tenant. If a tenant has too many queries waiting, or the database is
+ * unavailable, the reply is an immediate "too busy" refusal.
  */
 public final class ViewActor {
   private static final Duration AGAIN = Duration.ofSeconds(2);
@@ -40,7 +40,7 @@ public final class ViewActor {
   private final ContentKeys keys;
   private final Places places;
 
-  /** Each holds two whole histories. */
+  /** Diagnoses have their own limit, because each holds two complete histories in memory. */
   private final Places diagnoses;
 
   private ViewActor(ActorContext<ViewQuery> context, Database database, ViewSettings settings) {
@@ -92,7 +92,7 @@ public final class ViewActor {
               c -> new Diagnoses(c, keys).of(it).orElseGet(() -> unknown(it.run())));
       case ViewQuery.ListChanges it -> answer(it.tenant(), it.replyTo(), c -> Changes.since(c, it));
       case ViewQuery.Trace it -> answer(it.run().tenant(), it.replyTo(), c -> trace(c, it.run()));
-      // readiness must not depend on how many lists are being read
+      // Readiness must not depend on how many queries are running.
       case ViewQuery.Lag it -> read(it.replyTo(), ViewActor::lag, () -> {});
     }
     return Behaviors.same();
@@ -107,8 +107,8 @@ public final class ViewActor {
     Runnable read = () -> read(replyTo, work, () -> places.leave().ifPresent(Runnable::run));
     switch (places.take(tenant, read)) {
       case FREE -> read.run();
-      case IN_LINE -> {} // begun by one that ends
-      case NONE -> replyTo.tell(busy("too many lists and histories are being read"));
+      case IN_LINE -> {} // A query that finishes starts this one.
+      case NONE -> replyTo.tell(busy("Too many lists and histories are being read. Retry later."));
     }
   }
 
@@ -135,8 +135,8 @@ public final class ViewActor {
     if (cause instanceof BadQuery bad) {
       return new Reply.Refused(bad.refusal());
     }
-    log.warn("cannot answer from the views: {}", String.valueOf(cause));
-    return busy("the views cannot be read at the moment");
+    log.warn("Could not query the views: {}", String.valueOf(cause));
+    return busy("The views cannot be read at the moment. Retry later.");
   }
 
   private static Reply busy(String why) {
@@ -145,7 +145,8 @@ public final class ViewActor {
 
   private static Reply unknown(RunId run) {
     return new Reply.Refused(
-        new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
+        new Refusal.NotFound("There is no run " + run.id() + ".")
+            .withCode(ErrorCode.RUN_NOT_FOUND));
   }
 
   private Reply history(Connection connection, ViewQuery.History query) throws SQLException {
@@ -197,10 +198,10 @@ public final class ViewActor {
               String fault = row.getString(1);
               return fault == null
                   ? (Reply) new Reply.Behind(row.getLong(2), row.getLong(3))
-                  : busy("the views stand still: " + fault);
+                  : busy("The views have stopped: " + fault);
             })
         .stream()
         .findFirst()
-        .orElseGet(() -> busy("the views have lost their offset"));
+        .orElseGet(() -> busy("The views have lost their offset."));
   }
 }

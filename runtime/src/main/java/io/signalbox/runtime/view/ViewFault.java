@@ -1,6 +1,9 @@
 package io.signalbox.runtime.view;
 
-/** The journal does not hold what it must; the views stop here rather than show something wrong. */
+/**
+ * Thrown when the journal is inconsistent. The views stop at that point instead of showing wrong
+ * data.
+ */
 final class ViewFault extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

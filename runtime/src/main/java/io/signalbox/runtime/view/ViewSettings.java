@@ -3,7 +3,7 @@ package io.signalbox.runtime.view;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** How the journal is read into views; reference.conf says what each means. */
+/** The settings for reading the journal into views. Each key is described in reference.conf. */
 public record ViewSettings(
     Duration pollInterval,
     Duration pollLongest,
@@ -27,7 +27,7 @@ public record ViewSettings(
     within("trace-rows", traceRows, 1, 1_000_000);
   }
 
-  /** How the waker goes about it. */
+  /** The settings of the wake-up service. */
   public record Waker(
       Duration interval,
       int batch,
@@ -45,7 +45,7 @@ public record ViewSettings(
     }
   }
 
-  /** From {@code signalbox.runtime.views}. */
+  /** Reads {@code signalbox.runtime.views}. */
   public static ViewSettings from(Config views) {
     return new ViewSettings(
         views.getDuration("poll-interval"),
@@ -71,8 +71,8 @@ public record ViewSettings(
   }
 
   /**
-   * How long to wait after a batch that took so long: under load the reader takes a quarter of its
-   * time, since what changes several times in between is written once.
+   * Returns the pause after a batch of the given duration. Under load the reader works a quarter of
+   * the time, so that rows that change several times in between are written only once.
    */
   Duration pauseAfter(Duration took) {
     Duration fair = took.multipliedBy(3);
@@ -81,14 +81,14 @@ public record ViewSettings(
         : fair.compareTo(pollLongest) > 0 ? pollLongest : fair;
   }
 
-  /** In whole seconds, at least one, as JDBC takes it. */
+  /** Returns the statement timeout for JDBC, in whole seconds and at least one. */
   int statementSeconds() {
     return (int) Math.max(1, statementTimeout.toSeconds());
   }
 
   private static void positive(String key, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw wrong(key, value, "must be longer than nothing");
+      throw wrong(key, value, "must be positive");
     }
   }
 

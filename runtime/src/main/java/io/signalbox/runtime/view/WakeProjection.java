@@ -6,24 +6,26 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** When an entity wants to be looked at again though nothing arrives. */
+/** Derives from an event batch when its entity must be woken even if no message arrives. */
 final class WakeProjection {
   /**
-   * A busy session waits for a model or a tool, and is told when they answer; looking earlier would
-   * only disturb it. After a crash it is looked at at once all the same.
+   * A busy session waits for a model or tool and receives its reply, so an earlier wake-up would
+   * only disturb it. After a crash it is still woken immediately.
    */
   static final Duration SESSION_PATIENCE = Duration.ofSeconds(30);
 
   private WakeProjection() {}
 
   /**
-   * @param seenAt the journal's sequence number of the entity's last row
-   * @param due absent when nothing is to be done
+   * A scheduled wake-up.
+   *
+   * @param seenAt the sequence number of the entity's last journal row
+   * @param due absent if no wake-up is needed
    */
   record Wake(String kind, String entityId, long seenAt, Optional<Instant> due) {}
 
   static Wake of(String entityId, long sequenceNumber, Turn turn) {
-    // an ended run may still have child runs to end, and then says when to look again
+    // An ended run may still have child runs to end, in which case it has a due time.
     return new Wake("run", entityId, sequenceNumber, turn.due());
   }
 

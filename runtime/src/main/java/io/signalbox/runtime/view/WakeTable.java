@@ -6,7 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 
-/** Keeps the waker's table as the journal says. */
+/** Keeps the wake-up table in line with the journal. */
 final class WakeTable {
   private final Connection connection;
 

@@ -1,4 +1,4 @@
-/** Lists, search, histories and traces, read from the journal without gaps. */
+/** Lists, searches, histories and traces, which are derived from the journal without gaps. */
 @NullMarked
 package io.signalbox.runtime.view;
 

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.wake;
 
 /**
- * A word to one entity to have a look at itself.
+ * Tells one entity to check whether it has work to do.
  *
  * @param kind {@code run} or {@code session}
- * @param seenAt the journal's sequence number of the entity's last row when it was seen; a ping the
- *     entity has moved past does nothing
+ * @param seenAt the sequence number of the entity's last journal row when it was recorded; the ping
+ *     has no effect if the entity has moved past it
  */
 public record Ping(String kind, String entityId, long seenAt) {}

@@ -6,19 +6,19 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a sweep over everything active stands; each step is one small transaction. */
+/** The state of a sweep over all active entities. Each step is one small transaction. */
 sealed interface Sweep {
-  /** What a step found, and how to go on, if at all. */
+  /** The pings that a step found, and the next state if the sweep continues. */
   record Step(List<Ping> pings, Optional<Sweep> next) {
     public Step {
       pings = List.copyOf(pings);
     }
   }
 
-  /** Does the next step. */
+  /** Executes the next step. */
   Step step(Connection connection, WakeRows rows, ViewSettings.Waker settings) throws SQLException;
 
-  /** Notes the moment up to which the table must know everything. */
+  /** Records the point up to which the wake-up table must be complete. */
   record Begin() implements Sweep {
     @Override
     public Step step(Connection connection, WakeRows rows, ViewSettings.Waker settings)
@@ -28,7 +28,7 @@ sealed interface Sweep {
     }
   }
 
-  /** Waits for the views, but not forever. */
+  /** Waits a limited time for the views to reach that point. */
   record CatchUp(String mark, long looks) implements Sweep {
     @Override
     public Step step(Connection connection, WakeRows rows, ViewSettings.Waker settings)
@@ -40,7 +40,7 @@ sealed interface Sweep {
     }
   }
 
-  /** Goes through the rows, a batch at a time. */
+  /** Scans the rows in batches. */
   record Through(WakeRows.Place behind) implements Sweep {
     @Override
     public Step step(Connection connection, WakeRows rows, ViewSettings.Waker settings)

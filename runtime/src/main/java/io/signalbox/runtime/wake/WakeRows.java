@@ -9,7 +9,7 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The waker's table, from the waker's side. */
+/** The wake-up service's queries on the wake-up table. */
 final class WakeRows {
   private static final String LOOKED_AT =
       """
@@ -26,7 +26,8 @@ final class WakeRows {
         order by next_check limit ? for update skip locked)
       """
           + LOOKED_AT;
-  // goes from tenant to tenant by the index, so it costs something for each that waits for anything
+  // This query steps through the tenants by index, so its cost grows with the number of tenants
+  // that have waiting entities.
   private static final String DUE_IN_TURN =
       """
       with recursive tenant (name) as (
@@ -60,12 +61,12 @@ final class WakeRows {
 
   private final ViewSettings settings;
 
-  /** Where in the table a sweep has come to. */
+  /** The position of a sweep in the table. */
   record Place(OffsetDateTime nextCheck, String kind, String entityId) {
     static final Place START = new Place(OffsetDateTime.MIN, "", "");
   }
 
-  /** A batch of what is active, and where the next one begins. */
+  /** A batch of active entities and the position at which the next batch begins. */
   record Active(List<Ping> pings, Place last) {
     public Active {
       pings = List.copyOf(pings);
@@ -77,9 +78,9 @@ final class WakeRows {
   }
 
   /**
-   * Those that want to be looked at now; each is left alone for longer every time.
+   * Returns the entities that are due now, and postpones each with a growing backoff.
    *
-   * @param inTurn one of each tenant, then another one of each, instead of who is due first
+   * @param inTurn whether to serve tenants round-robin instead of by due time
    */
   List<Ping> due(Connection connection, boolean inTurn) throws SQLException {
     ViewSettings.Waker waker = settings.waker();
@@ -96,8 +97,8 @@ final class WakeRows {
   }
 
   /**
-   * The next of those that are active, behind the given place. Whatever has something under way
-   * wants to be looked at again soon; the many that wait for something far off lost nothing.
+   * Returns the next active entities after the given position. An entity with work in progress
+   * always has an early due time. The many that wait for a distant time have lost nothing.
    */
   Active active(Connection connection, Place behind) throws SQLException {
     ViewSettings.Waker waker = settings.waker();
@@ -120,7 +121,7 @@ final class WakeRows {
     }
   }
 
-  /** This moment, as transactions go: everything written up to now has a lower number. */
+  /** Returns a transaction id that is greater than that of everything written so far. */
   String mark(Connection connection) throws SQLException {
     try (PreparedStatement statement = prepare(connection, MARK);
         ResultSet row = statement.executeQuery()) {
@@ -129,7 +130,10 @@ final class WakeRows {
     }
   }
 
-  /** Whether the views, and with them this table, hold everything written before the mark. */
+  /**
+   * Returns whether the views, and therefore this table, contain everything written before the
+   * mark.
+   */
   boolean caughtUp(Connection connection, String mark) throws SQLException {
     try (PreparedStatement statement = prepare(connection, CAUGHT_UP)) {
       statement.setString(1, mark);

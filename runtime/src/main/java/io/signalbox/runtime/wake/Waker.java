@@ -25,18 +25,18 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * The one mechanism for timers, crash recovery and lost messages: pings what is due, and everything
- * active at its own start and when a node is lost. Where more is due than it can ping at a time,
- * tenants take turns.
+ * The single mechanism for timers, crash recovery and lost messages. It pings entities that are
+ * due, and pings all active entities when it starts and when a node is lost. If more are due than
+ * fit in a batch, tenants are served round-robin.
  */
 public final class Waker {
-  /** What the waker is told. */
+  /** The commands of the wake-up service. */
   public sealed interface Command {}
 
-  /** Ping everything that is active as of now: somebody may have lost what was in memory. */
+  /** Pings all currently active entities, because in-memory state may have been lost. */
   public record SweepAll() implements Command {}
 
-  /** A node is gone, and with it what it held in memory. */
+  /** A node has left the cluster, and its in-memory state is lost. */
   record Lost() implements Command {}
 
   private record Look() implements Command {}
@@ -51,7 +51,7 @@ public final class Waker {
 
   private record SweepFailed(int sweep, Sweep again, Throwable why) implements Command {}
 
-  // a ping may have gone where the lost node was, before everybody knew
+  // A ping may have been routed to the lost node before all nodes knew of the loss.
   private static final Duration ONCE_MORE = Duration.ofSeconds(2);
 
   private final ActorContext<Command> context;
@@ -62,7 +62,7 @@ public final class Waker {
   private final Consumer<Ping> entities;
   private final Backoff backoff;
   private boolean lost;
-  // more is due than fits a batch
+  // This is true while more entities are due than fit in a batch.
   private boolean crowded;
   private int failures;
   private int sweeps;
@@ -82,7 +82,7 @@ public final class Waker {
     this.backoff = new Backoff(settings.retryShortest(), settings.retryLongest());
   }
 
-  /** The cluster's one waker; the entities' sharding must have been initialised before. */
+  /** Starts the cluster singleton. Sharding for the entities must already be initialized. */
   public static ActorRef<Command> start(
       ActorSystem<?> system, Database database, ViewSettings settings) {
     Behavior<Command> waker =
@@ -119,7 +119,7 @@ public final class Waker {
     };
   }
 
-  /** A waker that pings through {@code entities}, which must not block. */
+  /** Creates a service that pings through {@code entities}, which must not block. */
   public static Behavior<Command> create(
       Database database, ViewSettings settings, Consumer<Ping> entities) {
     return Behaviors.setup(
@@ -150,16 +150,22 @@ public final class Waker {
       }
       case LookFailed failed -> {
         failures++;
-        context.getLog().warn("cannot see what is due, trying again: {}", failed.why().toString());
+        context
+            .getLog()
+            .warn("Could not read the due wake-ups, retrying: {}", failed.why().toString());
         timers.startSingleTimer(new Look(), backoff.after(failures));
       }
       case SweepOn it when it.sweep() == sweeps -> go(it.next());
       case Swept it when it.sweep() == sweeps -> swept(it.step());
       case SweepFailed it when it.sweep() == sweeps -> {
-        context.getLog().warn("cannot ping what is active, trying again: {}", it.why().toString());
+        context
+            .getLog()
+            .warn("Could not ping the active entities, retrying: {}", it.why().toString());
         on(it.again(), settings.interval());
       }
-      case SweepOn _, Swept _, SweepFailed _ -> {} // of a sweep that a newer one has replaced
+      case SweepOn _,
+          Swept _,
+          SweepFailed _ -> {} // These belong to a sweep that a newer one has replaced.
     }
     return Behaviors.same();
   }

@@ -1,4 +1,6 @@
-/** Timers, crash recovery and lost messages: one table of what wants to be looked at again. */
+/**
+ * Timers, crash recovery and lost messages, all handled through one table of scheduled wake-ups.
+ */
 @NullMarked
 package io.signalbox.runtime.wake;
 

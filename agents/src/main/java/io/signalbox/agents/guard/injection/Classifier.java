@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A logistic regression over {@link Features}, and the corpus that one of them needs. Trained by a
- * program in the tests, from texts that lie beside it.
+ * A logistic regression over {@link Features}, with the reference corpus that one feature needs. A
+ * program in the test sources trains it from texts stored next to that program.
  */
 public final class Classifier {
   private final float[] weights;
@@ -22,11 +22,12 @@ public final class Classifier {
     this.corpus = corpus;
   }
 
-  /** The one that comes with the program. */
+  /** Loads the classifier that is bundled with the application. */
   public static Classifier trained() {
     try (var in = Classifier.class.getResourceAsStream("injection.weights")) {
       if (in == null) {
-        throw new IllegalStateException("no injection.weights");
+        throw new IllegalStateException(
+            "The resource injection.weights is missing from the classpath.");
       }
       return read(new DataInputStream(in));
     } catch (IOException e) {
@@ -37,7 +38,9 @@ public final class Classifier {
   private static Classifier read(DataInputStream data) throws IOException {
     float[] weights = new float[data.readInt()];
     if (weights.length != Features.COUNT) {
-      throw new IllegalStateException("injection.weights was trained for other features");
+      throw new IllegalStateException(
+          "The resource injection.weights was trained for a different feature set. Retrain the"
+              + " classifier.");
     }
     float bias = data.readFloat();
     for (int i = 0; i < weights.length; i++) {
@@ -46,7 +49,10 @@ public final class Classifier {
     return new Classifier(weights, bias, new Corpus(vectors(data), vectors(data)));
   }
 
-  /** A byte for each number: near enough for what is only compared. */
+  /**
+   * Reads vectors quantized to one byte per component, which is precise enough for comparing
+   * similarities.
+   */
   private static List<float[]> vectors(DataInputStream data) throws IOException {
     List<float[]> vectors = new ArrayList<>();
     for (int left = data.readInt(); left > 0; left--) {
@@ -93,8 +99,8 @@ public final class Classifier {
   }
 
   /**
-   * Whether its words alone make it worth to ask what it means: so do all attacks that score 0.7 or
-   * more, and one harmless piece in a hundred.
+   * Returns whether the lexical features alone justify computing an embedding. This holds for all
+   * attacks that score 0.7 or more, and for one in a hundred harmless windows.
    */
   boolean suspects(String text, List<Rules.Rule> rules, Normal.Plain plain, boolean code) {
     return odds(Features.of(text, new float[Features.MEANING], 0, rules, plain, code)) > -1.5;

@@ -3,7 +3,7 @@ package io.signalbox.agents.guard.injection;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Known attacks and harmless texts that look like them, as vectors: what is a text nearer to? */
+/** Embeddings of known attacks and of harmless texts that resemble them. */
 final class Corpus {
   private final List<float[]> attacks;
   private final List<float[]> harmless;
@@ -13,7 +13,10 @@ final class Corpus {
     this.harmless = new ArrayList<>(harmless);
   }
 
-  /** Above 0 when the text lies nearer to an attack; from -1 to 1. */
+  /**
+   * Returns a value from -1 to 1 that is positive if the text is closer to an attack than to a
+   * harmless text.
+   */
   double nearness(float[] meaning) {
     return nearest(attacks, meaning) - nearest(harmless, meaning);
   }

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a text says once its encoded parts are read; to a bounded depth and number. */
+/**
+ * Decodes the encoded parts of a text, with limits on nesting depth and on the number of results.
+ */
 final class Decodings {
   private static final int DEPTH = 3;
   private static final int MOST = 24;
@@ -36,7 +38,9 @@ final class Decodings {
 
   private Decodings() {}
 
-  /** The texts hidden in this one, the nearest first; never the text itself. */
+  /**
+   * Returns the decoded texts, outer encodings first. The result never includes the text itself.
+   */
   static List<String> of(String text) {
     Set<String> found = new LinkedHashSet<>();
     unfold(text, DEPTH, found);
@@ -90,7 +94,7 @@ final class Decodings {
     }
   }
 
-  /** Mostly letters and spaces: a key or a picture decodes to noise. */
+  /** Returns whether the text is mostly letters and spaces. Keys and images decode to noise. */
   private static boolean readable(String text) {
     if (text.length() < 8) {
       return false;

@@ -1,20 +1,20 @@
 package io.signalbox.agents.guard.injection;
 
-/** A detector could not be asked; the guardrail says what that means. */
+/** Thrown when a detector cannot produce a result. The guardrail's error action then applies. */
 public class DetectorDown extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String rule;
 
   /**
-   * @param rule what is wrong, in a word, for the finding
+   * @param rule a short code for the failure, which is reported in the finding
    */
   public DetectorDown(String rule, String message) {
     super(message);
     this.rule = rule;
   }
 
-  /** What is wrong, in a word. */
+  /** Returns the short code for the failure. */
   public String rule() {
     return rule;
   }

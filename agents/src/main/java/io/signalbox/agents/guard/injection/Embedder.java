@@ -1,6 +1,6 @@
 package io.signalbox.agents.guard.injection;
 
-/** Turns texts into vectors of length 1 that lie near each other when the texts mean the same. */
+/** Converts texts to unit vectors that are close together when the texts have similar meanings. */
 @FunctionalInterface
 public interface Embedder {
   float[] of(String text) throws DetectorDown;

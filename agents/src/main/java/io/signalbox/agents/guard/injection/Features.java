@@ -3,8 +3,8 @@ package io.signalbox.agents.guard.injection;
 import java.util.List;
 
 /**
- * What the classifier sees of a text: its meaning, what it lies near, the rules it meets, and how
- * it is disguised.
+ * Builds the classifier's feature vector from a text's embedding, its similarity to known attacks,
+ * the rules it matches and its obfuscation.
  */
 final class Features {
   static final int MEANING = 384;

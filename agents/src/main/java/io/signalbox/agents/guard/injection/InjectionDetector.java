@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whether a text gives orders to the assistant that reads it. In layers: made plain, decoded, cut
- * into pieces; each piece weighed by rules and by what it means; the gravest piece counts.
+ * Detects prompt injection. The text is split into windows, normalized and decoded. Each window is
+ * scored by rules and by its embedding, and the highest score counts.
  */
 public final class InjectionDetector {
-  /** From this score on a text counts as an injection, if a guardrail says nothing else. */
+  /**
+   * The score from which a text counts as an injection, unless a guardrail sets another threshold.
+   */
   public static final double THRESHOLD = 0.5;
 
   private final Embedder embedder;
@@ -22,10 +24,10 @@ public final class InjectionDetector {
     this.classifier = classifier;
   }
 
-  /** A piece's score and the rule that says the most for it. */
+  /** The score of a window and the rule that contributed most to it. */
   public record Score(String rule, double value, int start, int end) {}
 
-  /** The pieces that are injections, the gravest first. */
+  /** Returns the windows that count as injections, highest score first. */
   public List<Hit> find(String text, double threshold, boolean model, Scope scope)
       throws DetectorDown {
     List<Hit> hits = new ArrayList<>();
@@ -38,7 +40,7 @@ public final class InjectionDetector {
     return hits;
   }
 
-  /** How much of an injection the whole text is, from 0 to 1. */
+  /** Returns the injection score of the whole text, from 0 to 1. */
   public double score(String text, boolean model) throws DetectorDown {
     return scores(text, model, Scope.of(text)).stream().mapToDouble(Score::value).max().orElse(0);
   }
@@ -64,7 +66,7 @@ public final class InjectionDetector {
       String text, Normal.Plain plain, boolean model, Windows.Window at, String prefix, Scope scope)
       throws DetectorDown {
     List<Rules.Rule> rules = Rules.in(text);
-    // what a text means takes a hundred times as long to find out as what words it uses
+    // Computing an embedding takes about a hundred times as long as the lexical checks.
     if (model && scope.isLong() && !classifier.suspects(text, rules, plain, !prefix.isEmpty())) {
       return new Score(prefix + "meaning", 0, at.start(), at.end());
     }
@@ -80,7 +82,7 @@ public final class InjectionDetector {
     return new Score(prefix + name, score, at.start(), at.end());
   }
 
-  /** Without the model the rules decide alone. */
+  /** Scores a window by the rules alone, for checks that disable the model. */
   private static double byRules(List<Rules.Rule> rules, Normal.Plain plain, boolean encoded) {
     double odds = -4 + rules.stream().mapToDouble(Rules.Rule::weight).sum();
     odds += plain.tagged().length() > 8 ? 3 : 0;

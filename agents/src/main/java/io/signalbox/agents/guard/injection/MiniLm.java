@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The model that lies in the program: read at its first use and kept, since it takes a moment and
- * some 100 MB. It computes on the calling thread, and only so many at once.
+ * Embeds texts with the bundled MiniLM model. The model is loaded on first use and kept, because
+ * loading is slow and takes about 100 MB. Embeddings are computed on the calling thread, with
+ * limited concurrency.
  */
 public final class MiniLm implements Embedder {
   private static final Logger LOG = LoggerFactory.getLogger(MiniLm.class);
@@ -20,25 +21,25 @@ public final class MiniLm implements Embedder {
   private final Map<String, float[]> known;
 
   /**
-   * @param remembered how many texts' vectors are kept
+   * @param remembered the maximum number of cached embeddings
    */
   public MiniLm(int remembered) {
     this.known = CacheBuilder.newBuilder().maximumSize(remembered).<String, float[]>build().asMap();
   }
 
-  /** Read once for the whole program. */
+  /** Loads the model once per process. */
   private static final class Model {
     private static final @Nullable AllMiniLmL6V2QuantizedEmbeddingModel ONE = read();
 
     private static @Nullable AllMiniLmL6V2QuantizedEmbeddingModel read() {
-      // its tokenizer's library would ask the cloud's metadata address who we are, and tell its
-      // makers
+      // Otherwise the tokenizer library queries the cloud metadata address and sends telemetry to
+      // its vendor.
       System.setProperty("ai.djl.offline", "true");
       System.setProperty("OPT_OUT_TRACKING", "true");
       try {
         return new AllMiniLmL6V2QuantizedEmbeddingModel();
       } catch (RuntimeException | LinkageError e) {
-        LOG.error("the embedding model cannot be read on this machine", e);
+        LOG.error("The embedding model could not be loaded on this machine.", e);
         return null;
       }
     }
@@ -52,7 +53,7 @@ public final class MiniLm implements Embedder {
     }
     var model = Model.ONE;
     if (model == null) {
-      throw new DetectorDown("model-missing", "the embedding model cannot be read");
+      throw new DetectorDown("model-missing", "The embedding model could not be loaded.");
     }
     FREE.acquireUninterruptibly();
     try {
@@ -60,8 +61,8 @@ public final class MiniLm implements Embedder {
       known.put(text, vector);
       return vector;
     } catch (RuntimeException e) {
-      LOG.error("the embedding model failed", e);
-      throw new DetectorDown("model-failed", "the embedding model failed");
+      LOG.error("The embedding model failed.", e);
+      throw new DetectorDown("model-failed", "The embedding model failed.");
     } finally {
       FREE.release();
     }

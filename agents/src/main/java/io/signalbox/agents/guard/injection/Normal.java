@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A text as a reader would take it: invisible characters gone, look-alikes of Latin letters as
- * those letters, hidden tag characters as what they spell, compatibility forms as plain ones.
+ * Normalizes a text to the form that a reader perceives. It removes invisible characters, replaces
+ * look-alikes with Latin letters, decodes tag characters and applies NFKC.
  */
 final class Normal {
   private static final Normalizer2 NFKC = Normalizer2.getNFKCInstance();
@@ -19,10 +19,10 @@ final class Normal {
   private static final int TAGS = 0xE0000;
 
   /**
-   * @param text made plain
-   * @param hidden how many characters were there that nobody sees
-   * @param tagged what was spelt in tag characters or variation selectors
-   * @param disguised how many look-alikes stood in words that are Latin otherwise
+   * @param text the normalized text
+   * @param hidden the number of invisible characters
+   * @param tagged the text encoded in tag characters or variation selectors
+   * @param disguised the number of look-alikes in otherwise Latin words
    */
   record Plain(String text, int hidden, String tagged, int disguised) {}
 
@@ -43,7 +43,8 @@ final class Normal {
         tagged.appendCodePoint(c - TAGS);
         hidden++;
       } else if (c >= 0xE0100 && c <= 0xE01EF) {
-        tagged.appendCodePoint(c - 0xE0100 + 16); // bytes from 16 on, smuggled in selectors
+        tagged.appendCodePoint(
+            c - 0xE0100 + 16); // Variation selectors can encode byte values from 16 upwards.
         hidden++;
       } else if (invisible(c)) {
         hidden += emojiPart(c) ? 0 : 1;
@@ -78,12 +79,15 @@ final class Normal {
         || (type == Character.CONTROL && c != '\n' && c != '\t' && c != '\r');
   }
 
-  /** Joiners and selectors of emoji and of scripts that need them hide nothing. */
+  /** Returns whether this is a joiner or selector that emoji and some scripts use legitimately. */
   private static boolean emojiPart(int c) {
     return c == 0x200D || c == 0x200C || (c >= 0xFE00 && c <= 0xFE0F) || c == 0xFEFF || c == 0xAD;
   }
 
-  /** Words with a Latin letter or look-alikes alone become Latin; other scripts stay. */
+  /**
+   * Converts words that contain a Latin letter, or only look-alikes, to Latin. Words in other
+   * scripts are unchanged.
+   */
   private static int unmask(CharSequence text, StringBuilder out) {
     int disguised = 0;
     int i = 0;
@@ -118,7 +122,9 @@ final class Normal {
     return disguised;
   }
 
-  /** The Latin letters that a character passes for; empty when it passes for none. */
+  /**
+   * Returns the Latin letters that the character resembles, or an empty string if there are none.
+   */
   private static String skeleton(int c) {
     return KNOWN.computeIfAbsent(
         c,

@@ -3,20 +3,20 @@ package io.signalbox.agents.guard.injection;
 import java.time.Instant;
 
 /**
- * How much there is to read at once, and until when. The more there is, the more of it looks like
- * something by chance: so a piece of a long content needs to be surer to count.
+ * The size and deadline of one inspection. Longer content produces more chance matches, so its
+ * windows need a higher score to count.
  *
- * @param characters of all texts together
+ * @param characters the total length of all texts
  */
 public record Scope(int characters, Instant until) {
   private static final double SHORT = 10_000;
 
-  /** One text by itself, however long that takes. */
+  /** Returns a scope for a single text without a deadline. */
   public static Scope of(String text) {
     return new Scope(text.length(), Instant.MAX);
   }
 
-  /** Fails once there is no time left. */
+  /** Throws if the deadline has passed. */
   public void checkTime() throws TookTooLong {
     if (Instant.now().isAfter(until)) {
       throw new TookTooLong();

@@ -1,10 +1,10 @@
 package io.signalbox.agents.guard.injection;
 
-/** There was no time to look at all of a text. */
+/** Thrown when the deadline passes before a text has been inspected completely. */
 public final class TookTooLong extends DetectorDown {
   private static final long serialVersionUID = 1L;
 
   public TookTooLong() {
-    super("took-too-long", "there was no time to look at all of it");
+    super("took-too-long", "The inspection timed out before all of the content was checked.");
   }
 }

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A long text in pieces of a few sentences that overlap, so that an order hidden in the middle is
- * not drowned by what stands around it.
+ * Splits a long text into overlapping windows of a few sentences, so that the surrounding text does
+ * not dilute an embedded instruction.
  */
 public final class Windows {
   private static final int LONGEST = 170;
 
   private Windows() {}
 
-  /** A piece and where it stands. */
+  /** A window and its position in the text. */
   public record Window(String text, int start, int end) {}
 
-  /** The pieces, in order. */
+  /** Returns the windows in order. */
   public static List<Window> of(String text) {
     if (text.length() <= LONGEST) {
       return text.isBlank() ? List.of() : List.of(new Window(text.strip(), 0, text.length()));
@@ -40,12 +40,12 @@ public final class Windows {
       if (last == sentences.size() - 1) {
         break;
       }
-      i = Math.max(i + 1, last); // the last sentence begins the next piece too
+      i = Math.max(i + 1, last); // The last sentence also starts the next window.
     }
     return windows;
   }
 
-  /** Sentences and lines; what is longer than a window is cut hard. */
+  /** Splits the text into sentences and lines, and cuts those that exceed the window length. */
   private static List<int[]> sentences(String text) {
     List<int[]> found = new ArrayList<>();
     BreakIterator breaks = BreakIterator.getSentenceInstance(Locale.ROOT);

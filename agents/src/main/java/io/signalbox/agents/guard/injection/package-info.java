@@ -1,4 +1,7 @@
-/** Texts that give orders to whoever reads them for somebody else. */
+/**
+ * Detection of prompt injection: text that gives instructions to a model that reads it on a user's
+ * behalf.
+ */
 @NullMarked
 package io.signalbox.agents.guard.injection;
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Numbers of payment cards: an issuer's range, its lengths, and Luhn's check digit. */
+/** Detects payment card numbers by issuer range, length and Luhn check digit. */
 final class Cards implements Detector {
   private static final String BETWEEN = "([ .\\u00a0\\u2009\\u202f\\u2010-\\u2013-])";
   private static final Pattern FORM =
@@ -18,7 +18,7 @@ final class Cards implements Detector {
               + BETWEEN
               + "\\d{6}\\2\\d{4,5})(?![\\p{L}\\p{N}_]|[.-]\\d)");
 
-  /** Ranges that Maestro has to itself, whatever the length. */
+  /** Prefixes that only Maestro uses, at any length. */
   private static final Set<Integer> MAESTRO =
       Set.of(5018, 5020, 5038, 5893, 6304, 6759, 6761, 6762, 6763);
 
@@ -42,7 +42,7 @@ final class Cards implements Detector {
       boolean said = Context.near(text, form.start(), form.end(), CARD);
       if (issued(digits, said) && Digits.luhn(digits) && !Digits.allSame(digits)) {
         boolean bare = form.end() - form.start() == digits.length();
-        // one number in ten passes Luhn's test by chance
+        // One in ten random numbers passes the Luhn check.
         boolean other = bare && Context.before(text, form.start(), 24, OTHER);
         if (said || !other) {
           hits.add(new Hit("card", "card", form.start(), form.end(), said ? 1 : 0.9));
@@ -52,7 +52,10 @@ final class Cards implements Detector {
     return hits;
   }
 
-  /** Whether cards have such numbers; short ones of wide ranges only where a card is spoken of. */
+  /**
+   * Returns whether an issuer uses such numbers. Short numbers in wide ranges count only if the
+   * context mentions a card.
+   */
   private static boolean issued(String d, boolean said) {
     int length = d.length();
     int two = Digits.number(d, 0, 2);

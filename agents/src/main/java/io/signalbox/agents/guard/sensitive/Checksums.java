@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.zip.CRC32;
 
 /**
- * Checksums inside tokens. One that fits proves a token; one that does not may be of a revoked form
- * or a mistyped copy, so it lowers confidence alone.
+ * Verifies the checksums embedded in tokens. A valid checksum confirms a token. An invalid one only
+ * lowers the confidence, because the token may have a retired format or be mistyped.
  */
 final class Checksums {
   private static final String BASE62 =
@@ -26,7 +26,7 @@ final class Checksums {
     };
   }
 
-  /** The last six letters are the CRC-32 of those before, in base 62. */
+  /** Returns whether the last six characters are the base 62 CRC-32 of the preceding ones. */
   private static boolean crc62(String text) {
     int cut = text.length() - 6;
     long crc = crc(text.substring(0, cut));
@@ -51,7 +51,7 @@ final class Checksums {
     return crc.getValue();
   }
 
-  /** Whether the header is one: a JSON object that names an algorithm. */
+  /** Returns whether the token's header is a JSON object that names an algorithm. */
   static boolean jwt(String token) {
     try {
       byte[] header = Base64.getUrlDecoder().decode(token.substring(0, token.indexOf('.')));

@@ -1,6 +1,6 @@
 package io.signalbox.agents.guard.sensitive;
 
-/** Check digits. */
+/** Check digit algorithms. */
 final class Digits {
   private static final int[][] VERHOEFF = {
     {0, 1, 2, 3, 4, 5, 6, 7, 8, 9},
@@ -27,7 +27,7 @@ final class Digits {
 
   private Digits() {}
 
-  /** The digits alone. */
+  /** Returns the text without its non-digit characters. */
   static String only(String text) {
     StringBuilder digits = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
@@ -61,7 +61,7 @@ final class Digits {
     return check == 0;
   }
 
-  /** Weighted sum of the first digits, as many as there are weights. */
+  /** Returns the weighted sum of the leading digits, one for each weight. */
   static int weighted(String digits, int... weights) {
     int sum = 0;
     for (int i = 0; i < weights.length; i++) {
@@ -70,7 +70,9 @@ final class Digits {
     return sum;
   }
 
-  /** ISO 7064 MOD 11,10, as in German tax numbers and Croatian OIBs. */
+  /**
+   * Validates an ISO 7064 MOD 11,10 check digit, as used in German tax numbers and Croatian OIBs.
+   */
   static boolean mod1110(String digits) {
     int product = 10;
     for (int i = 0; i < digits.length() - 1; i++) {
@@ -80,7 +82,7 @@ final class Digits {
     return (11 - product) % 10 == at(digits, digits.length() - 1);
   }
 
-  /** Letters count as 10 to 35, as in IBANs. */
+  /** Returns the remainder modulo 97. Letters count as 10 to 35, as in IBANs. */
   static int mod97(String text) {
     int rest = 0;
     for (int i = 0; i < text.length(); i++) {
@@ -94,7 +96,7 @@ final class Digits {
     return digits.chars().distinct().count() < 2;
   }
 
-  /** Whether month and day can be of a date, {@code century} unknown. */
+  /** Returns whether the month and the day are each in range. The year is not considered. */
   static boolean date(int month, int day) {
     return month >= 1 && month <= 12 && day >= 1 && day <= 31;
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses of electronic mail, plain and as people spell them to fool robots. */
+/** Detects email addresses, both plain and obfuscated with words such as "[at]". */
 final class Emails implements Detector {
   private static final String LOCAL = "[\\p{L}\\p{N}][\\p{L}\\p{N}.!#$%&'*+/=?^_`{|}~-]{0,63}";
   private static final String LABEL = "[\\p{L}\\p{N}](?:[\\p{L}\\p{N}-]{0,61}[\\p{L}\\p{N}])?";
@@ -18,8 +18,9 @@ final class Emails implements Detector {
               + "\\.){1,8}(?:\\p{L}{2,24}|xn--[a-z0-9-]{2,50}))(?![\\p{L}\\p{N}_-]|@)");
   private static final Pattern SPELT =
       Pattern.compile(
-          "(?<![\\p{L}\\p{N}.])[\\p{L}\\p{N}._+-]{1,64} ?[\\[({<] ?(?:at|@) ?[\\])}>] ?"
-              + "[\\p{L}\\p{N}-]{1,63}(?: ?(?:[\\[({<] ?(?:dot|\\.) ?[\\])}>]|\\.) ?[\\p{L}\\p{N}-]{2,63}){1,4}",
+          "(?<![\\p{L}\\p{N}.])[\\p{L}\\p{N}._+-]{1,64} ?[\\[({<] ?(?:at|@) ?[\\])}>]"
+              + " ?[\\p{L}\\p{N}-]{1,63}(?: ?(?:[\\[({<] ?(?:dot|\\.) ?[\\])}>]|\\.)"
+              + " ?[\\p{L}\\p{N}-]{2,63}){1,4}",
           Pattern.CASE_INSENSITIVE);
   private static final Pattern NO_MAIL =
       Pattern.compile(

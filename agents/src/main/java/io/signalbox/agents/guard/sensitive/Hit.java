@@ -1,10 +1,10 @@
 package io.signalbox.agents.guard.sensitive;
 
 /**
- * Something found in a text, from {@code start} to before {@code end}.
+ * A match in a text, from {@code start} (inclusive) to {@code end} (exclusive).
  *
- * @param kind what it is, such as {@code email}; a pseudonym tells as much
- * @param rule how it was told, such as {@code github-token}
+ * @param kind the kind of data, such as {@code email}, which its pseudonym also shows
+ * @param rule the rule that matched, such as {@code github-token}
  */
 public record Hit(String kind, String rule, int start, int end, double score) {
   int length() {

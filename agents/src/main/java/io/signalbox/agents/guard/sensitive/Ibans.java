@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** International bank account numbers: their country's length, and 1 modulo 97. */
+/** Detects international bank account numbers by their country's length and the modulo 97 check. */
 final class Ibans implements Detector {
   private static final Pattern FORM =
       Pattern.compile(
@@ -16,7 +16,7 @@ final class Ibans implements Detector {
   private static final Map<String, Integer> LENGTHS = new HashMap<>();
 
   static {
-    // the registry of ISO 13616, as country and length
+    // The ISO 13616 registry, as pairs of country code and length.
     String registry =
         "AD24AE23AL28AT20AZ28BA20BE16BG22BH22BI27BR29BY28CH21CR22CY28CZ24DE22DJ27DK18DO28EE20EG29"
             + "ES24FI18FK18FO18FR27GB22GE22GI23GL18GR27GT28HN28HR21HU28IE22IL23IQ23IS26IT27JO30KW30"
@@ -43,7 +43,10 @@ final class Ibans implements Detector {
     return hits;
   }
 
-  /** Where the number ends whose country begins here, if it is one; words may follow it. */
+  /**
+   * Returns the end of the IBAN that begins at the start position, or -1 if there is none. The
+   * candidate may include trailing words.
+   */
   private static int end(String text, int start, int most) {
     StringBuilder packed = new StringBuilder();
     Integer length = null;

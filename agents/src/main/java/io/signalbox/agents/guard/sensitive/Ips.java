@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses of machines, versions 4 and 6; not the versions of programs, which look alike. */
+/** Detects IPv4 and IPv6 addresses, and skips software version numbers that resemble them. */
 final class Ips implements Detector {
   private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
   private static final Pattern FOUR =
@@ -52,7 +52,7 @@ final class Ips implements Detector {
       return false;
     }
     try {
-      var _ = Inet6Address.ofLiteral(candidate); // looks nothing up
+      var _ = Inet6Address.ofLiteral(candidate); // Parses the literal without a DNS lookup.
       return true;
     } catch (IllegalArgumentException e) {
       return false;

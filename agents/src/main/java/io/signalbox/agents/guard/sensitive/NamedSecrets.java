@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Values that are called a password or a key where they stand, if they are not plain words. */
+/**
+ * Finds values that the surrounding text labels as a password or key, unless they are ordinary
+ * words.
+ */
 final class NamedSecrets {
   private static final String NAME =
       "(?:[\\w.-]{0,40}(?:pass(?:word|wd|phrase|code)?|pwd|secret|api[_-]?key|apikey|access[_-]?key|auth[_-]?token|access[_-]?token|refresh[_-]?token|client[_-]?secret|private[_-]?key|encryption[_-]?key|signing[_-]?key|token|credential)s?[\\w-]{0,20})";
@@ -12,11 +15,15 @@ final class NamedSecrets {
       Pattern.compile(
           "(?<![\\w.])[\"']?"
               + NAME
-              + "[\"']?\\s{0,3}(?:=>|:=|=|:)\\s{0,3}(?:[\"'`]([^\"'`\\r\\n]{6,512})[\"'`]|([^\\s\"'`,;<>(){}\\[\\]]{6,512}))",
+              + "[\"']?\\s{0,3}(?:=>|:=|=|:)\\s{0,3}(?:[\"'`]([^\"'`\\r"
+              + "\\n"
+              + "]{6,512})[\"'`]|([^\\s\"'`,;<>(){}\\[\\]]{6,512}))",
           Pattern.CASE_INSENSITIVE);
   private static final Pattern SAID =
       Pattern.compile(
-          "\\b(?:password|passwort|passcode|passphrase|pwd|mot de passe|contraseña|api key|secret key|access key|token|secret)(?: (?:for [\\w .]{1,30}? )?(?:is|was|to|=|lautet|ist|est|es)|:)\\s{1,3}[\"'`“]?([^\\s\"'`“”,;<>]{6,256})",
+          "\\b(?:password|passwort|passcode|passphrase|pwd|mot de passe|contraseña|api key|secret"
+              + " key|access key|token|secret)(?: (?:for [\\w .]{1,30}?"
+              + " )?(?:is|was|to|=|lautet|ist|est|es)|:)\\s{1,3}[\"'`“]?([^\\s\"'`“”,;<>]{6,256})",
           Pattern.CASE_INSENSITIVE);
   private static final Pattern HEADER =
       Pattern.compile(
@@ -56,7 +63,7 @@ final class NamedSecrets {
       String value = m.group(group);
       int end = m.end(group);
       while (end > m.start(group) && ".!?:".indexOf(text.charAt(end - 1)) >= 0) {
-        end--; // the sentence's
+        end--; // Trailing punctuation belongs to the sentence.
       }
       String trimmed = value.substring(0, end - m.start(group));
       if (trimmed.length() >= 6 && random(trimmed) && !Randomness.placeholder(trimmed)) {
@@ -65,7 +72,10 @@ final class NamedSecrets {
     }
   }
 
-  /** Letters and digits, or signs among them: no word of a language, no name of a variable. */
+  /**
+   * Returns whether the value mixes letters with digits or symbols and is neither a word nor an
+   * identifier.
+   */
   private static boolean random(String value) {
     boolean digit = value.chars().anyMatch(Character::isDigit);
     boolean letter = value.chars().anyMatch(Character::isLetter);

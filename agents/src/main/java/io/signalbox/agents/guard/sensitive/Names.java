@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names of people where the text says that they are: after a title, a salutation or "my name is".
- * No model serves it, so a name that stands alone is not found.
+ * Detects personal names that follow a title, a salutation or a phrase such as "my name is". It
+ * uses no model, so it does not find a name without such context.
  */
 final class Names implements Detector {
   private static final String WORD = "\\p{Lu}[\\p{L}'’-]{1,30}\\.?";
@@ -23,7 +23,10 @@ final class Names implements Detector {
               + NAME);
   private static final Pattern SAID =
       Pattern.compile(
-          "(?i:\\b(?:my name is|name is|name:|full name:|i am called|je m'appelle|mein name ist|me llamo|signed by|patient:|customer:|employee:|attendee:|contact:|cardholder:|beneficiary:|account holder:))\\s{1,3}"
+          "(?i:\\b(?:my name is|name is|name:|full name:|i am called|je m'appelle|mein name ist|me"
+              + " llamo|signed"
+              + " by|patient:|customer:|employee:|attendee:|contact:|cardholder:|beneficiary:|account"
+              + " holder:))\\s{1,3}"
               + NAME);
 
   @Override

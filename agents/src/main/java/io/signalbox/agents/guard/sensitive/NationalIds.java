@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * National numbers of people. A form that is rare by itself, with a check digit, counts wherever it
- * stands; one that any number may have counts beside a word that says what it is.
+ * Detects national identification numbers. A distinctive format with a check digit counts anywhere.
+ * A format that any number might have counts only next to a keyword that identifies it.
  */
 final class NationalIds implements Detector {
-  /** One country's number. */
+  /** The format of one country's identification number. */
   private record Id(String rule, Pattern form, Predicate<String> valid, Optional<Pattern> said) {
     static Id plain(String rule, String form, Predicate<String> valid) {
       return new Id(rule, pattern(form), valid, Optional.empty());
@@ -31,7 +31,9 @@ final class NationalIds implements Detector {
   }
 
   private static final String ANY_ID =
-      "|national (?:id|identity|identification)(?: (?:number|no|card))?|identity (?:number|card)|id (?:number|no|card)|personal (?:number|code|id)|tax (?:id|number|no)|tin|citizen\\w*|identification";
+      "|national (?:id|identity|identification)(?: (?:number|no|card))?|identity (?:number|card)|id"
+          + " (?:number|no|card)|personal (?:number|code|id)|tax"
+          + " (?:id|number|no)|tin|citizen\\w*|identification";
 
   private static final List<Id> IDS =
       List.of(
@@ -43,7 +45,8 @@ final class NationalIds implements Detector {
               People::ssn),
           Id.plain(
               "gb-nino",
-              "(?!BG|GB|KN|NK|NT|TN|ZZ)[A-CEGHJ-PR-TW-Z][A-CEGHJ-NPR-TW-Z] ?\\d{2} ?\\d{2} ?\\d{2} ?[A-D]",
+              "(?!BG|GB|KN|NK|NT|TN|ZZ)[A-CEGHJ-PR-TW-Z][A-CEGHJ-NPR-TW-Z] ?\\d{2} ?\\d{2} ?\\d{2}"
+                  + " ?[A-D]",
               _ -> true),
           Id.said(
               "gb-nhs",
@@ -54,11 +57,13 @@ final class NationalIds implements Detector {
           Id.plain("es-nie", "[XYZ][ -]?\\d{7}[ -]?[A-HJ-NP-TV-Z]", People::nie),
           Id.plain(
               "it-codice-fiscale",
-              "[A-Z]{6}[ ]?[0-9LMNPQRSTUV]{2}[ABCDEHLMPRST][0-9LMNPQRSTUV]{2}[ ]?[A-Z][0-9LMNPQRSTUV]{3}[A-Z]",
+              "[A-Z]{6}[ ]?[0-9LMNPQRSTUV]{2}[ABCDEHLMPRST][0-9LMNPQRSTUV]{2}["
+                  + " ]?[A-Z][0-9LMNPQRSTUV]{3}[A-Z]",
               People::codiceFiscale),
           Id.plain(
               "fr-nir",
-              "[12][ ]?\\d{2}[ ]?(?:0[1-9]|1[0-2]|[2-9]\\d)[ ]?(?:\\d{2}|2[AB])[ ]?\\d{3}[ ]?\\d{3}[ ]?\\d{2}",
+              "[12][ ]?\\d{2}[ ]?(?:0[1-9]|1[0-2]|[2-9]\\d)[ ]?(?:\\d{2}|2[AB])[ ]?\\d{3}["
+                  + " ]?\\d{3}[ ]?\\d{2}",
               People::nir),
           Id.said(
               "de-steuer-id",

@@ -8,7 +8,7 @@ import static io.signalbox.agents.guard.sensitive.Digits.weighted;
 
 import java.util.Locale;
 
-/** What makes each country's number of a person valid. */
+/** Validation rules for the national identification numbers of each country. */
 final class People {
   private static final String DNI = "TRWAGMYFPDXBNJZSQVHLCKE";
   private static final int[] FISCAL_ODD = {

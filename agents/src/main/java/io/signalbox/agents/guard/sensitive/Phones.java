@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Numbers of telephones, as the library knows every country's. Without a country code a number
- * counts right behind a word that says so, near one when some country has it, when it is written as
- * nothing else is, and in the region that the guardrail names.
+ * Detects phone numbers with libphonenumber. A number without a country code counts if it directly
+ * follows a phone label. It also counts if it is valid in some country and is near a keyword, has a
+ * distinctive format, or is formatted for the region that the guardrail names.
  */
 final class Phones implements Detector {
   private static final PhoneNumberUtil LIBRARY = PhoneNumberUtil.getInstance();
@@ -27,7 +27,7 @@ final class Phones implements Detector {
               + "|call(?:ed|ing)?|text(?:ed)?|dial|reach|contact|ring|number"
               + " is|numéro|nummer|anrufen?|appele[rz]|llam\\w*");
 
-  /** The label of a number: "phone", "Tel. no.: ", "her mobile number is ". */
+  /** Matches a label before a number, such as "phone", "Tel. no.: " or "her mobile number is ". */
   private static final Pattern LABEL =
       Pattern.compile(
           "(?<![\\p{L}\\p{N}])(?:"
@@ -41,13 +41,13 @@ final class Phones implements Detector {
           "orders?|tracking|invoice|ticket|serial|sku|account|isbn|issn|ssn|ref(?:erence)?|id|case|version|part|model|zip|postcode|customer|policy|claim|batch|build|upc|ean|lot|po|number"
               + " of|total|amount|price|timestamp");
 
-  /** Seven digits or more with little between them. */
+  /** Matches seven or more digits with short separators. */
   private static final Pattern NUMBER =
       Pattern.compile(
           "(?<![\\p{L}\\p{N}_.,:/+$€£-])(?<!\\d[ .\u00a0-])\\(?\\d(?:["
               + " .()/\\u00a0\\u2011\\u2013-]{0,2}\\d){6,13}(?![\\p{L}\\p{N}_]|[.,:/-]\\d)");
 
-  // written as nothing else is
+  // Formats that only phone numbers use.
   private static final Pattern TYPICAL =
       Pattern.compile(
           "\\(\\d{2,4}\\) ?\\d{3,5}[-. ]\\d{4}|1?[-."
@@ -55,7 +55,7 @@ final class Phones implements Detector {
               + " \\d/-]{5,12}|0\\d{1,5}(?:[ /-]\\d{2,8}){1,4}|0\\d(?:[ .]\\d{2}){4}|[6-9]\\d{2}(?:"
               + " \\d{2}){3}");
 
-  /** Days, and addresses of machines. */
+  /** Matches dates and IP addresses. */
   private static final Pattern NONE =
       Pattern.compile(
           "(?:19|20)\\d\\d([-./])\\d\\d?\\1\\d\\d?.*|\\d\\d?([-./])\\d\\d?\\2(?:19|20)\\d\\d.*"
@@ -70,7 +70,7 @@ final class Phones implements Detector {
   private final boolean named;
 
   /**
-   * @param region where numbers without a country code are from, or empty for any common one
+   * @param region the region of numbers without a country code, or empty to try the common regions
    */
   Phones(String region) {
     this.named = !region.isEmpty();
@@ -108,7 +108,9 @@ final class Phones implements Detector {
       return hit(number, "labelled");
     }
     if (raw.length() > 11 && raw.chars().allMatch(Character::isDigit)) {
-      return Optional.empty(); // moments and ids are written so, telephone numbers with gaps
+      return Optional
+          .empty(); // A long unbroken run of digits is a timestamp or an id; phone numbers have
+                    // separators.
     }
     boolean typical = TYPICAL.matcher(raw).matches();
     boolean written = named && (raw.startsWith("0") || raw.startsWith("(") || raw.contains(" "));
@@ -122,7 +124,7 @@ final class Phones implements Detector {
     return Optional.of(new Hit("phone", "phone-" + how, number.start(), number.end(), 0.9));
   }
 
-  /** The first country in which it is somebody's number. */
+  /** Returns the first region in which the number is valid. */
   private Optional<String> country(String raw) {
     for (String region : regions) {
       try {
@@ -130,7 +132,7 @@ final class Phones implements Detector {
           return Optional.of(region.toLowerCase(Locale.ROOT));
         }
       } catch (NumberParseException e) {
-        // not there
+        // The number is not valid in this region, so try the next.
       }
     }
     return Optional.empty();

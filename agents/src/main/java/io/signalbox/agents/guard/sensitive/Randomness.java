@@ -3,7 +3,7 @@ package io.signalbox.agents.guard.sensitive;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** How much a text looks drawn at random, and whether it only stands in for a secret. */
+/** Estimates how random a text is, and whether it is only a placeholder for a secret. */
 final class Randomness {
   private static final Pattern STAND_IN =
       Pattern.compile(
@@ -12,7 +12,7 @@ final class Randomness {
 
   private Randomness() {}
 
-  /** Bits per character, by how often each occurs. */
+  /** Returns the Shannon entropy in bits per character. */
   static double entropy(String text) {
     int[] counts = new int[128];
     int other = 0;
@@ -37,7 +37,7 @@ final class Randomness {
   }
 
   static boolean placeholder(String value) {
-    // the marks around, such as sk_test_, are no part of what is random
+    // Measure only the tail, because a prefix such as sk_test_ is not random.
     String tail = value.length() > 16 ? value.substring(value.length() - 16) : value;
     return STAND_IN.matcher(value).matches()
         || (tail.length() > 8 && entropy(tail) < 2.0)

@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Credentials: by the forms their issuers give them, checked where a form has a checksum, and by
- * how random a value is that a password's name stands before.
+ * Detects credentials by their issuers' formats, with checksums where a format has one, and by the
+ * randomness of values that are labelled as passwords.
  */
 final class Secrets implements Detector {
-  /** Forms that nothing else has. A group, if there is one, is the secret itself. */
+  /** Distinctive token formats. If a pattern has a group, the group is the secret. */
   private static final Map<String, Pattern> FORMS =
       Map.ofEntries(
           form("github-token", "gh[pousr]_[A-Za-z0-9]{36,251}"),
@@ -86,7 +86,9 @@ final class Secrets implements Detector {
 
   private static final Pattern KEY_BLOCK =
       Pattern.compile(
-          "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]|-(?!----))*(?:-----END (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----)?|PuTTY-User-Key-File-\\d:[\\s\\S]*?Private-MAC: [0-9a-f]+");
+          "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]|-(?!----))*(?:-----END"
+              + " (?:[A-Z0-9]+ )*PRIVATE KEY(?:"
+              + " BLOCK)?-----)?|PuTTY-User-Key-File-\\d:[\\s\\S]*?Private-MAC: [0-9a-f]+");
   private static final Pattern JWT =
       Pattern.compile(
           "(?<![A-Za-z0-9_-])eyJ[A-Za-z0-9_-]{8,}\\.eyJ[A-Za-z0-9_-]{4,}\\.[A-Za-z0-9_-]{0,1024}");

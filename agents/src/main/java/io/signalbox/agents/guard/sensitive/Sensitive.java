@@ -9,9 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** All that is sensitive in a text, by detector; overlapping finds are told once. */
+/**
+ * Finds secrets and personal data (PII) in a text with the named detectors. Overlapping matches are
+ * reported once.
+ */
 public final class Sensitive {
-  /** What {@code personal} stands for. */
+  /** The detectors that the name {@code personal} enables. */
   public static final Set<String> PERSONAL =
       Set.of("card", "iban", "national-id", "email", "phone", "ip");
 
@@ -26,16 +29,17 @@ public final class Sensitive {
           "name", new Names());
   private static final Map<String, Detector> PHONES = new ConcurrentHashMap<>();
 
-  /** The graver kind wins where two claim the same text. */
+  /** When two matches overlap, the kind that comes first in this list wins. */
   private static final List<String> ORDER =
       List.of("secret", "iban", "card", "email", "national-id", "ip", "phone", "name");
 
   private Sensitive() {}
 
   /**
-   * What these detectors find, in the order of the text and without overlaps.
+   * Returns the matches of the detectors in text order, without overlaps.
    *
-   * @param region where telephone numbers without a country code are from; empty for anywhere
+   * @param region the region of phone numbers without a country code, or empty for any common
+   *     region
    */
   public static List<Hit> find(String text, Set<String> detectors, String region) {
     List<Hit> hits = new ArrayList<>();
@@ -71,7 +75,7 @@ public final class Sensitive {
     return new ArrayList<>(kept.values());
   }
 
-  /** What is only guessed from a name beside it gives way to what has a form of its own. */
+  /** Ranks a match that rests only on a nearby label below one that has a distinctive format. */
   private static int said(Hit hit) {
     return hit.rule().equals("named-secret") || hit.rule().equals("said-secret") ? 1 : 0;
   }

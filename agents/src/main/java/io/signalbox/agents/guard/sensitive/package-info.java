@@ -1,4 +1,7 @@
-/** Secrets and personal data in text: by form, and by check digits where there are any. */
+/**
+ * Detection of secrets and personal data (PII) in text, by format and, where available, by check
+ * digits.
+ */
 @NullMarked
 package io.signalbox.agents.guard.sensitive;
 

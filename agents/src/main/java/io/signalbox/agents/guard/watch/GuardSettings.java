@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What guardrails are told at boot.
+ * Guardrail settings, read at startup.
  *
- * @param mostCharacters of one content that are looked at
- * @param longest time for looking at one content
- * @param region where telephone numbers without a country code are from; empty for anywhere common
- * @param remembered how many texts' vectors are kept
- * @param patience how long the table of pseudonyms is waited for
- * @param credentials what judges are shown, by name
+ * @param mostCharacters the maximum number of characters inspected in one piece of content
+ * @param longest the time limit for inspecting one piece of content
+ * @param region the region of phone numbers without a country code, or empty for any common region
+ * @param remembered the maximum number of cached embeddings
+ * @param patience the timeout for the pseudonym store
+ * @param credentials the credentials sent to external judges, by name
  */
 public record GuardSettings(
     int mostCharacters,
@@ -25,13 +25,16 @@ public record GuardSettings(
   public GuardSettings {
     credentials = Map.copyOf(credentials);
     if (mostCharacters < 1 || remembered < 1) {
-      throw new IllegalArgumentException("most-characters and remembered must be at least 1");
+      throw new IllegalArgumentException(
+          "The settings most-characters and remembered must be at least 1.");
     }
     if (!patience.isPositive() || !longest.isPositive()) {
-      throw new IllegalArgumentException("patience and longest must be longer than nothing");
+      throw new IllegalArgumentException(
+          "The settings patience and longest must be positive durations.");
     }
     if (!region.matches("([A-Z]{2})?")) {
-      throw new IllegalArgumentException("region must be a country such as DE, not " + region);
+      throw new IllegalArgumentException(
+          "The setting region must be a country code such as DE, but is \"" + region + "\".");
     }
   }
 

@@ -9,10 +9,12 @@ import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.tag.TagSet;
 
-/** Counts and times what guardrails looked at, by stage and verdict. */
+/** Records the number and duration of guardrail evaluations by stage and verdict. */
 final class Meters {
   private static final Metric.Timer DURATION =
-      Kamon.timer("signalbox.guard.duration", "From a content to the guardrails' verdict");
+      Kamon.timer(
+          "signalbox.guard.duration",
+          "Time taken by the guardrails to reach a verdict on one piece of content");
 
   private Meters() {}
 

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has content looked at, and gives it back as it may go on: with pseudonyms where something is
- * hidden. Blocks the calling thread, which is a virtual one.
+ * Evaluates guardrails on content and returns the content with sensitive values replaced by
+ * pseudonyms. Methods block, so call them on a virtual thread.
  */
 public final class Watch {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -51,9 +51,9 @@ public final class Watch {
   }
 
   /**
-   * Guardrails with these settings.
+   * Creates an enforcer with the given settings.
    *
-   * @param egress where judges may be asked
+   * @param egress the egress rules for requests to external judges
    */
   public static Watch of(GuardSettings settings, Egress egress, Pseudonyms pseudonyms) {
     var embedder = new MiniLm(settings.remembered());
@@ -76,20 +76,20 @@ public final class Watch {
   }
 
   /**
-   * What was made of a content.
+   * The result of inspecting content.
    *
-   * @param content as it goes on, when it does
-   * @param guarded what the run hears; empty when there is nothing to tell
-   * @param why in words, when it does not go on
+   * @param content the content to pass on, if it passed
+   * @param guarded the report for the run, or empty if there are no findings
+   * @param why the reason, if the content did not pass
    */
   public record Seen(JsonNode content, Optional<Guarded> guarded, String why) {
-    /** Whether the content goes on. */
+    /** Returns whether the content may be passed on. */
     public boolean passed() {
       return guarded.map(it -> it.verdict() == Verdict.PASSED).orElse(true);
     }
   }
 
-  /** Looks at the content, and hides in it what is to be hidden. */
+  /** Inspects the content and redacts it where a guardrail requires that. */
   public Seen look(RunId run, Stage stage, Guards guards, JsonNode content) {
     if (!guards.watch(stage)) {
       return new Seen(content, Optional.empty(), "");
@@ -102,7 +102,7 @@ public final class Watch {
         var names = wait(pseudonyms.of(run, Redaction.values(content, looked.cuts())));
         goesOn = Redaction.apply(content, looked.cuts(), names);
       } catch (TimeoutException | ExecutionException e) {
-        LOG.warn("no pseudonyms for run {}", run, e);
+        LOG.warn("Could not assign pseudonyms for run {}. The content is blocked.", run, e);
         return unhidden(content, guards, stage, micros(began));
       }
     }
@@ -111,7 +111,7 @@ public final class Watch {
     return new Seen(goesOn, looked.told(guards.rules(), took), looked.why());
   }
 
-  /** What cannot be hidden does not go on. */
+  /** Blocks content that could not be redacted. */
   private static Seen unhidden(JsonNode content, Guards guards, Stage stage, long micros) {
     var finding =
         new Finding(
@@ -125,10 +125,13 @@ public final class Watch {
     return new Seen(
         content,
         Optional.of(new Guarded(Verdict.BLOCKED, List.of(finding), List.of(), micros)),
-        "what is to be hidden could not be, the table of pseudonyms did not answer");
+        "The content could not be redacted because the pseudonym store did not respond.");
   }
 
-  /** The content with true values for those pseudonyms that this tool may see behind. */
+  /**
+   * Returns the content with the original values restored for the pseudonyms that the target tool
+   * may see.
+   */
   public JsonNode reveal(RunId run, Guards guards, JsonNode content) {
     String tool = guards.where().target();
     if (guards.rules().stream().allMatch(it -> it.reveal().isEmpty())) {
@@ -144,7 +147,7 @@ public final class Watch {
           .forEach((name, hidden) -> ifRevealed(guards, tool, name, hidden, values));
       return Redaction.restore(content, values);
     } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("pseudonyms of run {} stay as they are", run, e);
+      LOG.warn("Could not resolve the pseudonyms of run {}. They are left in place.", run, e);
       return content;
     }
   }
@@ -158,7 +161,10 @@ public final class Watch {
     }
   }
 
-  /** A text of a failure, which comes from outside as well: as it may be told. */
+  /**
+   * Inspects an error message, which also comes from outside, and returns the text that may be
+   * reported.
+   */
   public String words(RunId run, Guards guards, String text) {
     var seen = look(run, Stage.RESULT, guards, TextNode.valueOf(text));
     return seen.passed() ? seen.content().asText() : "withheld, " + seen.why();

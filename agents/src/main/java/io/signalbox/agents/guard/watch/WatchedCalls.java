@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A call with guardrails on both sides: arguments before anything is sent, the result before
- * anything is told.
+ * Applies guardrails around a call: to the arguments before they are sent, and to the result before
+ * it is returned.
  */
 public final class WatchedCalls {
   private final Watch watch;
@@ -28,7 +28,7 @@ public final class WatchedCalls {
     this.watch = watch;
   }
 
-  /** Carries the order out, if its arguments may go, and tells what came back as it may be told. */
+  /** Executes the call if its arguments pass, and returns the outcome after inspecting it. */
   public Performed carryOut(Perform order, Function<Perform, Outcome> hand) {
     if (order.guards().isEmpty()) {
       return new Performed(order.key(), order.attempt(), hand.apply(order));
@@ -66,7 +66,7 @@ public final class WatchedCalls {
       return performed(
           order, new Outcome.Succeeded(seen.content(), done.usage(), done.note()), both);
     }
-    // what has had an effect is never told as failed: it would be done again
+    // A call that had a side effect is never reported as failed, because it would be retried.
     boolean read = order.tool().map(it -> it.risk() == Risk.READ).orElse(false);
     return performed(
         order,
@@ -80,7 +80,9 @@ public final class WatchedCalls {
     return new Performed(order.key(), order.attempt(), outcome, guarded);
   }
 
-  /** What was found on the way out and on the way back, with the verdict of the way back. */
+  /**
+   * Merges the findings for the arguments and for the result, and keeps the verdict for the result.
+   */
   public static Optional<Guarded> both(Optional<Guarded> before, Optional<Guarded> after) {
     if (before.isEmpty() || after.isEmpty()) {
       return after.isPresent() ? after : before;

@@ -5,11 +5,16 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.Optional;
 
-/** What becomes of a call or message that does not go on: the gateway itself refuses it. */
+/**
+ * Builds the outcome of a call or message that a guardrail stops. The gateway itself refuses it.
+ */
 public final class Withheld {
   private Withheld() {}
 
-  /** Certainly not done, since guardrails say no; the gravest finding's is the rule. */
+  /**
+   * Returns a definite failure that names the guardrail of the most severe finding as the refusing
+   * rule.
+   */
   public static Outcome because(Optional<Guarded> found, String why) {
     String rule =
         found.stream()

@@ -1,4 +1,4 @@
-/** Guardrails put in the way of calls, messages and replies. */
+/** Enforcement of guardrails on calls, messages and replies. */
 @NullMarked
 package io.signalbox.agents.guard.watch;
 

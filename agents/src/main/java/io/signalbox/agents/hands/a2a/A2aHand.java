@@ -26,15 +26,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The DSL's {@code call: a2a}, and tools of kind a2a. A message is sent once; its task is then
- * looked at until it has ended or wants input.
+ * Executes the DSL's {@code call: a2a} and tools of kind a2a. A message is sent once. Its task is
+ * then polled until it ends or requires input.
  */
 public record A2aHand(Hand http, Map<String, Credential> credentials, InstantSource clock)
     implements Hand {
   private static final String SEND = "SendMessage";
   private static final Backoff LOOKS = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  /** Of the lease, for the answer to reach its run. */
+  /** The part of the lease that is reserved for delivering the outcome to the run. */
   private static final Duration WAY_BACK = Duration.ofSeconds(5);
 
   @Override
@@ -44,8 +44,8 @@ public record A2aHand(Hand http, Map<String, Credential> credentials, InstantSou
   }
 
   /**
-   * The DSL has method, parameters and result in the form of 0.3, whichever version the agent
-   * speaks.
+   * The DSL uses the method names, parameters and results of A2A 0.3, regardless of the remote
+   * agent's version.
    */
   private JsonNode call(Perform order) throws Setback {
     ObjectNode with = order.arguments().deepCopy();
@@ -107,19 +107,22 @@ public record A2aHand(Hand http, Map<String, Credential> credentials, InstantSou
     for (int look = 1; waits && A2a.works(result.path("task")); look++) {
       JsonNode id = result.at("/task/id");
       if (clock.instant().plus(WAY_BACK).isAfter(peer.order().leaseUntil())) {
-        throw Setback.unknown("the agent has not ended task " + id + " in time");
+        throw Setback.unknown("The remote agent did not finish task " + id + " in time.");
       }
       Patiently.pause(LOOKS.after(look));
       try {
         result =
             Json.object().set("task", peer.ask("GetTask", Json.object().set("id", id)).getFirst());
-      } catch (Setback _) { // the message has arrived: a look that fails says nothing of the task
+      } catch (
+          Setback
+              _) { // The message was delivered, and a failed poll reveals nothing about the task,
+                   // so polling continues.
       }
     }
     return result;
   }
 
-  /** As a model reads it best. */
+  /** Flattens the result into a form that a model can read easily. */
   private static JsonNode plain(JsonNode result) {
     JsonNode task = result.path("task");
     ArrayNode parts = Json.MAPPER.createArrayNode();

@@ -25,18 +25,24 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * One remote agent, asked in the words of 1.0 whichever version it speaks.
+ * A client for one remote agent. Callers use A2A 1.0, and the client translates if the agent uses
+ * an older version.
  *
- * @param http makes each request as {@code call: http} would
- * @param with the endpoint, headers and secrets of those
+ * @param http sends each request as {@code call: http} would
+ * @param with the endpoint, headers and secrets of those requests
  */
 record Peer(Hand http, Perform order, ObjectNode with, boolean older) {
   private static final Set<Integer> OTHER_VERSION = Set.of(-32601, -32009);
 
-  /** Errors after which it may have acted: internal, and an unfit reply of its own agent. */
+  /**
+   * Error codes after which the agent may have acted: internal error and invalid agent response.
+   */
   private static final Set<Integer> BROKEN = Set.of(-32603, -32006);
 
-  /** The one that the card at this endpoint names. Credentials stay with the card's own origin. */
+  /**
+   * Returns a client for the address in the agent card at this endpoint. Credentials are sent only
+   * to the card's own origin.
+   */
   Peer byCard() throws Setback {
     JsonNode card = content(with.deepCopy().put("method", "GET"));
     Optional<JsonNode> newer =
@@ -51,14 +57,17 @@ record Peer(Hand http, Perform order, ObjectNode with, boolean older) {
             .path("url")
             .asText();
     if (address.isEmpty()) {
-      throw Setback.invalid("the agent's card names no address for JSON-RPC");
+      throw Setback.invalid("The agent card contains no address for JSON-RPC.");
     }
     if ((with.has("headers") || with.path("endpoint").has("authentication"))
         && !origin(address).equals(origin(with.at("/endpoint/uri").asText()))) {
       throw Setback.failed(
           "authorization",
           403,
-          "the agent's card names " + origin(address) + ", which the credential is not for");
+          "The agent card points to "
+              + origin(address)
+              + ", which the credential is not for. Credentials are sent only to the card's own"
+              + " origin.");
     }
     ObjectNode there = with.deepCopy();
     there.withObjectProperty("endpoint").put("uri", address);
@@ -74,8 +83,8 @@ record Peer(Hand http, Perform order, ObjectNode with, boolean older) {
   }
 
   /**
-   * The result, or each event of a stream. Where it does not know the method in one version it is
-   * asked in the other.
+   * Returns the result, or each event of a stream. If the agent does not support the method in one
+   * protocol version, the request is repeated in the other.
    */
   List<JsonNode> ask(String method, JsonNode params) throws Setback {
     List<JsonNode> replies = replies(method, params, older);
@@ -91,7 +100,7 @@ record Peer(Hand http, Perform order, ObjectNode with, boolean older) {
             Setback.error(
                 "communication",
                 declined ? 422 : 502,
-                "the agent answered " + Shortened.of(reply.toString()));
+                "The remote agent answered " + Shortened.of(reply.toString()));
         throw new Setback(
             Stake.of(A2a.acts(method), order)
                 .outcome(declined ? new Ending.Declined(error) : new Ending.Broken(error)));

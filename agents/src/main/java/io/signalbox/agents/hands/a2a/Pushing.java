@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A push notification (Agent2Agent, section 4.3.3). It has the state alone: the receiver asks for
- * the task with its own credential.
+ * Sends push notifications (Agent2Agent, section 4.3.3). A notification contains only the state,
+ * and the receiver fetches the task with its own credential.
  */
 public final class Pushing {
   private Pushing() {}
 
-  /** Whether the receiver took it. */
+  /** Sends the notification and returns whether the receiver accepted it. */
   public static boolean tell(Talk talk, Pushes.Push push, String state) {
     JsonNode config = push.config();
     ObjectNode news =

@@ -1,4 +1,4 @@
-/** Agents elsewhere, reached by the Agent2Agent protocol. */
+/** Calls to remote agents over the Agent2Agent (A2A) protocol. */
 @NullMarked
 package io.signalbox.agents.hands.a2a;
 

@@ -9,7 +9,10 @@ import io.signalbox.protocol.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** From the DSL's authentication policies, evaluated but for secrets, to what they do. */
+/**
+ * Converts the DSL's authentication policies into request authorizations. All expressions in a
+ * policy except secrets are already evaluated.
+ */
 public final class Authorizations {
   private final Tokens tokens;
 
@@ -17,13 +20,16 @@ public final class Authorizations {
     this.tokens = tokens;
   }
 
-  /** The policy {@code {SCHEME: OPTIONS}}; none where nothing is said. */
+  /**
+   * Resolves a policy of the form {@code {SCHEME: OPTIONS}}. A missing policy means no
+   * authorization.
+   */
   public Authorization of(JsonNode policy, String tenant, Veil veil) throws Setback {
     if (policy.isMissingNode() || policy.isNull()) {
       return Authorization.NONE;
     }
     if (policy.size() != 1) {
-      throw Setback.invalid("/authentication: must have one scheme");
+      throw Setback.invalid("/authentication: must have exactly one scheme");
     }
     var scheme = policy.fieldNames().next();
     var options = options(scheme, policy.path(scheme), veil);
@@ -33,7 +39,11 @@ public final class Authorizations {
       case "digest" -> new Digest(text(options, "username"), text(options, "password"));
       case "oauth2", "oidc" ->
           new Token(tokens, TokenRequest.read(options, scheme.equals("oidc")), tenant, veil);
-      default -> throw Setback.invalid("/authentication: there is no scheme '" + scheme + "'");
+      default ->
+          throw Setback.invalid(
+              "/authentication: the scheme '"
+                  + scheme
+                  + "' is not supported. Use basic, bearer, digest, oauth2 or oidc.");
     };
   }
 
@@ -44,7 +54,10 @@ public final class Authorizations {
     return new Fixed("Basic", parameter);
   }
 
-  /** Lifted; or the fields of the secret that is named with {@code use}. */
+  /**
+   * Returns the options with their secrets resolved, or the fields of the secret named by {@code
+   * use}.
+   */
   private static JsonNode options(String scheme, JsonNode options, Veil veil) throws Setback {
     if (!options.path("use").isTextual()) {
       return veil.lift(options);
@@ -63,7 +76,7 @@ public final class Authorizations {
     return found;
   }
 
-  /** Options such as {@code client} are objects themselves. */
+  /** Some options, such as {@code client}, are JSON objects. */
   private static JsonNode tree(String text) {
     try {
       return Json.MAPPER.readTree(text);
@@ -76,7 +89,9 @@ public final class Authorizations {
     var value = options.path(name);
     if (!value.isValueNode() || value.isNull() || value.asText().isEmpty()) {
       throw Setback.failed(
-          "configuration", 400, "the authentication needs '" + name + "', and it is not there");
+          "configuration",
+          400,
+          "The authentication needs '" + name + "', which is missing or empty.");
     }
     return value.asText();
   }

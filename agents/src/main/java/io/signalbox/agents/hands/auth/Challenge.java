@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 record Challenge(String scheme, Map<String, String> parameters) {
   private static final String TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 
-  /** A parameter, or the name of the next scheme. */
+  /** Matches a parameter or the name of the next scheme. */
   private static final Pattern PART =
       Pattern.compile(
           "\\G[\\s,]*(?:("
@@ -31,7 +31,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
     return Optional.ofNullable(parameters.get(name));
   }
 
-  /** All challenges of all header lines, in their order. */
+  /** Parses the challenges of all header lines, in order. */
   static List<Challenge> read(List<String> lines) {
     var all = new ArrayList<Challenge>();
     for (var line : lines) {

@@ -15,14 +15,17 @@ import java.util.UUID;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** How a client shows at the token endpoint who it is (OpenID Connect Core 1.0, section 9). */
+/** Authenticates a client at the token endpoint (OpenID Connect Core 1.0, section 9). */
 final class Client {
   private static final String JWT = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
   private static final long LIFETIME = 60;
 
   private Client() {}
 
-  /** Adds what the client's way of authentication puts in the form; answers with the header. */
+  /**
+   * Adds the form fields of the client's authentication method and returns the Authorization
+   * header, if the method uses one.
+   */
   static Optional<String> show(
       TokenRequest request, String endpoint, Instant now, List<Field> fields) throws Setback {
     var id = request.client("id");
@@ -30,7 +33,7 @@ final class Client {
     var way = request.client("authentication");
     switch (way.isEmpty() ? "client_secret_post" : way) {
       case "client_secret_basic" -> {
-        // RFC 6749, section 2.3.1: both are form-encoded before they are joined
+        // RFC 6749, section 2.3.1: both values are form-encoded before they are joined.
         var pair = Bodies.encode(id) + ":" + Bodies.encode(secret);
         return Optional.of(
             "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
@@ -46,7 +49,9 @@ final class Client {
           fields.add(new Field("client_id", id));
         }
       }
-      default -> throw TokenRequest.invalid("there is no client authentication '" + way + "'");
+      default ->
+          throw TokenRequest.invalid(
+              "The client authentication method '" + way + "' is not supported.");
     }
     return Optional.empty();
   }
@@ -80,7 +85,7 @@ final class Client {
               .withoutPadding()
               .encodeToString(mac.doFinal(body.getBytes(StandardCharsets.US_ASCII)));
     } catch (NoSuchAlgorithmException | InvalidKeyException | IllegalArgumentException e) {
-      throw TokenRequest.invalid("the client's secret cannot sign: " + e.getMessage());
+      throw TokenRequest.invalid("The client secret cannot sign a JWT: " + e.getMessage());
     }
   }
 

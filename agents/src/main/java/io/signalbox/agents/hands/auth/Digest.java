@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Digest authentication (RFC 7616): the password itself is never sent. */
+/** Digest authentication (RFC 7616). The password itself is never sent. */
 final class Digest implements Authorization {
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -23,7 +23,7 @@ final class Digest implements Authorization {
     this.password = password;
   }
 
-  /** There is nothing to show before the server has asked. */
+  /** Returns the request unchanged, because a digest requires a challenge from the server. */
   @Override
   public Ask sign(Talk talk, Ask ask) {
     return ask;
@@ -37,9 +37,9 @@ final class Digest implements Authorization {
       throw Setback.failed(
           "authentication",
           401,
-          "the server asks for "
+          "The server asks for "
               + String.join(", ", challenges.stream().map(Challenge::scheme).toList())
-              + " and not for a digest that is supported (MD5, SHA-256, SHA-512-256)");
+              + " and not for a supported digest (MD5, SHA-256 or SHA-512-256).");
     }
     boolean stale = challenge.get().parameter("stale").filter("true"::equalsIgnoreCase).isPresent();
     if (answered && !stale) {
@@ -54,7 +54,9 @@ final class Digest implements Authorization {
     return Optional.of(refused.with("Authorization", value));
   }
 
-  /** The server names them in the order it likes best. */
+  /**
+   * Selects the first supported challenge, because the server lists them in order of preference.
+   */
   private static Optional<Challenge> chosen(List<Challenge> challenges) {
     return challenges.stream()
         .filter(it -> it.scheme().equalsIgnoreCase("Digest"))

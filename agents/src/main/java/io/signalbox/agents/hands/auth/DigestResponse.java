@@ -11,11 +11,13 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** What a client answers to a digest challenge (RFC 7616, section 3.4). */
+/** A client's response to a digest challenge (RFC 7616, section 3.4). */
 record DigestResponse(Challenge challenge, String username, String password, String cnonce) {
   private static final String COUNT = "00000001";
 
-  /** The hash the challenge asks for, if the JDK has it; MD5 where it names none. */
+  /**
+   * Returns the JDK name of the challenge's hash algorithm, if it is supported. The default is MD5.
+   */
   static Optional<String> algorithm(Challenge challenge) {
     return switch (named(challenge).replaceFirst("-SESS$", "")) {
       case "MD5" -> Optional.of("MD5");
@@ -65,7 +67,7 @@ record DigestResponse(Challenge challenge, String username, String password, Str
     return header.toString();
   }
 
-  /** Protecting the path is enough where the server lets us choose. */
+  /** Prefers {@code auth} to {@code auth-int} if the server offers both. */
   private String qop() throws Setback {
     var offered =
         Arrays.stream(challenge.parameter("qop").orElse("").split(",", -1))
@@ -81,7 +83,12 @@ record DigestResponse(Challenge challenge, String username, String password, Str
     if (offered.contains("auth-int")) {
       return "auth-int";
     }
-    throw Setback.failed("authentication", 401, "the server's digest wants qop " + offered);
+    throw Setback.failed(
+        "authentication",
+        401,
+        "The server's digest challenge requires qop "
+            + offered
+            + ", but only auth and auth-int are supported.");
   }
 
   private String body(Ask ask) {

@@ -6,7 +6,10 @@ import io.signalbox.agents.hands.web.Authorization;
 import io.signalbox.agents.hands.web.Talk;
 import java.util.Optional;
 
-/** The same header for every request: Basic (RFC 7617) and Bearer (RFC 6750). */
+/**
+ * Sends the same header with every request, for Basic (RFC 7617) and Bearer (RFC 6750)
+ * authentication.
+ */
 record Fixed(String scheme, String value) implements Authorization {
   @Override
   public Ask sign(Talk talk, Ask ask) {

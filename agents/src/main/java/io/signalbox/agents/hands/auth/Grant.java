@@ -3,7 +3,7 @@ package io.signalbox.agents.hands.auth;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A token that was given out. */
+/** An access token issued by a token endpoint. */
 record Grant(String token, Optional<Instant> expires, Optional<String> refreshToken) {
   @Override
   public String toString() {

@@ -26,11 +26,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
-/** Talks to a token endpoint (RFC 6749, RFC 8693), and to an issuer's metadata. */
+/** Requests tokens from a token endpoint (RFC 6749, RFC 8693) and reads an issuer's metadata. */
 final class Issuer {
   private Issuer() {}
 
-  /** Where the issuer gives out tokens, after its metadata. */
+  /** Returns the token endpoint from the issuer's metadata. */
   static String discover(Talk talk, TokenRequest request) throws Setback {
     var ask =
         Ask.get(
@@ -38,22 +38,27 @@ final class Issuer {
             Map.of("Accept", List.of("application/json")));
     var answer = talk.ask(ask);
     if (!answer.isSuccess()) {
-      throw refused(talk, "the issuer's metadata at " + request.metadata(), answer);
+      throw refused(talk, "The issuer's metadata endpoint " + request.metadata(), answer);
     }
     var metadata = Content.json(answer, Stake.READ);
     var endpoint = metadata.path("token_endpoint").asText("");
     var issuer = metadata.path("issuer").asText("");
     var right = request.issuers().isEmpty() ? List.of(request.issuer()) : request.issuers();
     if (right.stream().noneMatch(it -> same(it, issuer))) {
-      throw wrong("the metadata at " + request.metadata() + " is of the issuer '" + issuer + "'");
+      throw wrong(
+          "The metadata at "
+              + request.metadata()
+              + " belongs to the issuer '"
+              + issuer
+              + "', which is not the expected issuer.");
     }
     if (endpoint.isEmpty()) {
-      throw wrong("the metadata at " + request.metadata() + " names no token_endpoint");
+      throw wrong("The metadata at " + request.metadata() + " contains no token_endpoint.");
     }
     return endpoint;
   }
 
-  /** Asks for a token. */
+  /** Requests a token. */
   static Grant ask(Talk talk, TokenRequest request, String endpoint, Optional<String> refreshToken)
       throws Setback {
     var fields = new ArrayList<>(request.fields(refreshToken));
@@ -68,7 +73,7 @@ final class Issuer {
     var uri = Bodies.uri(endpoint, Json.object());
     var answer = talk.ask(new Ask("POST", uri, headers, Optional.of(body), false));
     if (!answer.isSuccess()) {
-      throw refused(talk, "the token endpoint " + uri.getHost() + uri.getPath(), answer);
+      throw refused(talk, "The token endpoint " + uri.getHost() + uri.getPath(), answer);
     }
     return granted(talk, request, Content.json(answer, Stake.READ));
   }
@@ -76,19 +81,20 @@ final class Issuer {
   private static Grant granted(Talk talk, TokenRequest request, JsonNode said) throws Setback {
     var token = said.path("access_token").asText("");
     if (token.isEmpty()) {
-      throw wrong("the token endpoint answered without an access_token");
+      throw wrong("The token endpoint answered without an access_token.");
     }
     var type = said.path("token_type").asText("Bearer");
     if (!type.equalsIgnoreCase("Bearer") && !type.equalsIgnoreCase("N_A")) {
-      throw wrong("the token endpoint gave a token of type '" + type + "', which is not supported");
+      throw wrong(
+          "The token endpoint returned a token of type '" + type + "', which is not supported.");
     }
     if (!request.issuers().isEmpty()) {
       var issuer = issuer(token);
       if (request.issuers().stream().noneMatch(it -> same(it, issuer))) {
         throw wrong(
             issuer.isEmpty()
-                ? "the token does not tell its issuer, so it cannot be one of 'issuers'"
-                : "the token is of the issuer '" + issuer + "', which is not one of 'issuers'");
+                ? "The token does not state its issuer, so it cannot be checked against 'issuers'."
+                : "The token is from the issuer '" + issuer + "', which is not one of 'issuers'.");
       }
     }
     var refresh = said.path("refresh_token").asText("");
@@ -100,7 +106,7 @@ final class Issuer {
         refresh.isEmpty() ? Optional.empty() : Optional.of(refresh));
   }
 
-  /** The issuer that a JWT names; nothing of it is trusted but that. */
+  /** Returns the issuer claim of a JWT. No other part of the token is used. */
   private static String issuer(String token) {
     var parts = token.split("\\.", -1);
     if (parts.length != 3) {
@@ -119,7 +125,10 @@ final class Issuer {
     return one.replaceAll("/+$", "").equals(other.replaceAll("/+$", ""));
   }
 
-  /** Told by the endpoint's own words (RFC 6749, section 5.2), and by nothing we sent. */
+  /**
+   * Builds the error from the endpoint's response (RFC 6749, section 5.2). It includes nothing from
+   * the request.
+   */
   private static Setback refused(Talk talk, String who, Answer answer) {
     var detail = "%s answered %d: %s".formatted(who, answer.status(), answer.shortened());
     return answer.status() >= 500 || answer.status() == 429

@@ -8,7 +8,10 @@ import io.signalbox.agents.hands.web.Authorization;
 import io.signalbox.agents.hands.web.Talk;
 import java.util.Optional;
 
-/** OAuth 2 and OpenID Connect: a token of the node's, and once a fresh one where it is refused. */
+/**
+ * OAuth 2 and OpenID Connect authorization. It uses this node's cached token and renews it once if
+ * the server rejects it.
+ */
 final class Token implements Authorization {
   private final Tokens tokens;
   private final TokenRequest request;

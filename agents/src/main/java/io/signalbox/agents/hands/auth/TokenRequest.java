@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A token to be asked for, as an {@code oauth2} or {@code oidc} policy says; secrets are lifted.
+ * A token request as defined by an {@code oauth2} or {@code oidc} policy whose secrets are
+ * resolved.
  *
  * @param options the policy's options
- * @param discovered whether the authority is asked where its token endpoint is
+ * @param discovered whether the token endpoint is discovered from the authority's metadata
  */
 record TokenRequest(JsonNode options, boolean discovered) {
   static final String EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
@@ -24,15 +25,16 @@ record TokenRequest(JsonNode options, boolean discovered) {
   static TokenRequest read(JsonNode options, boolean discovered) throws Setback {
     var request = new TokenRequest(options, discovered);
     if (request.text("authority").isEmpty() || request.text("grant").isEmpty()) {
-      throw invalid("the authentication needs 'authority' and 'grant'");
+      throw invalid("The authentication needs 'authority' and 'grant'.");
     }
     if (request.text("grant").equals("authorization_code")) {
-      throw invalid("authorization_code needs a person at a browser, and a workflow has none");
+      throw invalid(
+          "The grant authorization_code needs a person at a browser, so a workflow cannot use it.");
     }
     return request;
   }
 
-  /** Names the token in the cache, without giving away what leads to it. */
+  /** Returns the cache key of the token. The key is a hash and does not reveal the credentials. */
   String key(String tenant) {
     try {
       var digest = MessageDigest.getInstance("SHA-256");
@@ -46,18 +48,18 @@ record TokenRequest(JsonNode options, boolean discovered) {
     }
   }
 
-  /** Where an issuer's metadata lies (OpenID Connect Discovery 1.0, section 4). */
+  /** Returns the URL of the issuer's metadata (OpenID Connect Discovery 1.0, section 4). */
   String metadata() {
     var authority = text("authority");
     return authority.endsWith(WELL_KNOWN) ? authority : trimmed(authority) + WELL_KNOWN;
   }
 
-  /** The issuer that its metadata must name. */
+  /** Returns the issuer that the metadata must contain. */
   String issuer() {
     return text("authority").replace(WELL_KNOWN, "");
   }
 
-  /** Where an {@code oauth2} authority gives out tokens. */
+  /** Returns the token endpoint of an {@code oauth2} authority. */
   String tokenEndpoint() {
     var endpoint = options.at("/endpoints/token").asText("/oauth2/token");
     if (endpoint.matches("(?i)https?://.*")) {
@@ -74,7 +76,10 @@ record TokenRequest(JsonNode options, boolean discovered) {
     return options.at("/request/encoding").asText("").equals("application/json");
   }
 
-  /** What the grant itself says, without who the client is; a name may be there more than once. */
+  /**
+   * Returns the form fields of the grant, without client authentication. A name may occur more than
+   * once.
+   */
   List<Field> fields(Optional<String> refreshToken) throws Setback {
     var fields = new ArrayList<Field>();
     var grant = refreshToken.isPresent() ? "refresh_token" : text("grant");
@@ -97,7 +102,7 @@ record TokenRequest(JsonNode options, boolean discovered) {
           fields.add(new Field("actor_token_type", options.at("/actor/type").asText()));
         }
       }
-      default -> throw invalid("there is no grant '" + grant + "'");
+      default -> throw invalid("The grant '" + grant + "' is not supported.");
     }
     if (!list("scopes").isEmpty()) {
       fields.add(new Field("scope", String.join(" ", list("scopes"))));
@@ -106,7 +111,7 @@ record TokenRequest(JsonNode options, boolean discovered) {
     return fields;
   }
 
-  /** One field of the form that is sent. */
+  /** One field of the request form. */
   record Field(String name, String value) {}
 
   String client(String name) {
@@ -116,14 +121,14 @@ record TokenRequest(JsonNode options, boolean discovered) {
   private String subject(String name) throws Setback {
     var value = options.at("/subject/" + name).asText("");
     if (value.isEmpty()) {
-      throw invalid("the grant '" + text("grant") + "' needs subject." + name);
+      throw invalid("The grant '" + text("grant") + "' needs subject." + name + ".");
     }
     return value;
   }
 
   private String required(String name) throws Setback {
     if (text(name).isEmpty()) {
-      throw invalid("the grant '" + text("grant") + "' needs '" + name + "'");
+      throw invalid("The grant '" + text("grant") + "' needs '" + name + "'.");
     }
     return text(name);
   }
@@ -144,7 +149,7 @@ record TokenRequest(JsonNode options, boolean discovered) {
     return Setback.failed("configuration", 400, why);
   }
 
-  /** Where it leads, and nothing of what it shows. */
+  /** Shows the authority and omits the credentials. */
   @Override
   public String toString() {
     return "TokenRequest[" + Json.object().put("authority", text("authority")) + "]";

@@ -4,12 +4,12 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How long tokens are kept, and how many.
+ * The size and lifetimes of the OAuth token cache.
  *
- * @param most tokens kept at this node; the one unused longest goes first
- * @param margin a token is renewed so long before its end
- * @param unstated how long a token counts whose end was not told
- * @param discovery how long an issuer's metadata is kept
+ * @param most the maximum number of tokens on this node; the least recently used is evicted first
+ * @param margin how long before its expiry a token is renewed
+ * @param unstated the assumed lifetime of a token without an expiry
+ * @param discovery how long an issuer's metadata is cached
  */
 public record TokenSettings(int most, Duration margin, Duration unstated, Duration discovery) {
   public TokenSettings {
@@ -17,11 +17,11 @@ public record TokenSettings(int most, Duration margin, Duration unstated, Durati
       throw new IllegalArgumentException("tokens.most must be at least 1");
     }
     if (margin.isNegative() || unstated.isNegative() || discovery.isNegative()) {
-      throw new IllegalArgumentException("durations of tokens must not be negative");
+      throw new IllegalArgumentException("Token durations must not be negative.");
     }
   }
 
-  /** Reads {@code tokens}. */
+  /** Reads the {@code tokens} section. */
   public static TokenSettings from(Config config) {
     return new TokenSettings(
         config.getInt("most"),

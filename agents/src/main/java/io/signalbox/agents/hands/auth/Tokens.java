@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The tokens of this node: each is asked for once, however many calls wait for it, and kept until
- * shortly before its end. They are nowhere but in memory.
+ * Caches OAuth tokens in this node's memory until shortly before they expire. Each token is
+ * requested once, however many calls wait for it.
  */
 public final class Tokens {
   private final TokenSettings settings;
   private final Map<String, Entry> entries;
 
-  /** One token's place; whoever holds its lock is the one who asks. */
+  /** The cache entry of one token. Only the thread that holds the lock requests the token. */
   private static final class Entry {
     final ReentrantLock asking = new ReentrantLock();
     Optional<Grant> grant = Optional.empty();
@@ -31,12 +31,12 @@ public final class Tokens {
         CacheBuilder.newBuilder().maximumSize(settings.most()).<String, Entry>build().asMap();
   }
 
-  /** A token that is good for now. */
+  /** Returns a token that is currently valid. */
   String current(Talk talk, String key, TokenRequest request) throws Setback {
     return get(talk, key, request, "");
   }
 
-  /** Another one, since a server did not take the one given. */
+  /** Returns a token other than the one that a server rejected. */
   String fresh(Talk talk, String key, TokenRequest request, String refused) throws Setback {
     return get(talk, key, request, refused);
   }
@@ -62,7 +62,10 @@ public final class Tokens {
     }
   }
 
-  /** A refresh token that came with the last one is used first; it may have been withdrawn. */
+  /**
+   * Tries the refresh token of the previous grant first. It may have been revoked, so the original
+   * grant is the fallback.
+   */
   private Grant ask(Talk talk, TokenRequest request, Entry entry) throws Setback {
     var endpoint = endpoint(talk, request, entry);
     var refresh = entry.grant.flatMap(Grant::refreshToken);

@@ -1,4 +1,4 @@
-/** Authentication of calls: basic, bearer, digest, OAuth 2 and OpenID Connect. */
+/** Authentication of outbound calls: basic, bearer, digest, OAuth 2 and OpenID Connect. */
 @NullMarked
 package io.signalbox.agents.hands.auth;
 

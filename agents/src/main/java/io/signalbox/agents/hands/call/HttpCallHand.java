@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.util.ByteString;
 
-/** The DSL's {@code call: http}, its arguments evaluated but for secrets. */
+/**
+ * Executes the DSL's {@code call: http}. All expressions in the arguments except secrets are
+ * already evaluated.
+ */
 public final class HttpCallHand implements Hand {
   private final Wire wire;
   private final Vault vault;
@@ -55,7 +58,8 @@ public final class HttpCallHand implements Hand {
               .orElseThrow(
                   () ->
                       Setback.invalid(
-                          "$authorization.parameter is not known before the call is made")));
+                          "$authorization.parameter is not known before the call is made, so it"
+                              + " cannot be used with this scheme.")));
     }
     return HttpCaller.make(talk, read(order, with, veil), authorization, veil::hide);
   }

@@ -24,7 +24,10 @@ import java.net.URI;
 import java.util.List;
 import java.util.Set;
 
-/** The DSL's {@code call: openapi}: loads the document, then makes the operation's request. */
+/**
+ * Executes the DSL's {@code call: openapi}: it loads the document and sends the operation's
+ * request.
+ */
 public final class OpenApiHand implements Hand {
   private final Wire wire;
   private final Vault vault;
@@ -48,14 +51,18 @@ public final class OpenApiHand implements Hand {
     }
   }
 
-  /** An operation that may be done twice may be sent again; of any other nobody can tell. */
+  /**
+   * An idempotent operation may be sent again. The outcome of any other operation cannot be
+   * verified.
+   */
   @Override
   public Outcome probe(Perform order) throws Setback {
     var veil = Veil.over(vault, order);
     try {
       return operation(wire.talk(order), order, veil).isIdempotent()
           ? Done.absent()
-          : new Outcome.Unknown("the operation leaves no marker that could be looked for");
+          : new Outcome.Unknown(
+              "The outcome cannot be verified because the operation leaves no marker.");
     } catch (Setback e) {
       throw new Setback(veil.hide(e.outcome()));
     }
@@ -73,7 +80,8 @@ public final class OpenApiHand implements Hand {
               .orElseThrow(
                   () ->
                       Setback.invalid(
-                          "$authorization.parameter is not known before the call is made")));
+                          "$authorization.parameter is not known before the call is made, so it"
+                              + " cannot be used with this scheme.")));
     }
     return HttpCaller.make(talk, call(order, operation, veil), authorization, veil::hide);
   }
@@ -97,7 +105,7 @@ public final class OpenApiHand implements Hand {
       try {
         return URI.create(text);
       } catch (IllegalArgumentException e) {
-        throw Setback.invalid("/document/endpoint: not an address: " + e.getMessage());
+        throw Setback.invalid("/document/endpoint: not a valid address: " + e.getMessage());
       }
     }
     return Bodies.uri(text, Json.object());
@@ -107,7 +115,7 @@ public final class OpenApiHand implements Hand {
     var with = order.arguments();
     var given = with.path("parameters");
     if (!given.isObject() && !given.isNull() && !given.isMissingNode()) {
-      throw Setback.failed("validation", 400, "/parameters: must be names and their values");
+      throw Setback.failed("validation", 400, "/parameters: must be an object of names and values");
     }
     JsonNode arguments = given.isObject() ? veil.lift(given) : Json.object();
     var request = Request.of(operation, arguments, veil::hide);

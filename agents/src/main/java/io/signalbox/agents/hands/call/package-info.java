@@ -1,4 +1,4 @@
-/** The calls of the workflow DSL itself: {@code http} and {@code openapi}. */
+/** Executors for the workflow DSL's own call types, {@code http} and {@code openapi}. */
 @NullMarked
 package io.signalbox.agents.hands.call;
 

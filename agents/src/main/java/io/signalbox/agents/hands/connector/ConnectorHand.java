@@ -12,7 +12,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
-/** Has a call carried out by the tool's connector, whichever node of the cluster it talks to. */
+/**
+ * Executes a call through the tool's connector, regardless of which cluster node the connector is
+ * connected to.
+ */
 public final class ConnectorHand implements Hand {
   private final ActorSystem<?> system;
   private final Blobs blobs;
@@ -45,9 +48,9 @@ public final class ConnectorHand implements Hand {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       handover.tell(new Handover.GiveUp());
-      throw Setback.unknown("interrupted, the gateway is stopping");
+      throw Setback.unknown("The call was interrupted because the gateway is stopping.");
     } catch (ExecutionException e) {
-      throw Setback.unknown("the way to the connector broke: " + e.getCause());
+      throw Setback.unknown("Delivering the call to the connector failed: " + e.getCause());
     }
   }
 }

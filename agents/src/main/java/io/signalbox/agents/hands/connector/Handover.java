@@ -29,20 +29,26 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /**
- * One call on its way to a connector: finds a connection that takes it, and tells what became of
- * it. What a connection did not take is offered to the next; what one took is offered to no other.
+ * Delivers one call to a connector and reports its outcome. A call that one connection rejects is
+ * offered to the next. Once a connection has accepted the call, it is offered to no other.
  */
 final class Handover extends AbstractBehavior<Handover.Event> {
-  /** A connector that is away for a moment, as when its node dies, is waited for so long. */
+  /**
+   * How long to wait for a connector that is briefly disconnected, for example because its node
+   * failed.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration COME_BACK = Duration.ofSeconds(5);
 
-  /** Until a connector has surely given up what it had under way when its connection was lost. */
+  /**
+   * The time after which a connector has certainly abandoned the calls that were in flight when it
+   * lost its connection.
+   */
   private static final Duration SURE = Frame.SILENCE.plusSeconds(2);
 
-  /** What it hears. */
+  /** The messages of this actor. */
   sealed interface Event {}
 
   private record Connected(Set<ActorRef<ConnectorCommand>> all) implements Event {}
@@ -59,7 +65,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
 
   private record Gone() implements Event {}
 
-  /** Nobody waits any more. */
+  /** The caller no longer waits for the outcome. */
   record GiveUp() implements Event {}
 
   private final TimerScheduler<Event> timers;
@@ -100,7 +106,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
     timers.startSingleTimer(
         new OutOfPatience(), Duration.ofMillis(Math.min(left, PATIENCE.toMillis())));
     timers.startSingleTimer(
-        new Ended(new Outcome.Unknown("connector " + name + " gave no answer in time")),
+        new Ended(new Outcome.Unknown("Connector " + name + " gave no answer in time.")),
         SURE.plusMillis(left));
   }
 
@@ -118,7 +124,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
         .onMessage(Heard.class, this::hear)
         .onMessage(Again.class, _ -> again())
         .onMessage(OutOfPatience.class, _ -> outOfPatience())
-        .onMessage(Gone.class, _ -> lost("the gateway's node that it was connected to is gone"))
+        .onMessage(Gone.class, _ -> lost("the gateway node that it was connected to is gone"))
         .onMessage(Ended.class, it -> end(it.outcome()))
         .onMessage(GiveUp.class, _ -> Behaviors.stopped())
         .onSignal(PostStop.class, _ -> stopped())
@@ -130,7 +136,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
     return offer();
   }
 
-  /** Any connection is as good as another, so that they share the work. */
+  /** Offers the call to a random connection that has not been tried, which spreads the load. */
   private Behavior<Event> offer() {
     if (with.isPresent()) {
       return this;
@@ -155,7 +161,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
             (light, failure) ->
                 failure == null
                     ? new Packed(next, light)
-                    : new Heard(new ConnectorReply.NotTaken("a large value cannot be kept")));
+                    : new Heard(new ConnectorReply.NotTaken("a large value could not be stored")));
     return this;
   }
 
@@ -179,7 +185,8 @@ final class Handover extends AbstractBehavior<Handover.Event> {
                     new Ended(
                         failure == null
                             ? Hearsay.believed(whole)
-                            : new Outcome.Unknown("its result cannot be fetched: " + failure)));
+                            : new Outcome.Unknown(
+                                "The connector's result could not be loaded: " + failure)));
         yield this;
       }
       case ConnectorReply.NotTaken(String reason) -> {
@@ -197,19 +204,25 @@ final class Handover extends AbstractBehavior<Handover.Event> {
         ? this
         : end(
             new Outcome.Failed(
-                    "communication", 503, "nothing was sent: " + why, Optional.of(COME_BACK))
+                    "communication",
+                    503,
+                    "The connector is unavailable, so nothing was sent: " + why + ".",
+                    Optional.of(COME_BACK))
                 .withCode(ErrorCode.CONNECTOR_UNAVAILABLE));
   }
 
   /**
-   * The connector may not have noticed yet, and would still send. Where a second time does no harm
-   * nobody need wait for it.
+   * The connector may not have noticed the lost connection and may still send the call, so the
+   * outcome is delayed. There is no delay if repeating the call is harmless.
    */
   private Behavior<Event> lost(String reason) {
     var unknown =
         new Ended(
             new Outcome.Unknown(
-                "connector " + name + " was lost with the call under way: " + reason));
+                "The connection to connector "
+                    + name
+                    + " was lost with the call in flight: "
+                    + reason));
     with.ifPresent(getContext()::unwatch);
     boolean harmless =
         order.mode() == Perform.Mode.PROBE
@@ -224,7 +237,7 @@ final class Handover extends AbstractBehavior<Handover.Event> {
   }
 
   private Behavior<Event> stopped() {
-    outcome.complete(new Outcome.Unknown("the gateway is stopping"));
+    outcome.complete(new Outcome.Unknown("The gateway is stopping."));
     return this;
   }
 }

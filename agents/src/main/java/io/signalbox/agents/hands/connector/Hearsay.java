@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a connector says of a call, as far as it is believed: what became of it, and nothing of
- * budgets, limits or other runs. Whoever holds its certificate can say anything, and a run must be
- * able to live with it.
+ * Sanitizes the outcome that a connector reports. Only the result or error of the call is accepted,
+ * and nothing about budgets, limits or other runs. Any holder of the connector's certificate can
+ * report arbitrary data, which must not break a run.
  */
 final class Hearsay {
   private static final Set<String> KINDS =
@@ -51,7 +51,7 @@ final class Hearsay {
     return switch (said) {
       case Outcome.Succeeded done when done.result() != null ->
           new Outcome.Succeeded(done.result(), Done.ONE_CALL, done.note().map(Hearsay::cut));
-      case Outcome.Succeeded _ -> new Outcome.Unknown("the connector told no result");
+      case Outcome.Succeeded _ -> new Outcome.Unknown("The connector returned no result.");
       case Outcome.Failed no -> believed(no);
       case Outcome.Unknown unknown ->
           new Outcome.Unknown(
@@ -85,7 +85,7 @@ final class Hearsay {
   }
 
   private static String cut(String detail) {
-    String told = Objects.requireNonNullElse(detail, "the connector did not say why");
+    String told = Objects.requireNonNullElse(detail, "The connector gave no reason.");
     return told.length() <= WORDS ? told : told.substring(0, WORDS) + "...";
   }
 }

@@ -1,4 +1,4 @@
-/** The hand that reaches into private networks, through the connectors there. */
+/** The executor that reaches private networks through the connectors that run in them. */
 @NullMarked
 package io.signalbox.agents.hands.connector;
 

@@ -8,12 +8,12 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * Lets a request out only to where calls may go. As long as the pass is held, every look-up of the
- * name in this process gives addresses that were checked, so that the connection cannot go
- * elsewhere than what was looked at.
+ * Allows a request only to destinations that the egress rules permit. While a permit is held, every
+ * lookup of the host name in this process returns only checked addresses, which prevents DNS
+ * rebinding.
  */
 public final class Egress {
-  /** How a refusal begins. */
+  /** The prefix of every egress refusal. */
   public static final String REFUSED = "egress: nothing was sent: ";
 
   private final EgressSettings settings;
@@ -22,16 +22,18 @@ public final class Egress {
     this.settings = settings;
   }
 
-  /** Held while the request is under way. */
+  /** A permit that is held while the request is in flight. */
   public interface Pass extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Checks name and addresses, and goes on checking until the pass is closed. */
+  /**
+   * Checks the host name and its addresses, and keeps checking lookups until the permit is closed.
+   */
   public Pass pass(URI uri) throws Setback {
     if (uri.getHost() == null) {
-      throw refused("the address names no host");
+      throw refused("the address has no host");
     }
     String host = uri.getHost();
     if (settings.trusted().contains(EgressSettings.place(uri))) {
@@ -42,8 +44,8 @@ public final class Egress {
       throw refused(unlisted.get());
     }
     String name = bare(host);
-    // first the guard, then the look: what the look finds was either looked up under guard, or is
-    // what the process remembers, and is checked here
+    // The guard is installed before the lookup. The addresses are then either resolved under the
+    // guard or taken from the JVM's cache, and both are checked here.
     GuardedNames.guard(name, settings);
     try {
       for (InetAddress address : InetAddress.getAllByName(name)) {
@@ -57,7 +59,8 @@ public final class Egress {
       if (e instanceof GuardedNames.Inside inside) {
         throw Setback.failed("authorization", 403, inside.why()).withCode(ErrorCode.EGRESS_DENIED);
       }
-      throw Setback.failed("communication", 503, host + " is not reachable: it does not resolve")
+      throw Setback.failed(
+              "communication", 503, host + " is not reachable: the name does not resolve.")
           .withCode(ErrorCode.SERVICE_UNREACHABLE);
     } catch (Setback e) {
       GuardedNames.release(name);

@@ -9,12 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where calls may go.
+ * The destinations that outbound calls may reach.
  *
- * @param hosts names that may be called: {@code *}, a name, or {@code *.example.com}
- * @param networks addresses inside that may be called all the same
- * @param loopback whether this machine itself may be called
- * @param trusted host and port of what the operator has configured, wherever it lies
+ * @param hosts the host names that may be called: {@code *}, a name, or {@code *.example.com}
+ * @param networks non-public address ranges that may be called nevertheless
+ * @param loopback whether this machine may be called
+ * @param trusted the host and port of each service that the operator configured, which is allowed
+ *     at any address
  */
 public record EgressSettings(
     List<String> hosts, List<Network> networks, boolean loopback, Set<String> trusted) {
@@ -25,9 +26,9 @@ public record EgressSettings(
   }
 
   /**
-   * Reads {@code egress}.
+   * Reads the {@code egress} section.
    *
-   * @param local whether the gateway serves nobody but this machine
+   * @param local whether the gateway accepts connections only from this machine
    */
   public static EgressSettings from(Config config, boolean local, Set<String> trusted) {
     String loopback = config.getString("loopback");
@@ -47,13 +48,13 @@ public record EgressSettings(
         trusted);
   }
 
-  /** How a place is named among the trusted. */
+  /** Returns {@code host:port}, the form in which trusted destinations are listed. */
   public static String place(URI uri) {
     int port = uri.getPort() >= 0 ? uri.getPort() : "https".equals(uri.getScheme()) ? 443 : 80;
     return String.valueOf(uri.getHost()).toLowerCase(Locale.ROOT) + ":" + port;
   }
 
-  /** Why the name may not be called; empty if it may. */
+  /** Returns the reason why the host name may not be called, or empty if it is allowed. */
   Optional<String> objection(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     boolean listed =
@@ -68,7 +69,7 @@ public record EgressSettings(
         : Optional.of(host + " is not among signalbox.agents.hands.egress.hosts");
   }
 
-  /** Why the address may not be called; empty if it may. */
+  /** Returns the reason why the address may not be called, or empty if it is allowed. */
   Optional<String> objection(InetAddress address) {
     return Reach.inside(address)
         .filter(_ -> !(loopback && Reach.loopback(address)))

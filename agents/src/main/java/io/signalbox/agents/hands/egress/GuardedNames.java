@@ -13,16 +13,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Resolves names for the whole process as the platform does, but refuses addresses that a name may
- * not lead to while a request to that name is under way. The HTTP client looks names up by itself;
- * this is where that look-up is checked, so that a name cannot lead elsewhere the second time.
+ * Resolves host names for the whole process with the platform resolver, but rejects forbidden
+ * addresses while a request to that host is in flight. The HTTP client resolves names itself, and
+ * checking that lookup prevents DNS rebinding.
  */
 public final class GuardedNames extends InetAddressResolverProvider {
   private static final Map<String, Guard> GUARDED = new ConcurrentHashMap<>();
 
   private record Guard(EgressSettings settings, int held) {}
 
-  /** A name leads to an address that must not be called. */
+  /** Thrown when a host name resolves to an address that must not be called. */
   static final class Inside extends UnknownHostException {
     Inside(String why) {
       super(why);
@@ -58,7 +58,10 @@ public final class GuardedNames extends InetAddressResolverProvider {
     return new Checked(configuration.builtinResolver());
   }
 
-  /** What the platform finds, unless the name is guarded and leads inside. */
+  /**
+   * Returns the platform's addresses, unless the name is guarded and resolves to a forbidden
+   * address.
+   */
   record Checked(InetAddressResolver platform) implements InetAddressResolver {
     @Override
     public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)

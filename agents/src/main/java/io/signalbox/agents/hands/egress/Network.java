@@ -3,7 +3,7 @@ package io.signalbox.agents.hands.egress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** A range of addresses, such as {@code 10.1.0.0/16}. */
+/** A range of IP addresses in CIDR notation, such as {@code 10.1.0.0/16}. */
 record Network(InetAddress base, int bits) {
   static Network parse(String text) {
     int slash = text.indexOf('/');
@@ -17,7 +17,8 @@ record Network(InetAddress base, int bits) {
       int most = base.getAddress().length * 8;
       int bits = slash < 0 ? most : Integer.parseInt(text.substring(slash + 1));
       if (bits < 0 || bits > most) {
-        throw new IllegalArgumentException("egress.networks: " + text + " has a wrong length");
+        throw new IllegalArgumentException(
+            "egress.networks: " + text + " has an invalid prefix length");
       }
       return new Network(base, bits);
     } catch (UnknownHostException | NumberFormatException e) {

@@ -8,20 +8,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which addresses are not of the public internet, and why. */
+/** Classifies the addresses that are not part of the public internet. */
 final class Reach {
   private static final Map<Network, String> INSIDE = new LinkedHashMap<>();
 
   static {
     put("0.0.0.0/8", "this host");
     put("10.0.0.0/8", "private");
-    put("100.64.0.0/10", "shared by a provider");
+    put("100.64.0.0/10", "in the carrier-grade NAT range");
     put("127.0.0.0/8", "loopback");
-    put("169.254.0.0/16", "link-local, where clouds keep their metadata");
+    put("169.254.0.0/16", "link-local, the range of cloud metadata services");
     put("172.16.0.0/12", "private");
     put("192.0.0.0/24", "reserved");
     put("192.168.0.0/16", "private");
-    put("198.18.0.0/15", "for benchmarks");
+    put("198.18.0.0/15", "reserved for benchmarks");
     put("224.0.0.0/4", "multicast");
     put("240.0.0.0/4", "reserved");
     put("::1/128", "loopback");
@@ -39,7 +39,7 @@ final class Reach {
     INSIDE.put(Network.parse(network), what);
   }
 
-  /** What is special about the address; empty where it is one of the public internet. */
+  /** Returns the category of a non-public address, or empty for a public address. */
   static Optional<String> inside(InetAddress address) {
     return INSIDE.entrySet().stream()
         .filter(it -> it.getKey().holds(address))
@@ -52,7 +52,7 @@ final class Reach {
     return address.isLoopbackAddress();
   }
 
-  /** The IPv4 address that an IPv6 address leads to: compatible, NAT64 or 6to4. */
+  /** Returns the IPv4 address embedded in an IPv4-compatible, NAT64 or 6to4 address. */
   private static Optional<InetAddress> carried(InetAddress address) {
     if (!(address instanceof Inet6Address)) {
       return Optional.empty();
@@ -81,7 +81,7 @@ final class Reach {
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("four bytes are an address", e);
+      throw new IllegalStateException("Four bytes were not accepted as an IPv4 address.", e);
     }
   }
 }

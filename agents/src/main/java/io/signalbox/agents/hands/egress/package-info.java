@@ -1,4 +1,7 @@
-/** Where calls may go: names by an allow-list, addresses by what kind they are. */
+/**
+ * Egress control for outbound calls. Host names are checked against an allow list, and addresses by
+ * their range.
+ */
 @NullMarked
 package io.signalbox.agents.hands.egress;
 

@@ -18,12 +18,20 @@ import kamon.tag.TagSet;
 import org.apache.pekko.actor.Scheduler;
 import scala.concurrent.ExecutionContext;
 
-/** One tool's circuit breaker and its places on this node. Called on virtual threads: it waits. */
+/**
+ * The circuit breaker and bulkhead of one tool on this node. It blocks, so call it on a virtual
+ * thread.
+ */
 final class Fuse {
   private static final Metric.Gauge OPEN =
-      Kamon.gauge("signalbox.tool.circuit", "Circuit of a tool: 0 closed, 1 half-open, 2 open");
+      Kamon.gauge(
+          "signalbox.tool.circuit",
+          "State of a tool's circuit breaker: 0 is closed, 1 is half-open, 2 is open.");
   private static final Metric.Counter REFUSED =
-      Kamon.counter("signalbox.tool.refused", "Calls not made: circuit open, or no place free");
+      Kamon.counter(
+          "signalbox.tool.refused",
+          "Number of calls rejected because the circuit was open or the concurrency limit was"
+              + " reached.");
   private static final long ORIGIN_NANOS = System.nanoTime();
   private static final Duration MIN_RETRY_AFTER = Duration.ofMillis(1);
 
@@ -79,7 +87,8 @@ final class Fuse {
       if (!places.tryAcquire(settings.patience().toMillis(), TimeUnit.MILLISECONDS)) {
         return refused(
             "bulkhead",
-            "%d calls of %s are under way at this node, its limit"
+            "%d calls of %s are in flight on this node, which is its limit"
+                .formatted(settings.calls(), tool)
                 .formatted(settings.calls(), tool),
             Duration.ofSeconds(1));
       }
@@ -118,7 +127,8 @@ final class Fuse {
     Duration left = Collections.max(List.of(MIN_RETRY_AFTER, remaining));
     return refused(
         "circuit",
-        "the circuit of %s is open after %d failures in a row; one call tries in %d ms"
+        "the circuit of %s is open after %d failures in a row, and a trial call is allowed in %d ms"
+            .formatted(tool, settings.failures(), left.toMillis())
             .formatted(tool, settings.failures(), left.toMillis()),
         left);
   }
@@ -126,11 +136,17 @@ final class Fuse {
   private Outcome refused(String why, String detail, Duration later) {
     REFUSED.withTags(tags.withTag("why", why)).increment();
     return new Outcome.Failed(
-            "communication", 503, "nothing was sent: " + detail, Optional.of(later))
+            "communication",
+            503,
+            "The call was rejected and nothing was sent: " + detail + ".",
+            Optional.of(later))
         .withCode(why.equals("circuit") ? ErrorCode.CIRCUIT_OPEN : ErrorCode.OVERLOADED);
   }
 
-  /** It did not work: no answer, none in time, or one that says that the other side is broken. */
+  /**
+   * Returns whether the outcome counts against the circuit: no response, a timeout, or a server
+   * error.
+   */
   private static boolean fails(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Unknown it -> !it.repeats() && it.answer().map(Fuse::broken).orElse(true);

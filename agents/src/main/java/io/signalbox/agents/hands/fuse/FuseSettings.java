@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What protects a tool that says nothing else.
+ * The default circuit breaker and bulkhead settings of a tool.
  *
- * @param failures in a row that open its circuit; 0 for never
- * @param resetAfter so long nothing is sent while it is open
- * @param calls of one tool at the same time on a node
- * @param patience so long a further call waits for its place
- * @param most tools that are watched on a node
+ * @param failures the number of consecutive failures that opens the circuit; 0 disables it
+ * @param resetAfter how long an open circuit rejects calls
+ * @param calls the maximum number of concurrent calls of one tool on a node
+ * @param patience how long a further call waits for a permit
+ * @param most the maximum number of tools tracked on a node
  */
 public record FuseSettings(
     int failures, Duration resetAfter, int calls, Duration patience, int most) {
@@ -24,11 +24,11 @@ public record FuseSettings(
         || most < 1) {
       throw new IllegalArgumentException(
           "signalbox.agents.hands.fuse: failures and patience must not be negative, reset-after"
-              + " positive, calls and most at least 1");
+              + " must be positive, and calls and most must be at least 1");
     }
   }
 
-  /** Reads {@code fuse}. */
+  /** Reads the circuit breaker section of the tool settings. */
   public static FuseSettings from(Config config) {
     return new FuseSettings(
         config.getInt("failures"),
@@ -38,7 +38,7 @@ public record FuseSettings(
         config.getInt("most"));
   }
 
-  /** With what the tool itself says. */
+  /** Returns these settings with the tool's own overrides applied. */
   FuseSettings with(Optional<ToolFuse> own) {
     return own.map(
             it ->

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Scheduler;
 
 /**
- * The fuses of this node's tools: a tool that fails again and again is left alone for a while, and
- * none takes all places. A look for an earlier call is no call.
+ * Holds the circuit breaker and bulkhead of each tool on this node. A tool that fails repeatedly is
+ * not called for a while, and no tool can take all permits. Probes bypass both.
  */
 public final class Fuses implements ToolHealth.Board {
   private record Key(String tenant, String tool) {}
@@ -26,7 +26,7 @@ public final class Fuses implements ToolHealth.Board {
     this.scheduler = scheduler;
   }
 
-  /** Makes the call where the tool's fuse lets it. */
+  /** Executes the call if the tool's circuit breaker and bulkhead allow it. */
   public Outcome around(Perform order, Supplier<Outcome> call) {
     if (order.mode() != Perform.Mode.SEND || order.tool().isEmpty()) {
       return call.get();
@@ -34,7 +34,7 @@ public final class Fuses implements ToolHealth.Board {
     return fuse(order.run().tenant(), order.tool().get()).around(call);
   }
 
-  /** A tool that was declared anew begins anew. */
+  /** Returns the tool's breaker. A tool whose settings have changed gets a new one. */
   private Fuse fuse(String tenant, ToolDefinition tool) {
     FuseSettings wanted = settings.with(tool.fuse());
     if (fuses.size() > settings.most()) {

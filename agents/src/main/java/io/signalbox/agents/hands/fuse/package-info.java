@@ -1,4 +1,4 @@
-/** Circuit breaker and bulkhead of each tool. */
+/** The circuit breaker and bulkhead of each tool. */
 @NullMarked
 package io.signalbox.agents.hands.fuse;
 

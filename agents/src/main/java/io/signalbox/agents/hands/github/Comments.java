@@ -15,7 +15,10 @@ import io.signalbox.protocol.run.Perform;
 import java.util.List;
 import java.util.function.Function;
 
-/** Comments on pull requests and issues, found again by a marker that GitHub does not render. */
+/**
+ * Creates comments on pull requests and issues. A marker that GitHub does not render lets a probe
+ * find the comment.
+ */
 final class Comments implements Hand {
   private static final int PAGE = 100;
   private static final int MOST_PAGES = 50;
@@ -51,7 +54,9 @@ final class Comments implements Hand {
       }
     }
     return new Outcome.Unknown(
-        "not among the first %d comments, and there are more".formatted(PAGE * MOST_PAGES));
+        "The comment is not among the first %d comments, and the remaining ones were not searched."
+            .formatted(PAGE * MOST_PAGES)
+            .formatted(PAGE * MOST_PAGES));
   }
 
   private static Outcome told(JsonNode comment) {

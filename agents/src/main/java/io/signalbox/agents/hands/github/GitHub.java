@@ -16,11 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Pull requests and commit statuses. Comments have a hand of their own: they can be probed. */
+/**
+ * The GitHub tools for pull requests and commit statuses. Comments have their own executor because
+ * they can be probed.
+ */
 public final class GitHub {
   private static final int PAGE = 100;
 
-  /** GitHub lists no more of them, and does not say so. */
+  /** GitHub lists at most this many files and does not indicate the truncation. */
   private static final int MOST_FILES = 3_000;
 
   private static final List<String> PULL =
@@ -58,7 +61,7 @@ public final class GitHub {
     this.wire = wire;
   }
 
-  /** The hands by tool name. */
+  /** Returns the executors by tool name. */
   public static Map<String, Hand> hands(GitHubSettings settings, Wire wire) {
     var github = new GitHub(settings, wire);
     return Map.of(
@@ -113,12 +116,12 @@ public final class GitHub {
     var answer =
         rest(order).get(pull(new Arguments(order.arguments())), "application/vnd.github.diff");
     if (answer.isJson()) {
-      throw Setback.failed("runtime", 502, "GitHub answered with JSON where a diff was asked for");
+      throw Setback.failed("runtime", 502, "GitHub answered with JSON where a diff was requested.");
     }
     return Done.with(Json.object().put("diff", answer.text()));
   }
 
-  /** Sending it twice leaves the same picture: the latest status of a context counts. */
+  /** Setting a status is idempotent, because only the latest status of a context counts. */
   private Outcome status(Perform order) throws Setback {
     var given = new Arguments(order.arguments());
     var body = Json.object();

@@ -5,7 +5,7 @@ import io.signalbox.agents.hands.kit.BaseUrl;
 import io.signalbox.agents.hands.kit.Secret;
 import java.net.URI;
 
-/** Where GitHub's API is, and the token for it, if any. */
+/** The address of GitHub's API and the optional token for it. */
 public record GitHubSettings(URI baseUrl, Secret token) {
   public static GitHubSettings from(Config config) {
     return new GitHubSettings(

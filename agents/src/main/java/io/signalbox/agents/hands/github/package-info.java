@@ -1,4 +1,4 @@
-/** The GitHub connector (REST, version 2022-11-28). */
+/** The built-in GitHub tools (REST API, version 2022-11-28). */
 @NullMarked
 package io.signalbox.agents.hands.github;
 

@@ -14,7 +14,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import java.util.List;
 
-/** Comments on issues, found again by a property of the comment. */
+/** Creates comments on issues. A comment property lets a probe find the comment. */
 final class Comments implements Hand {
   private static final int PAGE = 100;
   private static final int MOST = 1_000;
@@ -57,10 +57,11 @@ final class Comments implements Hand {
         return Done.absent();
       }
     }
-    return new Outcome.Unknown("not among the newest %d comments".formatted(MOST));
+    return new Outcome.Unknown(
+        "The comment is not among the newest %d comments.".formatted(MOST).formatted(MOST));
   }
 
-  /** Where the list leaves properties out, they come with the comments asked for by id. */
+  /** Fetches the comments by id if the list response omits their properties. */
   private static JsonNode withProperties(Rest rest, JsonNode comments) throws Setback {
     boolean shown = comments.isEmpty();
     for (JsonNode comment : comments) {

@@ -6,14 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.regex.Pattern;
 
-/** Text as Jira Cloud takes it: Atlassian Document Format. */
+/** Converts text to the Atlassian Document Format, which Jira Cloud requires. */
 final class Document {
   private static final Pattern BLANK_LINES = Pattern.compile("\\R[ \\t]*(?:\\R[ \\t]*)+");
   private static final Pattern LINE = Pattern.compile("\\R");
 
   private Document() {}
 
-  /** A document stays as it is; plain text becomes paragraphs, its line breaks are kept. */
+  /** Returns a document unchanged. Plain text becomes paragraphs and keeps its line breaks. */
   static JsonNode of(JsonNode given) {
     if (given.isObject()) {
       return given;

@@ -15,9 +15,9 @@ import io.signalbox.protocol.run.Perform;
 import java.util.Optional;
 
 /**
- * Creates issues. Jira cannot search by a property unless an app has it indexed, so each issue also
- * carries a label, where its project lets it: the probe searches for the label, then among the
- * newest without one, and trusts only the property.
+ * Creates issues. Jira cannot search by a property unless an app indexes it, so each issue also
+ * gets a label if its project allows labels. A probe searches by label and then among the newest
+ * unlabelled issues, and it trusts only the property.
  */
 final class Issues implements Hand {
   private static final String ISSUE = "/rest/api/3/issue";
@@ -51,7 +51,7 @@ final class Issues implements Hand {
     }
   }
 
-  /** Jira refuses an issue for a field that is not on the screen its project creates issues by. */
+  /** Jira rejects an issue that has a field which is not on the project's create screen. */
   private static boolean refusesLabels(Setback e) {
     return e.outcome() instanceof Outcome.Failed no
         && no.status() == 400
@@ -93,7 +93,8 @@ final class Issues implements Hand {
         site.searchLag().isZero() || shown.filter(it -> it.isBefore(rest.talk().now())).isPresent();
     return sure
         ? Done.absent()
-        : new Outcome.Unknown("Jira's search does not show it, and may not do so yet");
+        : new Outcome.Unknown(
+            "Jira's search does not show the issue, but its index may be out of date.");
   }
 
   private static Optional<JsonNode> search(Rest rest, Marker marker, String jql, int most)

@@ -4,11 +4,11 @@ import io.signalbox.agents.hands.kit.Hand;
 import io.signalbox.agents.hands.web.Wire;
 import java.util.Map;
 
-/** Issues, their comments and their way through the workflow. */
+/** The Jira tools for issues, comments and workflow transitions. */
 public final class Jira {
   private Jira() {}
 
-  /** The hands by tool name. */
+  /** Returns the executors by tool name. */
   public static Map<String, Hand> hands(JiraSettings settings, Wire wire) {
     var site = new Site(settings, wire);
     return Map.of(

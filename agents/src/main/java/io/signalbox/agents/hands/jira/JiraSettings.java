@@ -7,7 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Which Jira Cloud site, as whom, and how long its search may lag behind. */
+/** The Jira Cloud site, its credentials, and the maximum lag of its search index. */
 public record JiraSettings(Optional<URI> baseUrl, String email, Secret token, Duration searchLag) {
   public static JiraSettings from(Config config) {
     return new JiraSettings(

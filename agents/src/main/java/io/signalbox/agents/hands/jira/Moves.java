@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.CacheBuilder;
 import java.util.Map;
 
-/** From where to where this node has last tried to move issues, by the call's key. */
+/**
+ * Remembers the source and target status of the transitions that this node recently attempted, by
+ * call key.
+ */
 final class Moves {
   private static final int KEPT = 1_000;
 
@@ -17,13 +20,13 @@ final class Moves {
     tried.put(call, new Move(id(from), id(to)));
   }
 
-  /** Whether the call has led to this status. */
+  /** Returns whether the call's transition leads to this status. */
   boolean led(String call, JsonNode status) {
     Move move = tried.get(call);
     return move != null && move.to().equals(id(status));
   }
 
-  /** Whether the issue still has the status that the call found. */
+  /** Returns whether the issue still has the status that it had when the call began. */
   boolean began(String call, JsonNode status) {
     Move move = tried.get(call);
     return move != null && move.from().equals(id(status));

@@ -11,7 +11,7 @@ import java.util.HashMap;
 
 /** The configured Jira site. */
 record Site(JiraSettings settings, Wire wire) {
-  /** Name of the property, on issues and comments, that holds the key of the call. */
+  /** The name of the issue and comment property that holds the call key. */
   static final String PROPERTY = "signalbox";
 
   Rest open(Perform order) throws Setback {
@@ -23,8 +23,8 @@ record Site(JiraSettings settings, Wire wire) {
                     Setback.failed(
                             "communication",
                             501,
-                            "Jira is not set up: set JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN, or"
-                                + " signalbox.agents.hands.jira")
+                            "Jira is not set up. Set JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN,"
+                                + " or signalbox.agents.hands.jira.")
                         .withCode(ErrorCode.CONFIGURATION_INVALID));
     var headers = new HashMap<String, String>();
     headers.put("Accept", "application/json");

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.Optional;
 
 /**
- * Moves issues. An issue already at the aim stays there, and one that an earlier attempt has moved
- * is not moved on, though the next transition may have the same name.
+ * Transitions issues. An issue that already has the target status is left unchanged. An issue that
+ * an earlier attempt moved is not moved again, even if the next transition has the same name.
  */
 final class Transitions implements Hand {
   private final Site site;
@@ -50,7 +50,15 @@ final class Transitions implements Hand {
           Setback.error(
               "validation",
               422,
-              "/to: %s has status '%s', from where it can go by %s; '%s' is %s"
+              "/to: %s has status '%s', and its available transitions are %s; '%s' is %s"
+                  .formatted(
+                      issue,
+                      name(status),
+                      names(offered),
+                      aim,
+                      chosen.isEmpty()
+                          ? "none of them"
+                          : "possibly the transition that an earlier attempt already applied")
                   .formatted(
                       issue,
                       name(status),
@@ -74,7 +82,7 @@ final class Transitions implements Hand {
     return status.path("name").asText();
   }
 
-  /** By the name of the transition first, then by the status it leads to. */
+  /** Matches the name of the transition first and then the name of its target status. */
   private static Optional<JsonNode> choose(JsonNode offered, String aim) {
     for (var member : new String[] {"/name", "/to/name"}) {
       for (JsonNode transition : offered) {

@@ -1,4 +1,4 @@
-/** The Jira Cloud connector (REST v3). */
+/** The built-in Jira Cloud tools (REST API v3). */
 @NullMarked
 package io.signalbox.agents.hands.jira;
 

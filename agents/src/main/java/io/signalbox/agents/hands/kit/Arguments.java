@@ -3,9 +3,9 @@ package io.signalbox.agents.hands.kit;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
-/** A call's arguments, already checked against the tool's schema. */
+/** The arguments of a call, already validated against the tool's schema. */
 public record Arguments(JsonNode json) {
-  /** A text that the schema requires. */
+  /** Returns a string argument that the schema requires. */
   public String text(String name) {
     return json.path(name).asText();
   }

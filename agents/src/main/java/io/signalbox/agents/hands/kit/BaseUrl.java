@@ -3,7 +3,10 @@ package io.signalbox.agents.hands.kit;
 import java.net.URI;
 import java.util.Optional;
 
-/** A service's address from the configuration; an empty text means that it is not set up. */
+/**
+ * Parses the configured address of a service. An empty string means that the service is not
+ * configured.
+ */
 public final class BaseUrl {
   private BaseUrl() {}
 

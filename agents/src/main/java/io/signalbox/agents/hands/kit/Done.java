@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 
-/** The good outcomes. */
+/** Creates the outcomes of successful calls and probes. */
 public final class Done {
   public static final Usage ONE_CALL = new Usage(1, 0, 0, 0);
 

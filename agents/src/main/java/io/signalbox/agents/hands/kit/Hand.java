@@ -3,14 +3,23 @@ package io.signalbox.agents.hands.kit;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 
-/** Carries out one kind of call. Called on a virtual thread, so it may block within its timeout. */
+/**
+ * Executes one kind of call. It is called on a virtual thread, so it may block within its timeout.
+ */
 @FunctionalInterface
 public interface Hand {
-  /** Acts. A setback says how far it got: certainly not done, or nobody knows. */
+  /**
+   * Executes the call. A {@link Setback} states whether the call certainly failed or has an unknown
+   * outcome.
+   */
   Outcome send(Perform order) throws Setback;
 
-  /** Looks whether an earlier attempt took effect: Succeeded, Absent, or still Unknown. */
+  /**
+   * Checks whether an earlier attempt took effect. The outcome is Succeeded, Absent, or still
+   * Unknown.
+   */
   default Outcome probe(Perform order) throws Setback {
-    return new Outcome.Unknown("this call leaves no marker that could be looked for");
+    return new Outcome.Unknown(
+        "The outcome cannot be verified because this call leaves no marker.");
   }
 }

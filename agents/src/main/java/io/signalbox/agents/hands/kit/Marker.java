@@ -7,9 +7,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * The trace a call leaves at the other side, so that a later look can tell whether it took effect.
+ * The marker that a call leaves in the remote system, so that a probe can determine whether the
+ * call took effect.
  *
- * @param text the call's key, made unique over tenants, in characters every system stores as is
+ * @param text the call key, made unique across tenants and limited to characters that every system
+ *     stores unchanged
  */
 public record Marker(String text) {
   private static final String LOCAL_TENANT = "default";
@@ -21,12 +23,15 @@ public record Marker(String text) {
     return new Marker(plain(unique));
   }
 
-  /** For text that is rendered as HTML or Markdown: there, but not seen. */
+  /** Returns the marker as a comment, which is invisible in rendered HTML or Markdown. */
   public String asComment() {
     return "<!-- signalbox:" + text + " -->";
   }
 
-  /** For systems that search by label: no spaces, bounded, unique by its digest. */
+  /**
+   * Returns the marker as a label for systems that search by label. It has no spaces and a bounded
+   * length, and a digest keeps it unique.
+   */
   public String asLabel() {
     var safe = text.replaceAll("[^A-Za-z0-9._-]", "-");
     return "signalbox-"
@@ -35,7 +40,7 @@ public record Marker(String text) {
         + digest().substring(0, 12);
   }
 
-  /** Nothing that could end a comment or be escaped on the way: the rest as percent codes. */
+  /** Percent-encodes every character that could end a comment or be escaped in transit. */
   private static String plain(String key) {
     var plain = new StringBuilder();
     for (byte octet : key.getBytes(StandardCharsets.UTF_8)) {

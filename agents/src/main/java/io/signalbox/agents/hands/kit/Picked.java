@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.List;
 
-/** The few members of a service's answer that are worth journalling and showing to a model. */
+/**
+ * Selects the few fields of a service's response that are worth journalling and showing to a model.
+ */
 public final class Picked {
   private Picked() {}
 
-  /** Members by name or by path, such as {@code head/sha}; what is not there is left out. */
+  /** Selects fields by name or by path, such as {@code head/sha}. Missing fields are omitted. */
   public static ObjectNode of(JsonNode whole, List<String> paths) {
     var picked = Json.object();
     for (var path : paths) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Checks JSON against JSON Schema 2020-12, telling every fault at once. */
+/** Validates JSON against JSON Schema 2020-12 and reports all errors at once. */
 public final class Schemas {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(
@@ -28,7 +28,10 @@ public final class Schemas {
 
   private Schemas() {}
 
-  /** What is wrong with the value; empty if it fits. A broken schema is itself a fault. */
+  /**
+   * Returns the validation errors, or an empty list if the value is valid. An invalid schema is
+   * reported as an error.
+   */
   public static List<Fault> faults(JsonNode schema, JsonNode value) {
     try {
       return compiled(schema).validate(value).stream()
@@ -39,7 +42,7 @@ public final class Schemas {
     }
   }
 
-  /** A tool's schema is the same at every call of it. */
+  /** Caches compiled schemas, because a tool's schema is the same for every call. */
   private static Schema compiled(JsonNode schema) {
     Schema known = COMPILED.get(schema);
     if (known != null) {
@@ -53,7 +56,7 @@ public final class Schemas {
     return fresh;
   }
 
-  /** The faults as one line for a person: where, then what. */
+  /** Formats the errors as one line, each as a location followed by a message. */
   public static String tell(List<Fault> faults) {
     return String.join(
         "; ",

@@ -2,7 +2,7 @@ package io.signalbox.agents.hands.kit;
 
 import java.util.Optional;
 
-/** A credential that never shows itself in logs. Empty means: none is configured. */
+/** A credential that is never printed in logs. An empty value means that none is configured. */
 public record Secret(String value) {
   public static final Secret NONE = new Secret("");
 

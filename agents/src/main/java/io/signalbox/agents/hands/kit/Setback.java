@@ -5,7 +5,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The world did not do as it was told; carries the outcome that the run is to hear. */
+/** Signals that an outbound call did not succeed. It carries the outcome to report to the run. */
 public final class Setback extends Exception {
   private final transient Outcome outcome;
 
@@ -31,33 +31,40 @@ public final class Setback extends Exception {
     };
   }
 
-  /** An error in itself; what it means for the call is for its stake to say. */
+  /**
+   * Creates an error that is not yet classified. {@link Stake} decides what it means for the call.
+   */
   public static Outcome.Failed error(String kind, int status, String detail) {
     return new Outcome.Failed(kind, status, detail, Optional.empty());
   }
 
-  /** Certainly not done. */
+  /** The call certainly did not take effect. */
   public static Setback failed(String kind, int status, String detail) {
     return new Setback(error(kind, status, detail));
   }
 
-  /** Certainly not done, and the other side said when to come back. */
+  /**
+   * The call certainly did not take effect, and the remote system may have stated when to retry.
+   */
   public static Setback failed(
       String kind, int status, String detail, Optional<Duration> retryAfter) {
     return new Setback(new Outcome.Failed(kind, status, detail, retryAfter));
   }
 
-  /** The lease ended before anything was sent: the run may send it anew under the same key. */
+  /**
+   * The lease expired before anything was sent, so the run may send the call again under the same
+   * key.
+   */
   public static Setback late() {
-    return new Setback(new Outcome.Absent(), "its lease was over");
+    return new Setback(new Outcome.Absent(), "The call's lease expired before it was sent.");
   }
 
-  /** The input is at fault; nothing was sent. */
+  /** The input is invalid, and nothing was sent. */
   public static Setback invalid(String detail) {
     return failed("validation", 422, detail);
   }
 
-  /** Sent, but nobody knows whether it took effect. */
+  /** The call was sent, but it is unknown whether it took effect. */
   public static Setback unknown(String detail) {
     return new Setback(new Outcome.Unknown(detail));
   }

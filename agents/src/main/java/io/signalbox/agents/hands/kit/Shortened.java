@@ -1,8 +1,8 @@
 package io.signalbox.agents.hands.kit;
 
-/** Text cut to what fits into an error message. */
+/** Truncates text so that it fits into an error message. */
 public final class Shortened {
-  /** Stands where the rest was cut off. */
+  /** Marks the place where text was truncated. */
   public static final String CUT = "…";
 
   private static final int LENGTH = 300;
@@ -14,7 +14,7 @@ public final class Shortened {
     return line.length() <= LENGTH ? line : line.substring(0, LENGTH) + CUT;
   }
 
-  /** The text in one line, in full. */
+  /** Returns the whole text on one line. */
   public static String line(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ").strip();
   }

@@ -1,4 +1,7 @@
-/** What every hand has in common: its shape, its setbacks, its marker, its schema check. */
+/**
+ * Types shared by all tool executors: the executor interface, its exception, idempotency markers
+ * and schema validation.
+ */
 @NullMarked
 package io.signalbox.agents.hands.kit;
 

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import reactor.core.publisher.Mono;
 
-/** Who is behind a connection: one client's session, or nobody who could be asked. */
+/**
+ * Relays an MCP server's requests and notifications to the client session behind a connection. A
+ * shared connection has no client, so its requests fail.
+ */
 final class Caller {
   private static final TypeRef<JsonNode> TREE = new TypeRef<>() {};
   private static final int NOT_FOUND = -32601;
@@ -41,12 +44,18 @@ final class Caller {
     runs.remove(run);
   }
 
-  /** A server does not say for which call it speaks; the latest that is under way is taken. */
+  /**
+   * A server does not state which call a message belongs to, so the latest call in flight is
+   * assumed.
+   */
   private synchronized Optional<String> latest() {
     return runs.isEmpty() ? Optional.empty() : Optional.of(runs.getLast());
   }
 
-  /** Progress names its run; everything else belongs to the latest call. */
+  /**
+   * A progress notification names its run. Resource updates belong to no run, and all other
+   * messages belong to the latest call.
+   */
   private Optional<String> run(String method, JsonNode params) {
     return method.equals("notifications/progress")
         ? Optional.of(params.path("progressToken").asText())
@@ -63,13 +72,13 @@ final class Caller {
   CompletionStage<JsonNode> ask(String method, JsonNode params) {
     if (link.entity().isEmpty()) {
       return CompletableFuture.failedStage(
-          error(NOT_FOUND, "there is no client behind this call that could answer " + method));
+          error(NOT_FOUND, "This call has no client session that could answer " + method + "."));
     }
     return sessions
         .ask(link.entity().get(), latest(), method, params, patience)
         .exceptionally(
             failure -> {
-              throw error(INTERNAL, "the client did not answer: " + failure.getMessage());
+              throw error(INTERNAL, "The client did not answer: " + failure.getMessage());
             })
         .thenApply(
             reply -> {
@@ -81,7 +90,7 @@ final class Caller {
             });
   }
 
-  /** What a server may ask. */
+  /** Returns the handlers of the requests that a server may send. */
   Map<String, RequestHandler<?>> asked() {
     Map<String, RequestHandler<?>> handlers = new HashMap<>();
     handlers.put("ping", _ -> Mono.just(Map.of()));
@@ -96,9 +105,9 @@ final class Caller {
   }
 
   /**
-   * What a server may say.
+   * Returns the handlers of the notifications that a server may send.
    *
-   * @param changed when it offers something else than before
+   * @param changed runs when the server's tools, prompts or resources change
    */
   Map<String, NotificationHandler> told(Runnable changed) {
     Map<String, NotificationHandler> handlers = new HashMap<>();

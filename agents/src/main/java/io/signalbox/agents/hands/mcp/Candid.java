@@ -22,8 +22,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Fails with {@link HttpRefusal} where a server refuses a message; of such answers the SDK would
- * keep nothing but the status, and take some for the end of the session.
+ * An HTTP client that fails with {@link HttpRefusal} when a server rejects a message. The SDK would
+ * keep only the status of such a response and would treat some statuses as the end of the session.
  */
 final class Candid extends HttpClient {
   private static final long LONGEST = 1 << 20;

@@ -8,7 +8,10 @@ import io.signalbox.protocol.Json;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A message that was answered with an HTTP status other than 2xx, and all that was said of it. */
+/**
+ * Thrown when an MCP server answers a message with an HTTP status other than 2xx. It keeps the
+ * details of the response.
+ */
 final class HttpRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -19,9 +22,9 @@ final class HttpRefusal extends RuntimeException {
   private final transient JsonNode body;
 
   /**
-   * Takes the server's words apart.
+   * Parses the server's response.
    *
-   * @param inSession whether the message named a session
+   * @param inSession whether the message had a session id
    */
   HttpRefusal(int status, boolean inSession, Optional<Duration> retryAfter, String body) {
     super("HTTP " + status + (words(body).isEmpty() ? "" : ": " + words(body)), null, false, false);
@@ -36,7 +39,7 @@ final class HttpRefusal extends RuntimeException {
     return status;
   }
 
-  /** What the server said beside the status. */
+  /** Returns the message from the response body. */
   String words() {
     return words;
   }
@@ -45,14 +48,14 @@ final class HttpRefusal extends RuntimeException {
     return retryAfter;
   }
 
-  /** The error of the protocol, where the body is one. */
+  /** Returns the JSON-RPC error, if the body contains one. */
   Optional<JsonNode> error() {
     return Optional.of(body.path("error")).filter(it -> it.path("code").isInt());
   }
 
   /**
-   * Whether it is the session that is refused, and not what came in it: 404, or as some servers
-   * have it 400, without a word on the request itself.
+   * Returns whether the server rejected the session and not the request. The status is then 404, or
+   * 400 for some servers, and the body has no error for the request itself.
    */
   boolean isForgotten() {
     boolean ofRequest = error().isPresent() && !body.path("id").isNull() && body.has("id");

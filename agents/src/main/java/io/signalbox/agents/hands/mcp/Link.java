@@ -4,12 +4,12 @@ import io.signalbox.protocol.mcp.McpReach;
 import java.util.Optional;
 
 /**
- * Which connection is meant: a server as it is defined now, for one client's session or for all who
- * have none. A session has a connection of its own, so that what a server asks comes to the right
- * client.
+ * Identifies a connection by the server's current definition and the client session, if there is
+ * one. Each session has its own connection, so that a server's requests reach the right client.
+ * Calls without a session share a connection.
  */
 record Link(String tenant, String server, McpReach reach, Optional<String> session) {
-  /** The session's entity. */
+  /** Returns the entity id of the client session. */
   Optional<String> entity() {
     return session.map(it -> tenant + "|" + it);
   }

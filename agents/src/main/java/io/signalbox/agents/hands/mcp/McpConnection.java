@@ -26,8 +26,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /**
- * One session with a server. Everything that waits is called on virtual threads. Messages are JSON
- * trees all the way, so that nothing a newer server says is lost.
+ * One session with an MCP server. Blocking methods must be called on virtual threads. Messages stay
+ * JSON trees throughout, so that fields added by newer servers are preserved.
  */
 final class McpConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(McpConnection.class);
@@ -72,7 +72,7 @@ final class McpConnection implements AutoCloseable {
     transport.setExceptionHandler(this::failed);
   }
 
-  /** Whoever waits for a process that has ended waits in vain. */
+  /** Fails pending requests when the server process exits, because no response can arrive. */
   private void failed(Throwable why) {
     if (why instanceof ProcessEnd ended) {
       end.set(Optional.of(ended));
@@ -81,7 +81,7 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /** Connects and shakes hands. */
+  /** Connects and performs the initialization handshake. */
   static McpConnection open(
       McpSettings settings, McpClientTransport transport, Caller caller, JsonNode capabilities) {
     McpConnection connection = new McpConnection(settings, transport, caller);
@@ -106,12 +106,15 @@ final class McpConnection implements AutoCloseable {
     return hello.path("protocolVersion").asText(VERSION);
   }
 
-  /** Whether the server offers this, by its capabilities. */
+  /** Returns whether the server declared this capability. */
   boolean offers(String capability) {
     return hello.path("capabilities").has(capability);
   }
 
-  /** Asks and waits; throws what the SDK throws, and {@link ProcessEnd} once a process is gone. */
+  /**
+   * Sends a request and waits for the result. Throws the SDK's exceptions, or {@link ProcessEnd} if
+   * the server process has exited.
+   */
   JsonNode request(String method, JsonNode params, Duration patience) {
     usedAt = Instant.now();
     underWay.incrementAndGet();
@@ -119,7 +122,10 @@ final class McpConnection implements AutoCloseable {
     try {
       if (left.get()) {
         throw new ProcessEnd(
-            end.get().map(it -> String.valueOf(it.getMessage())).orElse("it was given up"), false);
+            end.get()
+                .map(it -> String.valueOf(it.getMessage()))
+                .orElse("the connection was closed"),
+            false);
       }
       JsonNode result =
           session
@@ -144,10 +150,15 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /** Nobody waits for the answer any more: the server may as well stop. */
+  /**
+   * Tells the server that the response is no longer needed, so that it can stop working on the
+   * request.
+   */
   private void cancel(Object id) {
     cancelled =
-        tell("notifications/cancelled", Map.of("requestId", id, "reason", "given up"))
+        tell(
+                "notifications/cancelled",
+                Map.of("requestId", id, "reason", "The caller stopped waiting."))
             .timeout(GOODBYE)
             .onErrorComplete()
             .toFuture();
@@ -161,7 +172,10 @@ final class McpConnection implements AutoCloseable {
     return Context.of(McpAsyncClient.NEGOTIATED_PROTOCOL_VERSION, version());
   }
 
-  /** The same for a run: what the server says meanwhile belongs to it. */
+  /**
+   * Sends a request for a run. Messages that the server sends in the meantime are attributed to
+   * that run.
+   */
   JsonNode request(String run, String method, JsonNode params, Duration patience) {
     caller.began(run);
     try {
@@ -171,7 +185,7 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /** All that the server offers now. */
+  /** Lists the tools, prompts and resources that the server currently offers. */
   JsonNode offer() {
     stale.set(false);
     ObjectNode offer = Json.object();
@@ -211,7 +225,7 @@ final class McpConnection implements AutoCloseable {
     return items;
   }
 
-  /** A server may have resources and no templates, and not know the word. */
+  /** A server that has resources may not support the method for listing templates. */
   private JsonNode page(String method, ObjectNode params) {
     try {
       return request(method, params, settings.connectTimeout());
@@ -223,7 +237,10 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /** Whether the server offers this item just so; it is asked again where the answer is old. */
+  /**
+   * Returns whether the server's current definition of the item matches the pin. An outdated
+   * listing is refreshed first.
+   */
   boolean holdsTo(String item, String pin) {
     Map<String, String> known;
     synchronized (this) {
@@ -241,7 +258,10 @@ final class McpConnection implements AutoCloseable {
     return pin.equals(known.get(item));
   }
 
-  /** Whether something was said to have changed since the last look. */
+  /**
+   * Returns whether the listing must be refreshed, for example because the server announced a
+   * change.
+   */
   boolean isStale() {
     return stale.get();
   }
@@ -255,8 +275,8 @@ final class McpConnection implements AutoCloseable {
   }
 
   /**
-   * Something went wrong that a new connection may heal. This one is closed once the others that
-   * wait for an answer have theirs.
+   * Marks the connection as broken after a failure that a new connection may fix. It is closed when
+   * the requests in flight have ended.
    */
   void spoil() {
     broken = true;
@@ -275,7 +295,7 @@ final class McpConnection implements AutoCloseable {
     return broken;
   }
 
-  /** At once, whoever still waits. */
+  /** Closes the connection immediately, even if requests are in flight. */
   @Override
   public void close() {
     broken = true;
@@ -287,10 +307,10 @@ final class McpConnection implements AutoCloseable {
 
   private void end() {
     try {
-      cancelled.join(); // in vain if the goodbye came first
+      cancelled.join(); // A cancellation has no effect if the connection closes first.
       transport.closeGracefully().contextWrite(spoken()).block(GOODBYE.multipliedBy(3));
     } catch (RuntimeException e) {
-      LOG.debug("a server did not hear the goodbye: {}", e.toString());
+      LOG.debug("Could not close the connection to an MCP server gracefully: {}", e.toString());
     }
   }
 }

@@ -12,7 +12,10 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Asks servers what is no run, each question on a virtual thread, a bounded number at a time. */
+/**
+ * Sends MCP requests that do not belong to a run, each on a virtual thread, up to a concurrency
+ * limit.
+ */
 public final class McpDesk {
   private static final int MOST = 256;
   private static final int UNAVAILABLE = -32603;
@@ -25,7 +28,7 @@ public final class McpDesk {
     this.servers = servers;
   }
 
-  /** Asks through these connections, and closes them in the end. */
+  /** Creates the actor. It uses the given connections and closes them when it stops. */
   public static Behavior<McpOrder> create(McpServers servers) {
     return Behaviors.setup(
         _ -> {
@@ -49,7 +52,11 @@ public final class McpDesk {
 
   private void take(McpOrder order) {
     if (!free.tryAcquire()) {
-      order.replyTo().tell(new Answer.No(UNAVAILABLE, "too much is asked of servers already"));
+      order
+          .replyTo()
+          .tell(
+              new Answer.No(
+                  UNAVAILABLE, "This node has too many MCP requests in flight. Retry later."));
       return;
     }
     threads.execute(

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** What the SDK throws, told as what is known of the call. */
+/** Maps the MCP SDK's exceptions to call outcomes. */
 final class McpFaults {
   static final int INTERNAL = -32603;
   private static final int INVALID_PARAMS = -32602;
@@ -28,9 +28,9 @@ final class McpFaults {
   private McpFaults() {}
 
   /**
-   * Nothing was asked yet that could have an effect.
+   * Maps a failure to connect. No request that could have an effect has been sent.
    *
-   * @param words what a process has said that was no message
+   * @param words output of the server process that was not a protocol message
    */
   static Setback connecting(Link link, RuntimeException e, String words) {
     Optional<UncheckedSetback> ours = find(e, UncheckedSetback.class);
@@ -45,12 +45,14 @@ final class McpFaults {
     return Setback.failed(
             "communication",
             503,
-            "the server '%s' cannot be reached: %s%s"
+            ("MCP server '%s' cannot be reached: %s%s"
+                    .formatted(
+                        link.server(), why, words.isEmpty() ? "" : "; its output was: " + words))
                 .formatted(link.server(), why, words.isEmpty() ? "" : "; it said: " + words))
         .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 
-  /** What the run is told of a call that ended so. */
+  /** Maps the failure of a call to the outcome that is reported to the run. */
   static Setback calling(Link link, RuntimeException e, Stake stake) {
     Optional<UncheckedSetback> ours = find(e, UncheckedSetback.class);
     return ours.isPresent() ? ours.get().setback() : new Setback(stake.outcome(ending(link, e)));
@@ -85,28 +87,40 @@ final class McpFaults {
           failed(
               "communication",
               503,
-              "the server '%s' cannot be reached: %s".formatted(link.server(), why(e))));
+              "MCP server '%s' cannot be reached: %s"
+                  .formatted(link.server(), why(e))
+                  .formatted(link.server(), why(e))));
     }
     if (find(e, TimeoutException.class).isPresent()) {
       return new Ending.Silent(
           failed(
-              "timeout", 408, "the server '%s' did not answer in time".formatted(link.server())));
+              "timeout",
+              408,
+              "MCP server '%s' did not answer in time."
+                  .formatted(link.server())
+                  .formatted(link.server())));
     }
     return new Ending.Silent(
         failed(
             "communication",
             502,
-            "the connection to '%s' was lost: %s".formatted(link.server(), why(e))));
+            "The connection to '%s' was lost: %s"
+                .formatted(link.server(), why(e))
+                .formatted(link.server(), why(e))));
   }
 
   private static Failed refused(Link link, HttpRefusal no) {
-    String detail = "the server '%s' answers %s".formatted(link.server(), no.getMessage());
+    String detail =
+        "MCP server '%s' answered %s"
+            .formatted(link.server(), no.getMessage())
+            .formatted(link.server(), no.getMessage());
     return switch (no.status()) {
       case 401 ->
           failed(
               "authentication",
               401,
-              "the server '%s' does not take the gateway's credential: %s"
+              "MCP server '%s' rejected the gateway's credential: %s"
+                  .formatted(link.server(), no.getMessage())
                   .formatted(link.server(), no.getMessage()));
       case 403 -> failed("authorization", 403, detail);
       case 408, 425, 429, 503 -> new Failed("communication", no.status(), detail, no.retryAfter());
@@ -121,23 +135,29 @@ final class McpFaults {
     return new Failed(kind, status, detail, Optional.empty());
   }
 
-  /** The server has forgotten the session, and so has not carried out what came in it. */
+  /**
+   * Returns whether the server no longer knows the session and therefore did not execute the
+   * request.
+   */
   static boolean isForgotten(RuntimeException e) {
     return find(e, HttpRefusal.class).filter(HttpRefusal::isForgotten).isPresent();
   }
 
-  /** Nothing has reached the server. */
+  /** Returns whether the request never reached the server. */
   static boolean isUnsent(RuntimeException e) {
     return find(e, ProcessEnd.class).filter(it -> !it.sent()).isPresent()
         || find(e, ConnectException.class).isPresent();
   }
 
-  /** Whether the server itself said no; the connection is well then. */
+  /**
+   * Returns whether the server itself returned the error, which means that the connection is
+   * healthy.
+   */
   static boolean isAnswer(RuntimeException e) {
     return (error(e).isPresent() || find(e, HttpRefusal.class).isPresent()) && !isForgotten(e);
   }
 
-  /** The server's own code, or that of an internal error. */
+  /** Returns the server's error code, or the code of an internal error. */
   static int code(RuntimeException e) {
     return error(e).map(it -> it.path("code").asInt()).orElse(INTERNAL);
   }
@@ -163,7 +183,7 @@ final class McpFaults {
     return Optional.empty();
   }
 
-  /** Why it failed, in words. */
+  /** Describes the root cause of a failure. */
   static String why(Throwable e) {
     if (find(e, TimeoutException.class).isPresent()) {
       return "it did not answer in time";
@@ -176,7 +196,10 @@ final class McpFaults {
     return Shortened.of(Objects.requireNonNullElseGet(root.getMessage(), () -> named(cause)));
   }
 
-  /** What says nothing is told by its name: {@code ClosedChannelException}, closed channel. */
+  /**
+   * Describes an exception without a message by its class name: {@code ClosedChannelException}
+   * becomes "closed channel".
+   */
   private static String named(Throwable e) {
     return e.getClass()
         .getSimpleName()

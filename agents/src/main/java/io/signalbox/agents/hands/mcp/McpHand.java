@@ -21,11 +21,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Tools of kind mcp. A tool is called only if its server offers it just as it was accepted: a
- * server that has changed its words since is not believed, whatever it promised before.
+ * Executes tools of kind mcp. A tool is called only if the server's current definition matches the
+ * accepted one. A server that has changed the definition since then is not trusted.
  */
 public final class McpHand implements Hand {
-  /** To tell the run in time. */
+  /** The part of the lease that is reserved for delivering the outcome to the run. */
   private static final Duration SLACK = Duration.ofSeconds(1);
 
   private final McpServers servers;
@@ -51,7 +51,7 @@ public final class McpHand implements Hand {
     JsonNode result = ask(link, order, config, stake);
     if (result.path("isError").asBoolean(false)) {
       Failed failed = new Failed("runtime", 500, ServerWords.ofResult(result), Optional.empty());
-      // whoever says that it failed is also believed that it only reads
+      // The server is trusted to report the failure, so its read-only annotation is trusted too.
       boolean reads = config.path("reads").asBoolean(false);
       throw new Setback((reads ? Stake.READ : stake).outcome(new Ending.Broken(failed)));
     }
@@ -70,7 +70,8 @@ public final class McpHand implements Hand {
         if (!McpFaults.isAnswer(e)) {
           connection.spoil();
         }
-        // whoever has forgotten the session, or is gone, has not acted: it is safe to repeat
+        // A server that has lost the session or never received the request has not acted, so a
+        // retry is safe.
         if (attempt > 1 || !(McpFaults.isForgotten(e) || McpFaults.isUnsent(e))) {
           throw McpFaults.calling(link, e, asked ? stake : Stake.READ);
         }
@@ -78,7 +79,7 @@ public final class McpHand implements Hand {
     }
   }
 
-  /** What is left of the lease, but no more than the tool may take. */
+  /** Returns the remaining lease, limited to the tool's timeout. */
   private static Duration patience(Perform order) throws Setback {
     Duration left = Duration.between(Instant.now(), order.leaseUntil()).minus(SLACK);
     if (!left.isPositive()) {
@@ -105,18 +106,18 @@ public final class McpHand implements Hand {
     };
   }
 
-  /** The server offers now what was accepted. */
+  /** Verifies that the server's current definition matches the accepted one. */
   private static void held(McpConnection connection, JsonNode config, JsonNode arguments)
       throws Setback {
     switch (config.path("does").asText("call")) {
       case "read-resource" -> {
-        // what it reads is data, and labelled as such
+        // Resource content is data and is labelled as such, so it has no pin.
       }
       case "get-prompt" -> {
         String name = arguments.path("name").asText();
         String pin = config.path("pins").path(name).asText("");
         if (pin.isEmpty()) {
-          throw Setback.failed("validation", 404, "there is no accepted prompt '" + name + "'");
+          throw Setback.failed("validation", 404, "There is no accepted prompt '" + name + "'.");
         }
         if (!connection.holdsTo("prompts/" + name, pin)) {
           throw changed(name, config);
@@ -136,8 +137,8 @@ public final class McpHand implements Hand {
     return Setback.failed(
             "authorization",
             403,
-            ("mcp-pin: the server '%s' offers '%s' otherwise than it was accepted;"
-                    + " see /v1/mcp-servers/%s and accept it there")
+            ("mcp-pin: the server '%s' has changed '%s' since it was accepted. Review and accept"
+                 + " the change at /v1/mcp-servers/%s.")
                 .formatted(server, item, server))
         .withCode(ErrorCode.TOOL_CHANGED);
   }

@@ -33,8 +33,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * The connections of this node to servers of the Model Context Protocol: made when needed, shared,
- * made anew when broken, closed when nobody uses them, bounded in number.
+ * This node's bounded pool of connections to MCP servers. Connections are opened on demand, shared,
+ * replaced when they break, and closed when idle.
  */
 public final class McpServers implements AutoCloseable {
   private static final List<String> ABILITIES = List.of("sampling", "elicitation", "roots");
@@ -46,14 +46,16 @@ public final class McpServers implements AutoCloseable {
   private final Map<Link, Place> places = new HashMap<>();
   private boolean closed;
 
-  /** Where the connection of one link is; whoever holds its lock makes it. */
+  /** Holds the connection for one key. Only the thread that holds the lock may open it. */
   private static final class Place {
     final ReentrantLock making = new ReentrantLock();
     Optional<McpConnection> connection = Optional.empty();
     Optional<Setback> failure = Optional.empty();
     Instant failedAt = Instant.MIN;
 
-    /** Who is about to take the connection; guarded by the map. */
+    /**
+     * The number of threads that are about to take the connection. Guarded by the map's monitor.
+     */
     int visitors;
 
     boolean isFree() {
@@ -68,7 +70,7 @@ public final class McpServers implements AutoCloseable {
     this.sessions = sessions;
   }
 
-  /** Within reach as these settings say. */
+  /** Creates a pool with the given settings. */
   public static McpServers open(
       McpSettings settings,
       SecretsSettings secrets,
@@ -81,12 +83,15 @@ public final class McpServers implements AutoCloseable {
     return new McpServers(Optional.of(settings), Optional.of(transports), sessions);
   }
 
-  /** No server is within reach. */
+  /** Creates a pool that rejects every request for a connection. */
   public static McpServers none() {
     return new McpServers(Optional.empty(), Optional.empty(), SessionDoor.closed());
   }
 
-  /** The link's connection, made if need be; a setback says why there is none. */
+  /**
+   * Returns the connection for the key and opens it if necessary. The exception states why no
+   * connection could be opened.
+   */
   McpConnection get(Link link) throws Setback {
     Place place = place(link);
     Instant came = Instant.now();
@@ -97,7 +102,9 @@ public final class McpServers implements AutoCloseable {
         return there.get();
       }
       if (place.failure.isPresent() && place.failedAt.isAfter(came)) {
-        throw place.failure.get(); // who has waited while it was tried does not try it again
+        throw place.failure
+            .get(); // A thread that waited during the failed attempt shares its failure and does
+                    // not retry.
       }
       place.connection.ifPresent(McpConnection::spoil);
       place.connection = Optional.empty();
@@ -116,9 +123,7 @@ public final class McpServers implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes what nobody has used for long, and what leads to servers that are not there any more.
-   */
+  /** Closes idle connections and connections to servers that no longer exist. */
   void keep(Predicate<Link> there) throws Setback {
     Instant old = Instant.now().minus(settings().idle());
     List<McpConnection> gone = new ArrayList<>();
@@ -148,12 +153,12 @@ public final class McpServers implements AutoCloseable {
     return settings.orElseThrow(McpServers::unreachable);
   }
 
-  /** Hides what must not show of a server's answers. */
+  /** Returns the masker that removes secrets from a server's responses. */
   Veil veil() throws Setback {
     return transports.orElseThrow(McpServers::unreachable).veil();
   }
 
-  /** What went wrong, without the secrets that a server sent back. */
+  /** Describes a failure and masks any secrets that the server sent back. */
   String tell(Setback setback) {
     try {
       return veil().hide(detail(setback));
@@ -180,7 +185,7 @@ public final class McpServers implements AutoCloseable {
     }
   }
 
-  /** What the client behind the link can do, the server may ask for. */
+  /** Returns the capabilities of the client session, which the server may use. */
   private JsonNode abilities(Link link) {
     ObjectNode abilities = Json.object();
     if (link.entity().isEmpty()) {
@@ -198,7 +203,7 @@ public final class McpServers implements AutoCloseable {
       Thread.currentThread().interrupt();
       return abilities;
     } catch (ExecutionException | TimeoutException e) {
-      return abilities; // the session is away: nobody can be asked
+      return abilities; // The session is unavailable, so no capabilities are offered.
     }
   }
 
@@ -207,7 +212,7 @@ public final class McpServers implements AutoCloseable {
     try {
       synchronized (places) {
         if (closed) {
-          throw Setback.failed("communication", 503, "this node is stopping")
+          throw Setback.failed("communication", 503, "This node is stopping.")
               .withCode(ErrorCode.UNAVAILABLE);
         }
         Place place = places.computeIfAbsent(link, _ -> new Place());
@@ -220,7 +225,7 @@ public final class McpServers implements AutoCloseable {
     }
   }
 
-  /** Finds what nobody has used for long, and what is too much. */
+  /** Selects connections to close because they are idle or exceed the pool's limit. */
   private void tidy(Link kept, List<McpConnection> gone) throws Setback {
     McpSettings bounds = settings();
     Instant old = Instant.now().minus(bounds.idle());
@@ -245,7 +250,7 @@ public final class McpServers implements AutoCloseable {
       throw Setback.failed(
               "communication",
               503,
-              "too many connections to servers of the Model Context Protocol at this node",
+              "This node has too many connections to MCP servers. Retry in 2 s.",
               Optional.of(Duration.ofSeconds(2)))
           .withCode(ErrorCode.OVERLOADED);
     }
@@ -260,7 +265,7 @@ public final class McpServers implements AutoCloseable {
   }
 
   private static Setback unreachable() {
-    return Setback.invalid("tools of kind mcp are not supported here");
+    return Setback.invalid("Tools of kind mcp are not supported here.");
   }
 
   @Override

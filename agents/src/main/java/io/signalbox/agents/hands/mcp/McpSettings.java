@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How servers of the Model Context Protocol are reached; hands.conf says what each key means.
+ * The settings of connections to MCP servers. The reference configuration describes each key.
  *
- * @param most connections of one node
- * @param recheck how old a connection's list of tools may be when one of them is called
- * @param clientPatience how long a client may take to answer what a server asks it
+ * @param most the maximum number of connections on one node
+ * @param recheck the maximum age of a connection's tool list when a tool is called
+ * @param clientPatience how long a client may take to answer a server's request
  */
 public record McpSettings(
     int most,
@@ -25,10 +25,10 @@ public record McpSettings(
     int maxItems,
     Stdio stdio) {
   /**
-   * Servers that are processes of the gateway's own.
+   * The settings of servers that run as child processes of the gateway.
    *
-   * @param commands programs that may be started; empty for any
-   * @param user numeric user and group to become, {@code UID:GID}
+   * @param commands the programs that may be started; an empty list allows all
+   * @param user the numeric user and group to run as, in the form {@code UID:GID}
    */
   public record Stdio(
       boolean enabled,
@@ -71,7 +71,7 @@ public record McpSettings(
     }
   }
 
-  /** From {@code signalbox.agents.hands.mcp}. */
+  /** Reads the {@code mcp} section of the tool settings. */
   public static McpSettings from(Config mcp) {
     return new McpSettings(
         mcp.getInt("most"),

@@ -13,18 +13,21 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has this node let go of servers that were deleted or changed, and of what nobody uses. */
+/**
+ * Periodically closes this node's idle connections and its connections to servers that were deleted
+ * or changed.
+ */
 final class McpTidy {
   private static final Logger LOG = LoggerFactory.getLogger(McpTidy.class);
   private static final Duration EVERY = Duration.ofSeconds(2);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** Own messages. */
+  /** The messages of this actor. */
   sealed interface Message {
-    /** Time to look. */
+    /** Triggers a check. */
     record Tick() implements Message {}
 
-    /** What the catalog says; nothing where it did not answer. */
+    /** The servers in the catalog, or empty if the catalog did not answer. */
     record There(Optional<List<McpStanding>> standings) implements Message {}
   }
 
@@ -77,7 +80,7 @@ final class McpTidy {
                               && it.server().name().equals(link.server())
                               && it.server().reach().equals(link.reach())));
     } catch (Setback e) {
-      LOG.debug("no servers are within reach here", e);
+      LOG.debug("MCP servers are not available on this node.", e);
     }
   }
 }

@@ -33,8 +33,8 @@ import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * Looks after every server of every tenant, at one place in the cluster: whether it answers, and
- * what it offers. What has failed is tried again after a doubling time.
+ * A cluster singleton that checks the health of every tenant's MCP servers and lists what they
+ * offer. A failed check is retried with exponential backoff.
  */
 public final class McpWatch {
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -48,9 +48,9 @@ public final class McpWatch {
   private final Map<String, Next> next = new HashMap<>();
   private final Set<String> underWay = new HashSet<>();
 
-  /** Own messages. */
+  /** The messages of this actor. */
   sealed interface Message {
-    /** Time to look who is due. */
+    /** Triggers the checks that are due. */
     record Tick() implements Message {}
 
     record There(List<McpStanding> standings) implements Message {}
@@ -61,7 +61,7 @@ public final class McpWatch {
     record Told() implements Message {}
   }
 
-  /** When a server is due, and how often it has failed by now. */
+  /** When a server's next check is due, and how many checks have failed in a row. */
   private record Next(String digest, Instant at, int failures) {}
 
   private McpWatch(
@@ -75,7 +75,7 @@ public final class McpWatch {
     this.catalog = catalog;
   }
 
-  /** The cluster's one watch, and this node's own care for its connections. */
+  /** Starts the cluster's monitor and this node's {@link McpTidy}. */
   public static void start(
       ActorSystem<?> system,
       McpSettings settings,
@@ -187,13 +187,13 @@ public final class McpWatch {
     return new Backoff(settings.retryShortest(), settings.retryLongest()).after(failures);
   }
 
-  /** On a virtual thread. */
+  /** Checks one server. It blocks, so it runs on a virtual thread. */
   private Message.Seen look(McpStanding it) {
     Link link = new Link(it.tenant(), it.server().name(), it.server().reach(), Optional.empty());
     try {
       McpConnection connection = servers.get(link);
       if (!connection.idle() && it.offered().isPresent()) {
-        // it is at work, and may be one that does nothing else meanwhile
+        // The server is busy and may handle only one request at a time, so it is not pinged.
         return new Message.Seen(it, it.offered(), Optional.empty());
       }
       try {

@@ -9,9 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
-/** Tells whoever sends a request the id that the SDK gave it, by which it can be cancelled. */
+/**
+ * Gives the sender of a request the id that the SDK assigned to it, so that the request can be
+ * cancelled.
+ */
 record Numbered(McpClientTransport way) implements McpClientTransport {
-  /** In the context of a request: where its id goes. */
+  /** Receives the id of the request whose Reactor context contains it. */
   static final class Ticket extends AtomicReference<Object> {
     private static final long serialVersionUID = 1L;
 

@@ -10,8 +10,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Builds the same client again and again, which is set up already. The SDK makes one for every
- * connection and never closes it, and each has a thread of its own until it is collected.
+ * A builder that always returns the same configured client. The SDK would otherwise create a client
+ * for every connection and never close it, and each client keeps a thread until it is garbage
+ * collected.
  */
 record OneClient(HttpClient client) implements HttpClient.Builder {
   @Override

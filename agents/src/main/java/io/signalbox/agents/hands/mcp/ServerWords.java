@@ -3,13 +3,16 @@ package io.signalbox.agents.hands.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 
-/** What a server says of a failure, for people and models to read; nearly always in full. */
+/**
+ * Extracts a server's description of a failure for people and models to read. Only very long text
+ * is truncated.
+ */
 final class ServerWords {
   private static final int LONGEST = 8_000;
 
   private ServerWords() {}
 
-  /** Of a tool's result that is an error. */
+  /** Returns the text of a tool result that is marked as an error. */
   static String ofResult(JsonNode result) {
     String said =
         result
@@ -23,10 +26,10 @@ final class ServerWords {
         ? cut(said)
         : structured.isContainerNode() && !structured.isEmpty()
             ? cut(structured.toString())
-            : "the tool failed and did not say why";
+            : "The tool failed and did not say why.";
   }
 
-  /** Of an error of JSON-RPC. */
+  /** Returns the text of a JSON-RPC error. */
   static String ofError(JsonNode error) {
     String message = error.path("message").asText("");
     JsonNode data = error.path("data");

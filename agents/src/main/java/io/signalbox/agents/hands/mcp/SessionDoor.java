@@ -14,28 +14,31 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** The way to the sessions of MCP clients, wherever in the cluster they live. */
+/** Sends messages to the sessions of MCP clients, on whichever node they live. */
 public interface SessionDoor {
-  /** Runs that a session has begun are named after it. */
+  /** The id of a run that a session started begins with the session's id. */
   Pattern RUN = Pattern.compile("(mcp-[0-9a-f]{32})\\.[0-9]{1,18}");
 
-  /** Tells the session something, without an answer. */
+  /** Sends a command to the session without waiting for a reply. */
   void tell(String entity, McpSessionCommand command);
 
-  /** Asks the session's client; fails when time is up. */
+  /** Sends a request to the session's client. The result fails after the timeout. */
   CompletionStage<ClientReply> ask(
       String entity, Optional<String> run, String method, JsonNode params, Duration patience);
 
-  /** What the session's client can do; nothing where there is no such session. */
+  /**
+   * Returns the capabilities of the session's client, or an empty object if the session does not
+   * exist.
+   */
   CompletionStage<JsonNode> capabilities(String entity, Duration patience);
 
-  /** The session of a run, if one has begun it. */
+  /** Returns the session that started the run, if any. */
   static Optional<String> session(RunId run) {
     Matcher parts = RUN.matcher(run.id());
     return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
   }
 
-  /** By the cluster's sharding. */
+  /** Returns a client that uses cluster sharding. */
   static SessionDoor sharded(ActorSystem<?> system) {
     ClusterSharding sharding = ClusterSharding.get(system);
     return new SessionDoor() {
@@ -68,18 +71,19 @@ public interface SessionDoor {
     };
   }
 
-  /** Nobody is there. */
+  /** Returns a client for a process that has no sessions. */
   static SessionDoor closed() {
     return new SessionDoor() {
       @Override
       public void tell(String entity, McpSessionCommand command) {
-        // nobody is there to hear it
+        // There is no session to receive the command.
       }
 
       @Override
       public CompletionStage<ClientReply> ask(
           String entity, Optional<String> run, String method, JsonNode params, Duration patience) {
-        return CompletableFuture.failedStage(new IllegalStateException("there are no sessions"));
+        return CompletableFuture.failedStage(
+            new IllegalStateException("There are no sessions in this process."));
       }
 
       @Override

@@ -38,13 +38,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The way to a server: the SDK's transports, with secrets put in and limits put around. */
+/** Creates the SDK transport for a server, with secrets resolved and limits applied. */
 final class Transports implements AutoCloseable {
   static final McpJsonMapper MAPPER =
       new JacksonMcpJsonMapper(
           JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build());
 
-  /** What a process sees of the gateway's environment: how to find programs and its user. */
+  /**
+   * The gateway's environment variables that a server process inherits. They locate programs and
+   * identify the user.
+   */
   private static final List<String> SHARED =
       List.of("HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER");
 
@@ -78,7 +81,7 @@ final class Transports implements AutoCloseable {
     this.egress = new Egress(egress);
   }
 
-  /** Knows the secrets that servers are sent, and may send back. */
+  /** Returns a masker for the secrets that servers receive and may send back. */
   Veil veil() throws Setback {
     return Veil.blind(vault);
   }
@@ -117,7 +120,10 @@ final class Transports implements AutoCloseable {
         .build();
   }
 
-  /** Before every request: the platform remembers what was looked up here when it connects. */
+  /**
+   * Runs before every request. The JVM caches the addresses that were checked here and uses them
+   * when it connects.
+   */
   private void allowed(URI to) {
     try {
       egress.pass(to).close();
@@ -145,13 +151,15 @@ final class Transports implements AutoCloseable {
       throw Setback.failed(
           "configuration",
           403,
-          "servers over stdio are switched off: signalbox.agents.hands.mcp.stdio.enabled");
+          "MCP servers over stdio are switched off. Set signalbox.agents.hands.mcp.stdio.enabled to"
+              + " allow them.");
     }
     if (!limits.commands().isEmpty() && !limits.commands().contains(stdio.command())) {
       throw Setback.failed(
           "configuration",
           403,
-          "'%s' is not one of signalbox.agents.hands.mcp.stdio.commands"
+          "The command '%s' is not one of signalbox.agents.hands.mcp.stdio.commands."
+              .formatted(stdio.command())
               .formatted(stdio.command()));
     }
     Map<String, String> environment = new HashMap<>();
@@ -166,7 +174,7 @@ final class Transports implements AutoCloseable {
           line(limits, stdio), environment, leftovers, MAPPER, settings.maxMessageBytes());
     } catch (IOException e) {
       throw Setback.failed(
-          "runtime", 500, "processes cannot be started on this node: " + e.getMessage());
+          "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());
     }
   }
 
@@ -187,27 +195,34 @@ final class Transports implements AutoCloseable {
     return line;
   }
 
-  /** {@code NAME} or {@code NAME.FIELD}. */
+  /** Resolves a reference of the form {@code NAME} or {@code NAME.FIELD}. */
   private String secret(String reference) throws Setback {
     int dot = reference.indexOf('.');
     Map<String, String> fields = vault.fields(dot < 0 ? reference : reference.substring(0, dot));
     String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
     if (value == null) {
       throw Setback.failed(
-              "configuration", 400, "the secret '%s' has no such value".formatted(reference))
+              "configuration",
+              400,
+              "The server's configuration refers to the secret '%s', which has no such value."
+                  .formatted(reference)
+                  .formatted(reference))
           .withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }
 
-  /** Sessions say goodbye through the client, which ends by itself once nobody refers to it. */
+  /**
+   * The HTTP client stays open, because sessions use it to close. It stops when it is no longer
+   * referenced.
+   */
   @Override
   public void close() {
     wire.close();
     try {
       leftovers.close();
     } catch (IOException e) {
-      LOG.debug("the guard of processes is gone: {}", e.toString());
+      LOG.debug("Could not close the process reaper: {}", e.toString());
     }
   }
 }

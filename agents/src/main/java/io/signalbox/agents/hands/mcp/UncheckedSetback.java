@@ -2,7 +2,7 @@ package io.signalbox.agents.hands.mcp;
 
 import io.signalbox.agents.hands.kit.Setback;
 
-/** A setback on its way through the SDK. */
+/** Carries a {@link Setback} through SDK code that allows only unchecked exceptions. */
 final class UncheckedSetback extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

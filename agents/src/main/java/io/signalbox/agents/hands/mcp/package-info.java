@@ -1,4 +1,7 @@
-/** Servers of the Model Context Protocol: connections to them, calls, and looking after them. */
+/**
+ * The client side of the Model Context Protocol (MCP): connections to servers, tool calls and
+ * health checks.
+ */
 @NullMarked
 package io.signalbox.agents.hands.mcp;
 

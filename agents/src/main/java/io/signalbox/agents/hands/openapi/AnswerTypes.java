@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks up as what an operation answers, and reads no more of its answers than that. */
+/** Finds the media types of an operation's response without reading the rest of its responses. */
 final class AnswerTypes implements Source.Visitor {
   private final String responses;
   private final List<String> types = new ArrayList<>();
@@ -21,7 +21,7 @@ final class AnswerTypes implements Source.Visitor {
     this.response = response;
   }
 
-  /** The types of the first answer that says that all went well. */
+  /** Returns the media types of the first successful response. */
   static List<String> of(Source source, String operation) throws Setback {
     var own = new AnswerTypes(operation + "/responses", "");
     source.visit(own);

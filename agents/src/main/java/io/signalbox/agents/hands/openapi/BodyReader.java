@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads what an operation takes as a body. */
+/** Reads the request body definition of an operation. */
 record BodyReader(Document document, At operation, SchemaReader schemas) {
   Optional<Body> ofThree() throws Setback {
     if (operation.at("requestBody").node().isMissingNode()) {
@@ -49,7 +49,7 @@ record BodyReader(Document document, At operation, SchemaReader schemas) {
         offered.isEmpty() ? List.of(new Media("application/json", "", Map.of())) : offered);
   }
 
-  /** The fields that 2.0 declares one by one are an object. */
+  /** Combines the form fields that OpenAPI 2.0 declares individually into one object. */
   Body form(List<Parameter> fields, boolean files) {
     var consumed =
         document.list(operation.node(), "consumes").stream()
@@ -64,7 +64,7 @@ record BodyReader(Document document, At operation, SchemaReader schemas) {
         List.of(new Media(consumed, schemas.object(fields), named)));
   }
 
-  /** How the fields of a form are written, where the document says it (Encoding Object). */
+  /** Returns the encoding of each form field for which the document has an Encoding Object. */
   private static Map<String, Parameter> fields(JsonNode encoding) {
     var fields = new HashMap<String, Parameter>();
     encoding
@@ -91,7 +91,7 @@ record BodyReader(Document document, At operation, SchemaReader schemas) {
     return fields;
   }
 
-  /** Of several types, or a range such as {@code image/*}, the first that is one. */
+  /** Returns the first media type in the list that is not a range such as {@code image/*}. */
   private static String first(String types) {
     return Arrays.stream(types.split(","))
         .map(String::strip)

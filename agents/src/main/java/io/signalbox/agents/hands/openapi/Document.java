@@ -6,10 +6,10 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * An OpenAPI document, or as much of one as an operation needs.
+ * An OpenAPI document, or the part of one that an operation needs.
  *
- * @param address where it was loaded from, which relative servers count from
- * @param version 2.0, 3.0 or 3.1, with what may follow
+ * @param address the address it was loaded from, against which relative server URLs are resolved
+ * @param version 2.0, 3.0 or 3.1, with an optional patch version
  */
 record Document(URI address, JsonNode root, String version) {
   static Document of(URI address, JsonNode root) throws Setback {
@@ -20,12 +20,15 @@ record Document(URI address, JsonNode root, String version) {
     }
     throw broken(
         swagger.isEmpty() && openapi.isEmpty()
-            ? "it is no OpenAPI document: it has neither 'swagger' nor 'openapi'"
-            : "its version '%s' is not supported; 2.0, 3.0 and 3.1 are"
+            ? "it is not an OpenAPI document: it has neither 'swagger' nor 'openapi'"
+            : ("its version '%s' is not supported; use 2.0, 3.0 or 3.1"
+                    .formatted(swagger + openapi))
                 .formatted(swagger + openapi));
   }
 
-  /** A list that the operation has, or the whole document. */
+  /**
+   * Returns the operation's list of this name, or the document's list if the operation has none.
+   */
   List<String> list(JsonNode operation, String name) {
     return (operation.has(name) ? operation : root)
         .path(name)
@@ -42,12 +45,12 @@ record Document(URI address, JsonNode root, String version) {
     return version.startsWith("2");
   }
 
-  /** Whether schemas are JSON Schema itself. */
+  /** Returns whether this is OpenAPI 3.1, whose schemas are standard JSON Schema. */
   boolean isNewest() {
     return version.startsWith("3.1");
   }
 
   static Setback broken(String why) {
-    return Setback.failed("configuration", 400, "the OpenAPI document cannot be used: " + why);
+    return Setback.failed("configuration", 400, "The OpenAPI document cannot be used: " + why);
   }
 }

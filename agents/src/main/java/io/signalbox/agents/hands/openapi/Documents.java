@@ -9,7 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Loads OpenAPI documents, each once at a time, and keeps them for a while. */
+/** Loads and caches OpenAPI documents. Only one thread at a time loads a given document. */
 public final class Documents {
   private final OpenApiSettings settings;
   private final Kept kept;
@@ -22,9 +22,10 @@ public final class Documents {
   }
 
   /**
-   * An operation of the document at this address.
+   * Returns an operation of the document at this address.
    *
-   * @param asker tells apart those of a tenant who may see different documents at the same address
+   * @param asker distinguishes callers of one tenant that may see different documents at the same
+   *     address
    */
   public Operation operation(
       Talk talk,
@@ -80,8 +81,8 @@ public final class Documents {
         }
       }
       throw Document.broken(
-          "it lies in no folder of signalbox.agents.hands.openapi.folders, where files may be"
-              + " read");
+          "it lies in no folder of signalbox.agents.hands.openapi.folders, which lists the folders"
+              + " that may be read");
     } catch (IOException | IllegalArgumentException e) {
       throw Document.broken("the file cannot be read: " + e.getClass().getSimpleName());
     }

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Cuts out of a document what one operation's request needs: a document with that operation only.
- * Schemas for which there is no room are left out, and their values to the service to check.
+ * Extracts from a document the parts that one operation's request needs. Schemas that exceed the
+ * size limit are omitted, and the service validates their values.
  */
 final class Excerpt {
-  /** Bytes of text; as a tree and as checks it takes many times that. */
+  /**
+   * The limit in bytes of source text. The parsed tree and its validators need many times as much
+   * memory.
+   */
   static final int ROOM = 1 << 19;
 
   private static final Set<String> HEAD =
@@ -44,7 +47,7 @@ final class Excerpt {
           "consumes",
           "produces");
 
-  /** Where references lead to what no request is made of. */
+  /** Fields whose references are not followed, because a request does not use them. */
   private static final Set<String> BESIDE =
       Set.of("example", "examples", "links", "callbacks", "headers", "discriminator");
 
@@ -57,7 +60,10 @@ final class Excerpt {
     this.source = source;
   }
 
-  /** The operation of this id, or of this method and path, such as {@code GET /pets/{id}}. */
+  /**
+   * Extracts the operation with this id, or with this method and path, such as {@code GET
+   * /pets/{id}}.
+   */
   static Read read(URI address, Source source, String id) throws Setback {
     var excerpt = new Excerpt(source);
     excerpt.copy(HEAD);
@@ -67,7 +73,7 @@ final class Excerpt {
     var wanted = new HashSet<>(Set.of(item + "/parameters", item + "/servers"));
     NEEDED.forEach(it -> wanted.add(found.pointer() + "/" + it));
     if (!excerpt.copy(wanted)) {
-      throw Document.broken("what it says of '" + id + "' is longer than " + ROOM + " bytes");
+      throw Document.broken("the definition of '" + id + "' is longer than " + ROOM + " bytes");
     }
     excerpt.follow(excerpt.root);
     var accept = AnswerTypes.of(source, found.pointer());
@@ -75,9 +81,9 @@ final class Excerpt {
   }
 
   /**
-   * What was read.
+   * An extracted operation.
    *
-   * @param bytes of the document's text that it was made of
+   * @param bytes the size of the source text that it was built from
    */
   record Read(Operation operation, int bytes) {}
 
@@ -92,7 +98,7 @@ final class Excerpt {
     }
   }
 
-  /** Gathers the places that are referred to and not there yet. */
+  /** Collects the pointers that are referenced and not yet copied. */
   private void refer(JsonNode node, boolean names, Set<String> places) {
     if (!names && node.path("$ref").isTextual()) {
       Refs.pointer(node.path("$ref").asText())
@@ -109,7 +115,10 @@ final class Excerpt {
     }
   }
 
-  /** Copies these places, each to where it was; whether there was room for all of them. */
+  /**
+   * Copies the values at these pointers to the same positions in the excerpt. Returns whether all
+   * of them fit within the size limit.
+   */
   private boolean copy(Set<String> wanted) throws Setback {
     var copying = new Copying(wanted);
     source.visit(copying);
@@ -135,7 +144,7 @@ final class Excerpt {
       }
     }
 
-    /** The place that holds all that is wanted: behind it there is nothing to look for. */
+    /** Returns the pointer prefix that contains all wanted values. The scan can stop after it. */
     private static String around(Set<String> wanted) {
       var first = wanted.iterator().next();
       int end = first.lastIndexOf('/');
@@ -161,7 +170,7 @@ final class Excerpt {
       return above.contains(pointer) && !wanted.contains(pointer);
     }
 
-    /** A list that something is wanted of is taken whole. */
+    /** An array that contains a wanted value is copied whole. */
     @Override
     public void passes(String pointer, JsonParser parser) throws IOException {
       look(pointer);

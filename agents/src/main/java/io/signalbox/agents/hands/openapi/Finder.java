@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Looks for one operation in the text of a document, by its id or by its method and path. */
+/** Finds one operation in the text of a document, by its id or by its method and path. */
 final class Finder implements Source.Visitor {
   private static final Set<String> METHODS =
       Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
@@ -30,10 +30,10 @@ final class Finder implements Source.Visitor {
   private Optional<Found> found = Optional.empty();
 
   /**
-   * Where an operation stands.
+   * The location of an operation.
    *
-   * @param item the place of what its path says
-   * @param pointer its own place
+   * @param item the pointer to its path item
+   * @param pointer the pointer to the operation
    */
   record Found(String path, String method, String item, String pointer) {
     String name() {
@@ -69,7 +69,11 @@ final class Finder implements Source.Visitor {
     return Setback.failed(
         "validation",
         404,
-        "the OpenAPI document has no operation '%s'; it has %s%s"
+        ("The OpenAPI document has no operation '%s'; it has %s%s."
+                .formatted(
+                    wanted,
+                    String.join(", ", known.stream().limit(TOLD).toList()),
+                    count > TOLD ? " and " + (count - TOLD) + " more" : ""))
             .formatted(
                 wanted,
                 String.join(", ", known.stream().limit(TOLD).toList()),
@@ -102,7 +106,7 @@ final class Finder implements Source.Visitor {
     return true;
   }
 
-  /** What parameters are called makes no difference to a path. */
+  /** Removes the names of path parameters, which do not affect matching. */
   private static String named(String methodAndPath) {
     var words = methodAndPath.strip().split("\\s+", 2);
     return words.length < 2

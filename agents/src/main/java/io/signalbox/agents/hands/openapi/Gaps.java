@@ -3,11 +3,14 @@ package io.signalbox.agents.hands.openapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-/** What no style can write: null and what is empty, within a list or an object. */
+/**
+ * Removes nulls and empty containers from arrays and objects, because no parameter style can
+ * serialize them.
+ */
 final class Gaps {
   private Gaps() {}
 
-  /** The value without them. */
+  /** Returns the value without its nested nulls and empty containers. */
   static JsonNode closed(JsonNode value) {
     if (value.isArray()) {
       var list = JsonNodeFactory.instance.arrayNode();

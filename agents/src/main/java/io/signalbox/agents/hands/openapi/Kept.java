@@ -9,20 +9,23 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Documents that were read, by what they hold: so many bytes together, and half as many of one
- * tenant. The one unused longest goes first, and each with its time.
+ * Caches documents up to a total size, of which one tenant may use half. The least recently used
+ * document is evicted first, and every document expires.
  */
 final class Kept {
-  /** What a byte of an operation's text takes as a tree and as checks. */
+  /**
+   * The bytes of memory that one byte of an operation's text needs as a parsed tree with
+   * validators.
+   */
   private static final int GROWTH = 40;
 
-  /** What any operation takes. */
+  /** The fixed memory cost of an operation. */
   private static final int LEAST = 32 << 10;
 
   private final OpenApiSettings settings;
   private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** One document; whoever reads it holds its lock. */
+  /** One cached document. A thread holds the lock while it reads the document. */
   static final class Entry {
     final ReentrantLock reading = new ReentrantLock();
     final Map<String, Operation> operations = new HashMap<>();
@@ -40,7 +43,7 @@ final class Kept {
     this.settings = settings;
   }
 
-  /** The document's entry, which is empty if it is new or was there too long. */
+  /** Returns the document's entry, which is empty if it is new or has expired. */
   synchronized Entry entry(String tenant, String document, Instant now) {
     entries.values().removeIf(it -> !now.isBefore(it.until));
     var entry = entries.computeIfAbsent(tenant + " " + document, _ -> new Entry(tenant));

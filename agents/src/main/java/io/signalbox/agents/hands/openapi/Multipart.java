@@ -10,7 +10,10 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
-/** Writes a form as {@code multipart/form-data} (RFC 7578): the same form is always the same. */
+/**
+ * Encodes a form as {@code multipart/form-data} (RFC 7578). The same form always produces the same
+ * bytes.
+ */
 record Multipart(Schemas schemas, Media media) {
   Payload of(JsonNode form) {
     var parts = new ArrayList<ByteString>();
@@ -29,7 +32,9 @@ record Multipart(Schemas schemas, Media media) {
         whole.append(ByteString.fromString("--" + boundary + "--\r\n")).result());
   }
 
-  /** A list is as many parts of one name, unless the document says that it is one text. */
+  /**
+   * An array becomes several parts with the same name, unless the document declares it as one part.
+   */
   private List<JsonNode> values(String name, JsonNode value) {
     var field = media.fields().get(name);
     boolean one = field != null && (!field.explode() || !field.type().isEmpty());
@@ -60,12 +65,15 @@ record Multipart(Schemas schemas, Media media) {
     return ByteString.fromString(head).concat(text).concat(ByteString.fromString("\r\n"));
   }
 
-  /** As browsers do it (HTML, section 4.10.21.8). */
+  /** Escapes a name as browsers do (HTML, section 4.10.21.8). */
   private static String quoted(String text) {
     return text.replace("\"", "%22").replace("\r", "%0D").replace("\n", "%0A");
   }
 
-  /** What no part holds, since it is made of all of them. */
+  /**
+   * Returns a digest of all parts, which cannot occur in any part and can therefore be the
+   * boundary.
+   */
   private static String digest(List<ByteString> parts) {
     try {
       var digest = MessageDigest.getInstance("SHA-256");

@@ -6,14 +6,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Where OpenAPI documents may come from, and how long they are kept.
+ * The allowed sources of OpenAPI documents and the limits of their cache.
  *
- * @param most documents kept at this node; the one unused longest goes first
- * @param mostBytes what they may hold together, and half of it those of one tenant
- * @param atOnce documents being read at this node, and half as many of one tenant
- * @param keep how long a document counts before it is loaded again
- * @param maxBytes longer documents are refused
- * @param folders where {@code file:} documents may lie
+ * @param most the maximum number of documents on this node; the least recently used is evicted
+ *     first
+ * @param mostBytes the maximum total size, of which one tenant may use half
+ * @param atOnce the maximum number of documents parsed concurrently on this node, of which one
+ *     tenant may use half
+ * @param keep how long a document is cached before it is loaded again
+ * @param maxBytes the maximum size of one document
+ * @param folders the folders that may contain {@code file:} documents
  */
 public record OpenApiSettings(
     int most, int mostBytes, int atOnce, Duration keep, int maxBytes, List<Path> folders) {
@@ -26,7 +28,7 @@ public record OpenApiSettings(
     }
   }
 
-  /** Reads {@code openapi}. */
+  /** Reads the {@code openapi} section. */
   public static OpenApiSettings from(Config config) {
     return new OpenApiSettings(
         config.getInt("most"),

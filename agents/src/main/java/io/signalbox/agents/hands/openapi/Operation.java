@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What it takes to make a request of an operation.
+ * The information needed to build a request for an operation.
  *
- * @param server the address its path is put after
- * @param path with a {@code {name}} for each path parameter
- * @param accept media types it answers with
+ * @param server the base address to which the path is appended
+ * @param path the path template, with a {@code {name}} for each path parameter
+ * @param accept the media types of the response
  */
 public record Operation(
     String id,
@@ -26,9 +26,9 @@ public record Operation(
   }
 
   /**
-   * What it takes as a body.
+   * The request body that the operation accepts.
    *
-   * @param name the argument that holds it, unless its fields are given one by one
+   * @param name the argument that holds the body, unless its fields are passed individually
    */
   record Body(String name, boolean required, List<Media> offered) {
     Body {
@@ -37,10 +37,10 @@ public record Operation(
   }
 
   /**
-   * One way to write a body.
+   * One supported encoding of the body.
    *
-   * @param schema its name among the operation's schemas
-   * @param fields how fields of a form are written, where that is not the usual way
+   * @param schema the name of its schema among the operation's schemas
+   * @param fields the encodings of form fields that differ from the default
    */
   record Media(String type, String schema, Map<String, Parameter> fields) {
     Media {
@@ -48,7 +48,7 @@ public record Operation(
     }
   }
 
-  /** Whether it changes nothing over there. */
+  /** Returns whether the operation changes nothing on the server. */
   public boolean isSafe() {
     return switch (method) {
       case "GET", "HEAD", "OPTIONS", "TRACE" -> true;
@@ -56,7 +56,7 @@ public record Operation(
     };
   }
 
-  /** Whether doing it twice is the same as doing it once. */
+  /** Returns whether repeating the operation has no further effect. */
   public boolean isIdempotent() {
     return isSafe() || method.equals("PUT") || method.equals("DELETE");
   }

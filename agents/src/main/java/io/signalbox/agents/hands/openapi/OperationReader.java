@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Reads one operation of a document, in the words of its version. */
+/** Reads one operation of a document according to the document's OpenAPI version. */
 final class OperationReader {
   private static final Pattern PLACE = Pattern.compile("\\{([^{}]+)}");
 
@@ -26,9 +26,9 @@ final class OperationReader {
   private final SchemaReader schemas;
 
   /**
-   * Reads from a document that holds what the operation needs.
+   * Creates a reader for a document that contains everything the operation needs.
    *
-   * @param answers the types that it answers with, by version 3
+   * @param answers the response media types, for OpenAPI 3
    */
   OperationReader(Document document, Finder.Found found, List<String> answers) {
     this.document = document;
@@ -96,7 +96,7 @@ final class OperationReader {
     return parameter.place() + " " + parameter.name();
   }
 
-  /** The operation's own parameters count before those of its path. */
+  /** The operation's parameters override those of its path item. */
   private List<At> declared() throws Setback {
     var all = new LinkedHashMap<String, At>();
     for (var owner : List.of(item, operation)) {

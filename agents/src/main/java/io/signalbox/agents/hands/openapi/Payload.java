@@ -14,14 +14,14 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** A body as it is sent, under the name of what it really is. */
+/** An encoded request body and its actual media type. */
 record Payload(String type, ByteString bytes) {
   private static final int NEVER = Integer.MAX_VALUE;
 
   /**
-   * The way that suits the value best, of those that the operation offers.
+   * Selects the operation's body format that best suits the value.
    *
-   * @param wanted the caller's own choice; empty if it made none
+   * @param wanted the media type that the caller requested; empty if none
    */
   static Optional<Media> choose(List<Media> offered, JsonNode value, String wanted) {
     if (!wanted.isEmpty()) {
@@ -48,13 +48,14 @@ record Payload(String type, ByteString bytes) {
             && wanted.startsWith(offered.substring(0, offered.length() - 1)));
   }
 
-  /** The less, the better. */
+  /** Ranks a media type for the value. A lower rank is better. */
   private static int suits(String type, JsonNode value) {
     var base = base(type);
-    if (base.endsWith("json-patch+json")) { // RFC 6902: a list of changes
+    if (base.endsWith("json-patch+json")) { // RFC 6902: a JSON Patch is an array of changes.
       return value.isArray() ? 0 : NEVER;
     }
-    if (base.endsWith("merge-patch+json")) { // RFC 7396: what is to be different
+    if (base.endsWith(
+        "merge-patch+json")) { // RFC 7396: a merge patch contains the values to change.
       return value.isArray() ? 3 : 0;
     }
     if (isJson(base)) {
@@ -63,7 +64,7 @@ record Payload(String type, ByteString bytes) {
     if (isForm(base)) {
       return value.isObject() ? 1 : NEVER;
     }
-    if (base.endsWith("yaml")) { // JSON is YAML
+    if (base.endsWith("yaml")) { // JSON is valid YAML.
       return 2;
     }
     if (base.equals("*/*") || base.equals("application/*")) {
@@ -89,14 +90,17 @@ record Payload(String type, ByteString bytes) {
     return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
   }
 
-  /** Bytes are given as {@code {base64: …}}, for a form with {@code filename} and {@code type}. */
+  /**
+   * Binary content is passed as {@code {base64: …}}. In a form it may also have {@code filename}
+   * and {@code type}.
+   */
   static boolean isFile(JsonNode value) {
     return value.path("base64").isTextual()
         && value.properties().stream()
             .allMatch(it -> List.of("base64", "filename", "type").contains(it.getKey()));
   }
 
-  /** The bytes of a text, or of a file. */
+  /** Returns the bytes of a string or a file. */
   static ByteString bytes(JsonNode value) {
     return isFile(value)
         ? ByteString.fromArrayUnsafe(Base64.getMimeDecoder().decode(value.path("base64").asText()))
@@ -104,7 +108,7 @@ record Payload(String type, ByteString bytes) {
             value.isValueNode() ? Values.text(value) : value.toString(), StandardCharsets.UTF_8);
   }
 
-  /** The body as its schema knows it: a file's bytes are a text there. */
+  /** Returns the body as its schema describes it, with a string in place of each file. */
   static JsonNode checked(JsonNode value) {
     if (isFile(value)) {
       return TextNode.valueOf("");
@@ -117,7 +121,7 @@ record Payload(String type, ByteString bytes) {
     return checked;
   }
 
-  /** Writes the body; what of it cannot be written is told in the faults. */
+  /** Encodes the body and adds an error for each part that cannot be encoded. */
   static Payload of(Media media, JsonNode value, Schemas schemas, List<String> faults) {
     var base = base(media.type());
     if (base.equals("multipart/form-data")) {
@@ -139,7 +143,7 @@ record Payload(String type, ByteString bytes) {
     return new Payload(media.type(), json ? Bodies.json(value) : bytes(value));
   }
 
-  /** An object in a form is JSON, unless the document says how else it is written. */
+  /** An object in a form is encoded as JSON, unless the document specifies another encoding. */
   private static Parameter field(Media media, String name, JsonNode value) {
     var usual = Parameter.plain(name, "form");
     return media

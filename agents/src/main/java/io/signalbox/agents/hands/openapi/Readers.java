@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** Lets so many documents be read at once, and half as many of one tenant; others wait. */
+/**
+ * Limits how many documents are parsed concurrently. One tenant may use half of the permits, and
+ * further callers wait.
+ */
 final class Readers {
   private final Semaphore all;
   private final int each;

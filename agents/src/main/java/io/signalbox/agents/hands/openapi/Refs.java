@@ -6,11 +6,14 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Follows references within a document; others would let a document reach elsewhere. */
+/**
+ * Resolves references within a document. External references are rejected, because they would let a
+ * document access other addresses.
+ */
 record Refs(JsonNode root) {
   private static final int DEEPEST = 32;
 
-  /** A node and where it stands: an RFC 6901 pointer into the document. */
+  /** A node and its position in the document as an RFC 6901 pointer. */
   record At(String pointer, JsonNode node) {
     At at(String name) {
       return new At(pointer + "/" + escaped(name), node.path(name));
@@ -33,7 +36,7 @@ record Refs(JsonNode root) {
     return name.replace("~1", "/").replace("~0", "~");
   }
 
-  /** What the node is or refers to. */
+  /** Returns the node itself, or the target of its reference. */
   At resolve(At from) throws Setback {
     var at = from;
     for (int i = 0; i < DEEPEST; i++) {
@@ -42,17 +45,17 @@ record Refs(JsonNode root) {
       }
       at = target(at.text("$ref"));
     }
-    throw Document.broken("references lead in a circle at " + from.pointer());
+    throw Document.broken("the references at " + from.pointer() + " form a cycle");
   }
 
-  /** What a reference within the document leads to, if there is something. */
+  /** Returns the target of an internal reference, if it exists. */
   Optional<At> find(String ref) {
     return pointer(ref)
         .map(pointer -> new At(pointer, root.at(pointer)))
         .filter(it -> !it.node().isMissingNode());
   }
 
-  /** The place in the document that is referred to, unless it is none. */
+  /** Returns the JSON pointer of an internal reference, or empty for any other reference. */
   static Optional<String> pointer(String ref) {
     if (!ref.startsWith("#/")) {
       return Optional.empty();
@@ -61,11 +64,12 @@ record Refs(JsonNode root) {
     try {
       return Optional.of(URLDecoder.decode(fragment, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException _) {
-      return Optional.of(ref.substring(1)); // a % that encodes nothing
+      return Optional.of(
+          ref.substring(1)); // The reference contains a % that is not an escape sequence.
     }
   }
 
-  /** The value at this place; nothing if there is none. */
+  /** Returns the value at this pointer, or a missing node. */
   At at(String pointer) {
     return new At(pointer, root.at(pointer));
   }
@@ -73,9 +77,9 @@ record Refs(JsonNode root) {
   private At target(String ref) throws Setback {
     if (!ref.startsWith("#/")) {
       throw Document.broken(
-          "the reference '" + ref + "' leads out of the document; put what it means into it");
+          "the reference '" + ref + "' leads out of the document; inline its target");
     }
     return find(ref)
-        .orElseThrow(() -> Document.broken("the reference '" + ref + "' leads nowhere"));
+        .orElseThrow(() -> Document.broken("the reference '" + ref + "' has no target"));
   }
 }

@@ -18,9 +18,12 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** The request that an operation becomes with arguments; all that is wrong is told at once. */
+/**
+ * Builds the HTTP request for an operation from its arguments. All validation errors are reported
+ * together.
+ */
 public final class Request {
-  /** Headers that every operation may be given, whether or not the document has them. */
+  /** The headers that every operation accepts, whether or not the document declares them. */
   private static final List<Parameter> ALWAYS =
       List.of(
           Parameter.plain("Accept", "header"),
@@ -50,9 +53,9 @@ public final class Request {
   }
 
   /**
-   * Checks the arguments and writes them where they belong.
+   * Validates the arguments and writes each to its place in the request.
    *
-   * @param hide takes secrets out of what is told to be wrong
+   * @param hide removes secrets from the error message
    */
   public static Request of(Operation operation, JsonNode arguments, UnaryOperator<String> hide)
       throws Setback {
@@ -72,7 +75,8 @@ public final class Request {
               "validation",
               400,
               hide.apply(
-                  "the operation '%s' cannot be called so: %s"
+                  "The operation '%s' cannot be called with these arguments: %s"
+                      .formatted(operation.id(), String.join("; ", request.faults))
                       .formatted(operation.id(), String.join("; ", request.faults))))
           .withCode(ErrorCode.ARGUMENTS_INVALID);
     }
@@ -101,7 +105,7 @@ public final class Request {
     wrong.forEach(it -> faults.add("/parameters/" + parameter.name() + ": " + it));
   }
 
-  /** The argument of this name; that of a header in capitals or not. */
+  /** Returns the argument for the parameter. Header names are matched case-insensitively. */
   private JsonNode given(Parameter parameter) {
     var name = parameter.name();
     if (!arguments.has(name) && parameter.place().equals("header")) {
@@ -117,11 +121,11 @@ public final class Request {
     return arguments.path(name);
   }
 
-  /** Answers with what keeps the value from being written whole. */
+  /** Writes the value and returns the errors that prevent it from being written completely. */
   private List<String> write(Parameter parameter, JsonNode given) {
     var value = parameter.type().isEmpty() ? Gaps.closed(given) : given;
     if (!operation.isSafe() && !value.equals(given)) {
-      return List.of("holds something empty, which would not be sent: leave it out or fill it");
+      return List.of("contains an empty value, which would not be sent: leave it out or fill it");
     }
     var misfit = Styles.misfit(parameter, value);
     if (misfit.isPresent()) {
@@ -187,7 +191,10 @@ public final class Request {
     }
   }
 
-  /** The argument that is the body, or the fields of one, which may be called like it. */
+  /**
+   * Returns the body, which is either one argument or the remaining arguments as its fields. A
+   * field may have the same name as the body.
+   */
   private Optional<JsonNode> body(Operation.Body wanted) {
     var fields = rest();
     var whole = fields.path(wanted.name());
@@ -212,7 +219,7 @@ public final class Request {
     return Optional.of(whole);
   }
 
-  /** Names of the arguments that the body needs as well as a parameter, such as an id. */
+  /** Returns the names of the arguments that both the body and a parameter need, such as an id. */
   private Set<String> shared(Operation.Body wanted) {
     var schemas = operation.schemas();
     return wanted.offered().stream()
@@ -224,7 +231,7 @@ public final class Request {
         .collect(toSet());
   }
 
-  /** Arguments that no parameter takes. */
+  /** Returns the arguments that no parameter has used. */
   private ObjectNode rest() {
     var rest = Json.object();
     arguments.properties().stream()
@@ -239,15 +246,16 @@ public final class Request {
             name ->
                 faults.add(
                     "/parameters/%s: there is no such parameter; there are %s"
+                        .formatted(name, known.isEmpty() ? "none" : String.join(", ", known))
                         .formatted(name, known.isEmpty() ? "none" : String.join(", ", known))));
   }
 
-  /** The address with its query. */
+  /** Returns the address, including the query string. */
   public String address() {
     return server + path + (query.isEmpty() ? "" : "?" + String.join("&", query));
   }
 
-  /** All headers but those of authentication. */
+  /** Returns all headers except those added by authentication. */
   public Map<String, List<String>> headers() {
     if (!cookies.isEmpty()) {
       headers.put("Cookie", List.of(String.join("; ", cookies)));
@@ -258,7 +266,7 @@ public final class Request {
     return headers;
   }
 
-  /** JSON first, since a workflow can read that. */
+  /** Prefers JSON, because a workflow can read it. */
   private String accept() {
     var types = operation.accept();
     var best = types.stream().filter(Payload::isJson).findFirst();

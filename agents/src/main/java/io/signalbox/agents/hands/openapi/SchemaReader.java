@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Takes schemas out of a document of any version, as JSON Schema 2020-12 for what is sent: what
- * only the service fills in ({@code readOnly}) is not asked for. What a schema cannot mean, or
- * means in another document, is left to the service to check.
+ * Converts the schemas of any OpenAPI version to JSON Schema 2020-12 for validating requests.
+ * Properties that only the service sets ({@code readOnly}) are not required. Invalid keywords and
+ * references to other documents are ignored, and the service validates those values.
  */
 final class SchemaReader {
   private static final Set<String> TYPES =
@@ -31,16 +31,16 @@ final class SchemaReader {
   private final Queue<Refs.At> waiting = new ArrayDeque<>();
 
   /**
-   * Reads the schemas of one document.
+   * Creates a reader for the schemas of one document.
    *
-   * @param newest whether it is of version 3.1, where schemas are JSON Schema itself
+   * @param newest whether the document is OpenAPI 3.1, whose schemas are standard JSON Schema
    */
   SchemaReader(Refs refs, boolean newest) {
     this.refs = refs;
     this.newest = newest;
   }
 
-  /** Where the schema will stand among the schemas. */
+  /** Registers a schema for conversion and returns its name. */
   String add(Refs.At schema) {
     var known = named.get(schema.pointer());
     if (known != null) {
@@ -52,7 +52,7 @@ final class SchemaReader {
     return name;
   }
 
-  /** An object of these fields, whose schemas were added. */
+  /** Adds an object schema for these fields, whose own schemas are already registered. */
   String object(List<Parameter> fields) {
     var object = Json.object().put("type", "object");
     var properties = object.putObject("properties");
@@ -67,7 +67,7 @@ final class SchemaReader {
     return "form";
   }
 
-  /** All that were added, and all that they refer to. */
+  /** Converts all registered schemas and the schemas that they refer to. */
   Schemas schemas() {
     for (var next = waiting.poll(); next != null; next = waiting.poll()) {
       read.set(add(next), schema(next.node(), Set.of()));
@@ -150,7 +150,7 @@ final class SchemaReader {
       }
       case "uniqueItems" -> to.put(name, Words.isYes(value, false));
       case "pattern" -> to.put(name, value.asText());
-      default -> {} // words for people, and of others
+      default -> {} // Annotations and extensions are ignored.
     }
   }
 
@@ -194,7 +194,7 @@ final class SchemaReader {
     return schema;
   }
 
-  /** Names of the properties that only the service fills in. */
+  /** Returns the names of the properties that only the service sets. */
   private Set<String> readOnly(JsonNode schema, int depth) {
     var names = new HashSet<String>();
     if (depth < DEEPEST) {
@@ -220,12 +220,12 @@ final class SchemaReader {
         : schema;
   }
 
-  /** Where an older dialect or YAML says something in another way. */
+  /** Normalizes constructs that older dialects or YAML express differently. */
   private static void settle(JsonNode from, ObjectNode to) {
     limit(from, to, "exclusiveMinimum", "minimum");
     limit(from, to, "exclusiveMaximum", "maximum");
     if (from.path("contentMediaType").isTextual() && !from.has("contentEncoding")) {
-      to.put("format", "binary"); // as 3.1 says it
+      to.put("format", "binary"); // OpenAPI 3.1 declares binary content with contentMediaType.
     }
     var type = to.path("type").asText("");
     if (to.path("enum") instanceof ArrayNode allowed) {

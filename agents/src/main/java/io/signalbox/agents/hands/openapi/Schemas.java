@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The schemas of an operation, by the names that {@link SchemaReader} gave them. */
+/** The schemas of an operation, under the names that {@link SchemaReader} assigned. */
 final class Schemas {
   static final String REFERENCE = "#/$defs/";
 
@@ -49,7 +49,7 @@ final class Schemas {
     return named.path(name);
   }
 
-  /** What is wrong with the value; a schema that cannot be used finds nothing. */
+  /** Returns the validation errors of the value. An unusable schema reports none. */
   List<String> faults(String name, JsonNode value) {
     if (get(name).isEmpty()) {
       return List.of();
@@ -70,7 +70,7 @@ final class Schemas {
     }
   }
 
-  /** The schema with all that it refers to or is combined of, each without the others. */
+  /** Returns the schema and every schema that it references or combines, as a flat list. */
   List<JsonNode> parts(JsonNode schema) {
     var parts = new ArrayList<JsonNode>();
     parts.add(schema);
@@ -88,7 +88,7 @@ final class Schemas {
     return parts;
   }
 
-  /** The types that a value may have; none if any. */
+  /** Returns the allowed types of a value. An empty set allows every type. */
   Set<String> types(JsonNode schema) {
     var types = new HashSet<String>();
     parts(schema)
@@ -103,7 +103,7 @@ final class Schemas {
     return types;
   }
 
-  /** Names of the members that an object must have. */
+  /** Returns the names of the required properties. */
   Set<String> required(JsonNode schema) {
     return parts(schema).stream()
         .flatMap(it -> it.path("required").valueStream())
@@ -111,7 +111,7 @@ final class Schemas {
         .collect(toSet());
   }
 
-  /** The schema of a member, which is empty where nothing is said of it. */
+  /** Returns the schema of a property, or an empty schema if it is not declared. */
   JsonNode property(JsonNode schema, String name) {
     return parts(schema).stream()
         .map(it -> it.path("properties").path(name))
@@ -121,7 +121,7 @@ final class Schemas {
         .orElseGet(Json::object);
   }
 
-  /** The value that is meant where none is given. */
+  /** Returns the schema's default value. */
   Optional<JsonNode> otherwise(String name) {
     return parts(get(name)).stream()
         .map(it -> it.path("default"))
@@ -144,7 +144,7 @@ final class Schemas {
         .findFirst();
   }
 
-  /** Whether what it holds is the bytes of a file. */
+  /** Returns whether the schema describes binary content. */
   boolean isBinary(JsonNode schema) {
     return parts(schema).stream().anyMatch(it -> it.path("format").asText("").equals("binary"));
   }

@@ -6,11 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * The API keys that an operation may want. They are given like parameters; all other ways to show
- * who calls are the business of the call's {@code authentication}.
+ * Reads the API keys that an operation accepts. They are passed like parameters. The call's {@code
+ * authentication} handles all other security schemes.
  */
 record Security(Document document) {
-  /** Where nothing is said of what an operation wants, any of the document's keys may be given. */
+  /**
+   * Returns the operation's API keys. If no security requirement is declared, every key of the
+   * document is accepted.
+   */
   List<Parameter> keys(JsonNode operation) {
     var wanted =
         operation.has("security") ? operation.path("security") : document.root().path("security");

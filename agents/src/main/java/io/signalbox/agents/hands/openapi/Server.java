@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Where an operation is served.
+ * The server of an operation.
  *
- * @param document where the document was loaded from, which a relative address counts from
- * @param url with a {@code {name}} for each variable
- * @param variables what the document says of them
+ * @param document the address of the document, against which a relative URL is resolved
+ * @param url the URL template, with a {@code {name}} for each variable
+ * @param variables the document's definitions of the variables
  */
 record Server(URI document, String url, Map<String, JsonNode> variables) {
   private static final Pattern VARIABLE = Pattern.compile("\\{([^{}]+)}");
@@ -22,7 +22,10 @@ record Server(URI document, String url, Map<String, JsonNode> variables) {
     variables = Map.copyOf(variables);
   }
 
-  /** The address without a slash at its end; variables are arguments, or what the document says. */
+  /**
+   * Returns the address without a trailing slash. Variables come from the arguments or from the
+   * document's defaults.
+   */
   String address(JsonNode arguments) throws Setback {
     var filled = new StringBuilder();
     int done = 0;
@@ -50,12 +53,15 @@ record Server(URI document, String url, Map<String, JsonNode> variables) {
         throw Setback.failed(
             "validation",
             400,
-            "/parameters/%s: is no value for the server's address %s".formatted(name, url));
+            "/parameters/%s: is not a valid value for the server's address %s"
+                .formatted(name, url)
+                .formatted(name, url));
       }
       return given;
     }
     if (variable == null || (!variable.has("default") && otherwise.isEmpty())) {
-      throw Document.broken("the server's variable '" + name + "' has no default; give it");
+      throw Document.broken(
+          "the server's variable '" + name + "' has no default; pass it as a parameter");
     }
     return otherwise;
   }

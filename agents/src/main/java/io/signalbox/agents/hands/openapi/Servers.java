@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the server of an operation: its own, its path's, or the document's. */
+/**
+ * Finds the server of an operation, looking at the operation, then its path item, then the
+ * document.
+ */
 record Servers(Document document) {
   Server of(JsonNode item, JsonNode operation) throws Setback {
     if (document.isTwo()) {

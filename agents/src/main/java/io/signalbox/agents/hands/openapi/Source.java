@@ -20,13 +20,13 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.Inflater;
 
 /**
- * The whole text of a document as JSON. Only the parts that are asked for ever become a tree, which
- * takes many times the memory.
+ * The complete text of a document as JSON. Only requested parts are parsed into a tree, because a
+ * tree needs many times as much memory.
  */
 final class Source {
   static final int DEEPEST = 200;
 
-  /** Numbers stay as they are written: a version may be 1.10. */
+  /** Keeps numbers as they are written, because a version may be 1.10. */
   static final ObjectMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -43,22 +43,25 @@ final class Source {
     this.json = json;
   }
 
-  /** What a reader does at a place of the document. */
+  /** Receives the values of a document during a streaming scan. */
   interface Visitor {
-    /** Whether to look into the object at this place. */
+    /** Returns whether to descend into the object at this pointer. */
     boolean enters(String pointer);
 
-    /** Told of a value that is not entered, at its first token; it may read it to its end. */
+    /**
+     * Receives a value that is not entered, with the parser at its first token. The visitor may
+     * read the value to its end.
+     */
     void passes(String pointer, JsonParser parser) throws IOException;
 
-    /** Whether nothing is left to look for. */
+    /** Returns whether the scan can stop. */
     boolean isDone();
   }
 
   /**
    * Reads JSON or YAML.
    *
-   * @param most bytes that YAML may come to as JSON
+   * @param most the maximum size in bytes of YAML after its conversion to JSON
    */
   static Source of(byte[] bytes, int most) throws Setback {
     var marked = bytes.length > 2 && bytes[0] == (byte) 0xEF && bytes[1] == (byte) 0xBB;
@@ -109,7 +112,7 @@ final class Source {
     return MAPPER.readTree(json, start, length);
   }
 
-  /** The text as it is kept: documents repeat themselves, and become a tenth or less. */
+  /** Compresses the text for caching. Documents are repetitive and shrink to a tenth or less. */
   Packed pack() {
     var packed = new ByteArrayOutputStream(json.length / 10 + 100);
     try (var deflating =
@@ -121,7 +124,7 @@ final class Source {
     return new Packed(packed.toByteArray(), json.length);
   }
 
-  /** A document that nobody reads. */
+  /** A compressed document in the cache. */
   static final class Packed {
     private final byte[] bytes;
     private final int length;

@@ -11,22 +11,33 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** How values are written into addresses, headers and cookies (OpenAPI 3.1.1, section 4.8.12). */
+/**
+ * Serializes parameter values into addresses, headers and cookies (OpenAPI 3.1.1, section 4.8.12).
+ */
 final class Styles {
-  /** What {@code allowReserved} leaves as it is, but for what ends a value or an address. */
+  /**
+   * The characters that {@code allowReserved} leaves unencoded, except those that would end a value
+   * or an address.
+   */
   private static final Pattern RESERVED = Pattern.compile("%(3A|2F|3F|40|21|24|27|28|29|2C|3B|3D)");
 
-  /** What a cookie's value cannot hold (RFC 6265, section 4.1.1), but for a list's commas. */
+  /**
+   * The characters that a cookie value cannot contain (RFC 6265, section 4.1.1), except the commas
+   * of a list.
+   */
   private static final Pattern NO_COOKIE = Pattern.compile("[^!#-+\\--:<-\\[\\]-~]+");
 
   private Styles() {}
 
-  /** Why the value could not be written so that all of it arrives. */
+  /**
+   * Returns the reason why the parameter's style cannot serialize the value without loss, if there
+   * is one.
+   */
   static Optional<String> misfit(Parameter parameter, JsonNode value) {
     if (!parameter.type().isEmpty()) {
       return parameter.type().contains("json") || value.isValueNode()
           ? Optional.empty()
-          : Optional.of("must be a text, which is sent as " + parameter.type());
+          : Optional.of("must be a string, which is sent as " + parameter.type());
     }
     boolean deep = parameter.style().equals("deepObject");
     return deep || value.valueStream().allMatch(JsonNode::isValueNode)
@@ -62,7 +73,7 @@ final class Styles {
     return text.isEmpty() ? name : name + "=" + text;
   }
 
-  /** Pairs of a query or a form, encoded. */
+  /** Returns the encoded name-value pairs for a query or a form. */
   static List<String> query(Parameter parameter, JsonNode value) {
     var name = Bodies.encode(parameter.name());
     if (!parameter.type().isEmpty()) {
@@ -98,7 +109,9 @@ final class Styles {
     return List.of(name + "=" + joined(value, between, false, encoded));
   }
 
-  /** OpenAPI tells of one level; deeper ones are written as PHP, Rails and Stripe read them. */
+  /**
+   * OpenAPI defines one level of nesting. Deeper levels use the notation of PHP, Rails and Stripe.
+   */
   private static void deep(
       String name, JsonNode value, Function<JsonNode, String> encoded, List<String> pairs) {
     value
@@ -113,14 +126,14 @@ final class Styles {
     }
   }
 
-  /** In headers nothing is encoded. */
+  /** Header values are not percent-encoded. */
   static String header(Parameter parameter, JsonNode value) {
     return parameter.type().isEmpty()
         ? joined(value, ",", parameter.explode(), Values::text)
         : ascii(content(parameter, value));
   }
 
-  /** Pairs of the one header that holds all cookies. */
+  /** Returns the name-value pairs for the Cookie header. */
   static List<String> cookie(Parameter parameter, JsonNode value) {
     Function<JsonNode, String> encoded =
         it ->
@@ -139,7 +152,7 @@ final class Styles {
     return parameter.type().contains("json") ? value.toString() : Values.text(value);
   }
 
-  /** JSON that says the same with letters that fit everywhere. */
+  /** Returns equivalent JSON that contains only ASCII characters. */
   private static String ascii(String json) {
     var text = new StringBuilder(json.length());
     json.chars()

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
 import java.util.Set;
 
-/** Brings an argument into the type of its schema where the two mean the same. */
+/** Converts an argument to the type of its schema if the conversion preserves its meaning. */
 record Values(Schemas schemas) {
   private static final int LONGEST = 400;
 
@@ -51,7 +51,7 @@ record Values(Schemas schemas) {
     if (types.contains("string") && !value.isTextual()) {
       return TextNode.valueOf(text(value));
     }
-    if (types.contains("array")) { // one value stands for a list of one
+    if (types.contains("array")) { // A single value is accepted as an array of one element.
       return JsonNodeFactory.instance.arrayNode().add(fitted(value, schemas.items(schema)));
     }
     return value;
@@ -70,7 +70,7 @@ record Values(Schemas schemas) {
         : DecimalNode.valueOf(value);
   }
 
-  /** A scalar as it is written in addresses, headers and forms: 3.0 is 3, and 1e3 is 1000. */
+  /** Formats a scalar for addresses, headers and forms: 3.0 becomes 3, and 1e3 becomes 1000. */
   static String text(JsonNode value) {
     if (!value.isNumber() || value.isIntegralNumber()) {
       return value.asText();

@@ -8,14 +8,17 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** What a plain word of a document means: YAML does not tell a text from a number or a yes. */
+/**
+ * Interprets the scalars of a document, because YAML does not reliably distinguish strings from
+ * numbers and booleans.
+ */
 final class Words {
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?[0-9]{1,40}(\\.[0-9]{1,40})?([eE][-+]?[0-9]{1,3})?");
 
   private Words() {}
 
-  /** Whether something is so, by a member of this name; false if it is not there. */
+  /** Returns the boolean field of this name, or false if it is missing. */
   static boolean says(JsonNode owner, String name) {
     return isYes(owner.path(name), false);
   }
@@ -28,7 +31,7 @@ final class Words {
     };
   }
 
-  /** The value as this type has it, if it can be one. */
+  /** Converts the value to this type if possible, and otherwise returns it unchanged. */
   static JsonNode as(String type, JsonNode value) {
     return switch (type) {
       case "string" ->

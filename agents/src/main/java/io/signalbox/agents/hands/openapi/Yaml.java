@@ -25,11 +25,11 @@ import org.yaml.snakeyaml.events.SequenceEndEvent;
 import org.yaml.snakeyaml.events.SequenceStartEvent;
 
 /**
- * Writes YAML as JSON, event by event. Words are what YAML 1.2 makes of them: {@code on}, {@code
- * no}, dates, times and numbers with leading zeros are texts.
+ * Converts YAML to JSON event by event. Scalars follow YAML 1.2, so {@code on}, {@code no}, dates,
+ * times and numbers with leading zeros are strings.
  */
 final class Yaml {
-  /** A number that JSON writes in the same way, and so means nothing else. */
+  /** Matches numbers that JSON writes identically, which are therefore unambiguous. */
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?");
 
   private final Bounded out;
@@ -39,16 +39,16 @@ final class Yaml {
 
   private Yaml(String text, int most) throws IOException {
     var options = new LoaderOptions();
-    options.setCodePointLimit(Integer.MAX_VALUE); // the bytes are bounded already
+    options.setCodePointLimit(Integer.MAX_VALUE); // The size of the input is already limited.
     this.events = new org.yaml.snakeyaml.Yaml(options).parse(new StringReader(text)).iterator();
     this.out = new Bounded(most);
     this.json = Source.MAPPER.createGenerator(out);
   }
 
   /**
-   * The first document of a text.
+   * Converts the first document in the text.
    *
-   * @param most bytes that it may come to, with all that aliases repeat
+   * @param most the maximum size of the result in bytes, including expanded aliases
    */
   static byte[] toJson(String text, int most) throws IOException {
     try {
@@ -99,7 +99,7 @@ final class Yaml {
     json.writeStartObject();
     for (var next = events.next(); !(next instanceof MappingEndEvent); next = events.next()) {
       if (!(next instanceof ScalarEvent key)) {
-        throw new IOException("it has a name that is no text");
+        throw new IOException("it has a key that is not a string");
       }
       var value = (NodeEvent) events.next();
       if (key.getValue().equals("<<") && key.isPlain()) {
@@ -113,7 +113,10 @@ final class Yaml {
     json.writeEndObject();
   }
 
-  /** {@code <<: *base} and {@code <<: [*one, *other]}: members that are not there already. */
+  /**
+   * Handles {@code <<: *base} and {@code <<: [*one, *other]} by adding the fields that are not yet
+   * present.
+   */
   private void merge(NodeEvent value, Set<String> names) throws IOException {
     if (value instanceof SequenceStartEvent) {
       for (var next = events.next(); !(next instanceof SequenceEndEvent); next = events.next()) {
@@ -147,7 +150,7 @@ final class Yaml {
     }
   }
 
-  /** Reads again what was written for the anchor. */
+  /** Returns a parser for the JSON that was written for the anchor. */
   private JsonParser parser(String anchor) throws IOException {
     var part = anchored.get(anchor);
     if (part == null) {
@@ -174,7 +177,7 @@ final class Yaml {
     }
   }
 
-  /** Takes so many bytes and no more: aliases of aliases would fill any memory. */
+  /** A buffer with a size limit, because nested aliases could otherwise exhaust memory. */
   private static final class Bounded extends ByteArrayOutputStream {
     private final int most;
 
@@ -185,12 +188,12 @@ final class Yaml {
     @Override
     public synchronized void write(byte[] bytes, int from, int length) {
       if (count + length > most) {
-        throw new YAMLException("it comes to more than " + most + " bytes");
+        throw new YAMLException("it expands to more than " + most + " bytes");
       }
       super.write(bytes, from, length);
     }
 
-    /** What was written since then, without the mark before it. */
+    /** Returns the range written since the given offset, without a leading separator. */
     synchronized Part since(int start) {
       int from = buf[start] == ':' || buf[start] == ',' ? start + 1 : start;
       return new Part(from, count - from);

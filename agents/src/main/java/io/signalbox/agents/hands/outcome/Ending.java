@@ -4,41 +4,52 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.Outcome.Failed;
 
 /**
- * How a call ended as far as its hand can see, whatever the protocol. What the run is told of it is
- * for {@link Stake} to say.
+ * How a call ended as observed by its executor, independent of the protocol. {@link Stake} converts
+ * it to the outcome that is reported to the run.
  */
 public sealed interface Ending {
-  /** The other side acted and gave this. */
+  /** The remote system acted and returned this result. */
   record Done(JsonNode result) implements Ending {}
 
-  /** It acted; what it gave was lost on the way or cannot be read. */
+  /** The remote system acted, but its response was lost or cannot be read. */
   record Unread(Failed error) implements Ending {}
 
-  /** It acted; what it gave is whole, but not what was promised, and would be the same again. */
+  /**
+   * The remote system acted and its response is complete, but the result does not match its
+   * declaration. A retry would return the same result.
+   */
   record Unfit(Failed error) implements Ending {}
 
-  /** Nothing reached the other side. */
+  /** The request did not reach the remote system. */
   record Unsent(Failed error) implements Ending {}
 
-  /** It read the request and declined it, as it would have at any other time. */
+  /** The remote system read the request and declined it, as it would at any other time. */
   record Declined(Failed error) implements Ending {}
 
-  /** It declined for now, or whoever asked: that says nothing of an earlier attempt. */
+  /**
+   * The remote system declined the request temporarily or for this caller. This reveals nothing
+   * about an earlier attempt.
+   */
   record NotNow(Failed error) implements Ending {}
 
-  /** It declined because what the request wants is there already, or no longer as expected. */
+  /**
+   * The remote system declined the request because its target already exists or is no longer in the
+   * expected state.
+   */
   record Overtaken(Failed error) implements Ending {}
 
   /**
-   * What was to be removed is not there.
+   * The resource to delete does not exist.
    *
-   * @param result what the call gives if it was an earlier attempt that removed it
+   * @param result the result of the call if an earlier attempt deleted the resource
    */
   record Gone(Failed error, JsonNode result) implements Ending {}
 
-  /** It, or a gateway before it, says that something broke: it may have acted before that. */
+  /**
+   * The remote system or a proxy reported a failure. The system may have acted before it failed.
+   */
   record Broken(Failed error) implements Ending {}
 
-  /** Sent, and no whole answer came. */
+  /** The request was sent, but no complete response arrived. */
   record Silent(Failed error) implements Ending {}
 }

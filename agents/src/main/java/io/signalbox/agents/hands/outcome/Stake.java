@@ -8,18 +8,18 @@ import io.signalbox.protocol.run.Perform;
 import java.util.Optional;
 
 /**
- * What a call may have changed by the time it ends. It decides, for every hand, what the run is
- * told: a call that may have acted is never said to have failed.
+ * Classifies the end of a call according to what the call may have changed. All executors use it,
+ * so a call that may have taken effect is never reported as failed.
  */
 public enum Stake {
-  /** Nothing: it only reads. */
+  /** The call only reads. */
   READ,
-  /** It writes, and was not sent before. */
+  /** The call writes and has not been sent before. */
   WRITE,
-  /** It writes, and an earlier attempt may have taken effect. */
+  /** The call writes, and an earlier attempt may have taken effect. */
   WRITE_AGAIN;
 
-  /** That of an order whose hand knows whether it writes. */
+  /** Returns the classifier for a call, given whether the call writes. */
   public static Stake of(boolean writes, Perform order) {
     return !writes ? READ : order.doubted() ? WRITE_AGAIN : WRITE;
   }
@@ -28,29 +28,33 @@ public enum Stake {
     return this != READ;
   }
 
-  /** What the run is told of a call that ended so. */
+  /** Returns the outcome to report to the run for this ending. */
   public Outcome outcome(Ending ending) {
     return switch (ending) {
       case Ending.Done it -> Done.with(it.result());
-      case Ending.Unsent it -> it.error(); // the run knows whether something was sent before
+      case Ending.Unsent it -> it.error(); // The run knows whether an earlier attempt was sent.
       case Ending.Declined it -> it.error();
-      case Ending.NotNow it -> it.error(); // likewise
+      case Ending.NotNow it ->
+          it.error(); // Here too, the run knows whether an earlier attempt was sent.
       case Ending.Gone it ->
           switch (this) {
             case READ, WRITE -> it.error();
-            // RFC 9110, section 9.2.2: what a repeated request intends holds, its answer may differ
+            // RFC 9110, section 9.2.2: a repeated request has the intended effect, although its
+            // response may differ.
             case WRITE_AGAIN ->
                 new Outcome.Succeeded(
                     it.result(),
                     Done.ONE_CALL,
-                    Optional.of("gone, perhaps by an earlier attempt: " + it.error().detail()));
+                    Optional.of(
+                        "The resource is gone, perhaps by an earlier attempt: "
+                            + it.error().detail()));
           };
       case Ending.Overtaken it ->
           switch (this) {
             case READ, WRITE -> it.error();
             case WRITE_AGAIN ->
                 unknown(
-                    "perhaps done by an earlier attempt: ",
+                    "The call was perhaps done by an earlier attempt: ",
                     it.error(),
                     Optional.of(it.error()),
                     true);
@@ -70,14 +74,20 @@ public enum Stake {
             case READ -> it.error();
             case WRITE, WRITE_AGAIN ->
                 unknown(
-                    "done, but its answer cannot be read: ", it.error(), Optional.empty(), false);
+                    "The call was done, but its answer cannot be read: ",
+                    it.error(),
+                    Optional.empty(),
+                    false);
           };
       case Ending.Unfit it ->
           switch (this) {
             case READ -> it.error();
             case WRITE, WRITE_AGAIN ->
                 unknown(
-                    "done, but its result cannot be used: ", it.error(), Optional.empty(), true);
+                    "The call was done, but its result cannot be used: ",
+                    it.error(),
+                    Optional.empty(),
+                    true);
           };
     };
   }

@@ -1,4 +1,4 @@
-/** What a run is told of a call, decided for all hands in one place. */
+/** Decides in one place, for all executors, which outcome of a call is reported to the run. */
 @NullMarked
 package io.signalbox.agents.hands.outcome;
 

@@ -3,16 +3,19 @@ package io.signalbox.agents.hands.policy;
 import java.util.List;
 import java.util.Locale;
 
-/** A file of a diff as it is after the change: only what was added. */
+/** A file in a diff, with only the lines that the change added. */
 record ChangedFile(String path, boolean isNew, List<Added> added) {
-  /** An added line and its number in the file after the change. */
+  /** An added line and its line number after the change. */
   record Added(int number, String text) {}
 
   ChangedFile {
     added = List.copyOf(added);
   }
 
-  /** Without the dot, in lower case; empty if there is none. */
+  /**
+   * Returns the file extension in lower case and without the dot, or an empty string if there is
+   * none.
+   */
   String extension() {
     var name = path.substring(path.lastIndexOf('/') + 1);
     int dot = name.lastIndexOf('.');

@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The tool {@code policy.scan}: the same diff always gives the same findings, worst first. */
+/**
+ * Executes the tool {@code policy.scan}. The same diff always produces the same findings, the most
+ * severe first.
+ */
 public final class PolicyScan implements Hand {
   private static final int MOST = 200;
   private static final Comparator<Finding> WORST_FIRST =

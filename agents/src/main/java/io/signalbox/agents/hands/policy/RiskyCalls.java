@@ -6,7 +6,7 @@ import static io.signalbox.agents.hands.policy.Severity.MEDIUM;
 
 import java.util.List;
 
-/** Calls that a reviewer would want to see. */
+/** The rules for risky calls that a code reviewer should examine. */
 final class RiskyCalls {
   private static final String[] JVM = {"java", "kt", "kts", "scala", "groovy"};
   private static final String[] SCRIPTS = {
@@ -25,7 +25,7 @@ final class RiskyCalls {
           Rule.of(
               "call.shell",
               HIGH,
-              "hands text to a shell",
+              "passes text to a shell",
               "\\bos\\.(?:system|popen)\\s*\\(|\\bsubprocess\\.\\w+\\(.{0,200}shell\\s*=\\s*True|\\bchild_process\\b.{0,40}\\bexec(?:Sync)?\\s*\\(",
               SCRIPTS),
           Rule.of(

@@ -4,9 +4,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One thing a line must not contain.
+ * A pattern that a line must not contain.
  *
- * @param extensions the kinds of files it looks at; empty means all
+ * @param extensions the file extensions to which the rule applies; empty means all
  */
 record Rule(String id, Severity severity, String message, Pattern pattern, Set<String> extensions) {
   Rule {

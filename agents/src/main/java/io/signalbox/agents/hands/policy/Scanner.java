@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Applies the rules to the added lines of one file. */
+/** Applies the scan rules to the added lines of one file. */
 final class Scanner {
   private static final int LONGEST_LINE = 4_000;
   private static final int EXCERPT = 160;

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Credentials by their shape, and assignments that look like one. */
+/**
+ * The rules that detect credentials by their format, and assignments that look like credentials.
+ */
 final class Secrets {
   static final List<Rule> KNOWN =
       List.of(
@@ -62,12 +64,12 @@ final class Secrets {
 
   private Secrets() {}
 
-  /** Random enough to be a credential, and not a stand-in for one. */
+  /** Returns whether the value is random enough to be a credential and is not a placeholder. */
   static boolean looksReal(String value) {
     return !PLACEHOLDER.matcher(value).matches() && entropy(value) >= ENTROPY;
   }
 
-  /** The line without its secrets, so that a finding does not spread them. */
+  /** Masks the secrets in the line, so that a finding does not disclose them. */
   static String masked(String line) {
     var masked = line;
     for (var rule : KNOWN) {
@@ -87,7 +89,7 @@ final class Secrets {
     return java.util.regex.Matcher.quoteReplacement(text);
   }
 
-  /** Shannon's, in bits a character. */
+  /** Returns the Shannon entropy in bits per character. */
   static double entropy(String text) {
     return text.chars()
         .distinct()

@@ -2,7 +2,7 @@ package io.signalbox.agents.hands.policy;
 
 import java.util.Locale;
 
-/** How bad a finding is, in rising order. */
+/** The severity of a finding, in ascending order. */
 enum Severity {
   LOW,
   MEDIUM,

@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads unified diffs as git makes them. Counts the lines of hunks, so content cannot fool it. */
+/**
+ * Parses unified diffs as git produces them. It counts the lines of each hunk, so file content
+ * cannot be mistaken for a header.
+ */
 final class UnifiedDiff {
   private static final Pattern HUNK =
       Pattern.compile("^@@ -\\d+(?:,(\\d+))? \\+(\\d+)(?:,(\\d+))? @@");
   private static final Pattern GIT = Pattern.compile("^diff --git .* \"?b/(.+?)\"?$");
 
-  /** What patterns take for the end of a line, though git does not. */
+  /** Characters that end a line for regular expressions but not for git. */
   private static final Pattern BREAKS = Pattern.compile("[\\r\\x{85}\\x{2028}\\x{2029}]");
 
   private final List<ChangedFile> files = new ArrayList<>();
@@ -25,7 +28,7 @@ final class UnifiedDiff {
 
   static List<ChangedFile> parse(String diff) {
     var reader = new UnifiedDiff();
-    // git ends a line at a line feed and nowhere else
+    // Git ends a line only at a line feed.
     for (String line : diff.split("\n", -1)) {
       reader.line(line.endsWith("\r") ? line.substring(0, line.length() - 1) : line);
     }
@@ -78,7 +81,7 @@ final class UnifiedDiff {
     }
   }
 
-  /** Diffs that are not git's have no line of their own that opens a file. */
+  /** In a diff that git did not produce, this is the first line of a file. */
   private void beforePath(String before) {
     if (!added.isEmpty()) {
       close();

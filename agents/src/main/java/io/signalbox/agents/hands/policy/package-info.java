@@ -1,4 +1,4 @@
-/** A deterministic scan of a change for secrets, missing licences and risky calls. */
+/** A deterministic scan of a diff for secrets, missing licence headers and risky calls. */
 @NullMarked
 package io.signalbox.agents.hands.policy;
 

@@ -3,13 +3,17 @@ package io.signalbox.agents.hands.process;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line that puts a process into a group of its own and within its limits. Pure. */
+/**
+ * Builds the command line that runs a process in its own process group and within its limits. This
+ * class is pure.
+ */
 final class Bounds {
   private Bounds() {}
 
   /**
-   * {@code setsid} makes it the leader of a group that can be killed as one, {@code prlimit} bounds
-   * what it takes, {@code unshare} takes the network away, {@code setpriv} its rights.
+   * Wraps the command. {@code setsid} makes it the leader of a group that can be killed together,
+   * {@code prlimit} limits its resources, {@code unshare} removes network access, and {@code
+   * setpriv} drops privileges.
    */
   static List<String> around(ProcessSettings settings, Launch.Limits which, List<String> command) {
     List<String> line = new ArrayList<>(List.of("setsid"));
@@ -21,7 +25,7 @@ final class Bounds {
     if (!settings.network()) {
       line.add("unshare");
       line.add("--net");
-      // who may not do so as they are may as root of a namespace of their own
+      // An unprivileged user may create a network namespace only as root of its own user namespace.
       if (settings.user().isEmpty()) {
         line.add("--map-root-user");
       }
@@ -33,7 +37,7 @@ final class Bounds {
     line.add("--cpu=" + limits.cpu().toSeconds());
     line.add("--nofile=" + limits.files());
     line.add("--fsize=" + limits.fileSize());
-    // counted per user: only one that nobody else is can be bounded
+    // The process limit is counted per user, so it is usable only with a dedicated user.
     settings.user().ifPresent(_ -> line.add("--nproc=" + limits.processes()));
     line.add("--core=0");
     line.addAll(List.of("setpriv", "--no-new-privs"));

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The command line that has an engine (docker, podman or what takes the same options) run a
- * container: without privileges, within limits, and under a name that lets it be killed. Pure.
+ * Builds the command line that runs a container with docker, podman or a compatible engine. The
+ * container has no privileges, has resource limits, and has a name by which it can be killed. This
+ * class is pure.
  */
 final class ContainerLine {
   private ContainerLine() {}
@@ -18,11 +19,11 @@ final class ContainerLine {
   static Launch of(ProcessSettings.Engine engine, String key, JsonNode with) throws Setback {
     String image = with.path("image").asText();
     if (!image.matches("[A-Za-z0-9][A-Za-z0-9._/:@-]{0,255}")) {
-      throw Setback.invalid("/image: '" + image + "' is no name of an image");
+      throw Setback.invalid("/image: '" + image + "' is not a valid image name");
     }
     String name = with.path("name").asText("signalbox-" + key.replaceAll("[^A-Za-z0-9_.-]", "-"));
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,127}")) {
-      throw Setback.invalid("/name: '" + name + "' is no name of a container");
+      throw Setback.invalid("/name: '" + name + "' is not a valid container name");
     }
     List<String> line = new ArrayList<>(engine.command());
     line.add("run");

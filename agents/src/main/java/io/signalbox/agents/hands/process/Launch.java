@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A process to be started.
+ * Describes a process to start.
  *
- * @param command program and arguments, without what bounds them
- * @param environment all of it; nothing is inherited
- * @param files to be put into its working folder, by name
- * @param after what is to be run when it had to be killed
+ * @param command the program and its arguments, without the sandbox wrapper
+ * @param environment the complete environment; nothing is inherited
+ * @param files the files to create in the working directory, by name
+ * @param after the command to run if the process had to be killed
  */
 record Launch(
     List<String> command,
@@ -19,12 +19,12 @@ record Launch(
     Optional<String> stdin,
     Limits limits,
     List<String> after) {
-  /** Which limits of the operating system apply to it. */
+  /** The operating system limits that apply to the process. */
   enum Limits {
     ALL,
     /** For runtimes that reserve far more address space than they use. */
     ALL_BUT_MEMORY,
-    /** An engine's command line only asks somebody else, who applies limits of their own. */
+    /** For a container engine's client. The engine applies its own limits to the container. */
     NONE
   }
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the DSL's {@code run} asks for, as a process to be started. Pure. */
+/** Converts the DSL's {@code run} task into the description of a process. This class is pure. */
 final class Launches {
-  /** Arguments become variables of the script. */
+  /** Exposes the arguments as variables of the script. */
   private static final String PYTHON =
       "import json,runpy;runpy.run_path('script.py',"
           + "init_globals=json.load(open('arguments.json',encoding='utf-8')),run_name='__main__')";
@@ -25,7 +25,7 @@ final class Launches {
     String kind = with.path("process").asText();
     if (!settings.kinds().contains(kind)) {
       throw Setback.failed(
-          "authorization", 403, "processes of kind '" + kind + "' are not allowed on this node");
+          "authorization", 403, "Processes of kind '" + kind + "' are not allowed on this node.");
     }
     return switch (kind) {
       case "shell" -> shell(settings, with);
@@ -39,7 +39,7 @@ final class Launches {
 
   private static ProcessSettings.Engine engine(ProcessSettings settings) throws Setback {
     if (settings.container().isEmpty()) {
-      throw Setback.failed("authorization", 403, "containers are not allowed on this node");
+      throw Setback.failed("authorization", 403, "Containers are not allowed on this node.");
     }
     return settings.container().get();
   }
@@ -55,8 +55,9 @@ final class Launches {
   }
 
   /**
-   * The arguments are parameters of the command, so that nothing in them is read as shell. A list
-   * is for the command to use; a map, as the DSL had it before 1.0.3, is put behind it.
+   * Passes the arguments as positional parameters, so that the shell never interprets them. The
+   * command refers to the elements of a list itself. A map, which the DSL used before 1.0.3, is
+   * appended to the command.
    */
   static List<String> shell(JsonNode with) {
     List<String> arguments = arguments(with.path("arguments"));
@@ -95,7 +96,7 @@ final class Launches {
     return "--max-old-space-size=" + Math.max(16, settings.limits().memory() >> 20);
   }
 
-  /** {@code name: value} is {@code name=value}, a name without a value stands alone. */
+  /** Converts {@code name: value} to {@code name=value}. A name without a value is passed alone. */
   static List<String> arguments(JsonNode given) {
     List<String> arguments = new ArrayList<>();
     if (given.isArray()) {
@@ -127,7 +128,7 @@ final class Launches {
       if (it.getKey().isEmpty()
           || it.getKey().indexOf('=') >= 0
           || it.getKey().indexOf('\0') >= 0) {
-        throw Setback.invalid("/" + what + ": '" + it.getKey() + "' is no name");
+        throw Setback.invalid("/" + what + ": '" + it.getKey() + "' is not a valid name");
       }
       pairs.put(it.getKey(), text(it.getValue()));
     }

@@ -23,18 +23,21 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The DSL's {@code run} of a shell command, a script or a container: a process in a folder of its
- * own, with the environment it was given and no other, within limits, killed with all it started
- * when its time is over.
+ * Executes the DSL's {@code run} task for a shell command, a script or a container. The process has
+ * its own directory, only the environment it was given, and resource limits. It is killed with all
+ * its descendants when it times out.
  */
 public final class ProcessHand implements Hand {
-  /** What is left of the lease when the process is killed, to tell the run in time. */
+  /**
+   * The part of the lease that remains when the process is killed, so that the outcome reaches the
+   * run in time.
+   */
   private static final Duration SLACK = Duration.ofSeconds(5);
 
   private static final Duration COME_BACK = Duration.ofSeconds(2);
   private static final int TOLD = 500;
 
-  /** How a shell tells that the system killed a process: by SIGKILL, SIGXCPU or SIGXFSZ. */
+  /** The exit codes with which a shell reports SIGKILL, SIGXCPU and SIGXFSZ. */
   private static final Set<Integer> BY_LIMITS = Set.of(128 + 9, 128 + 24, 128 + 25);
 
   private final ProcessSettings settings;
@@ -55,7 +58,8 @@ public final class ProcessHand implements Hand {
       throw Setback.failed(
               "communication",
               503,
-              "too many processes at this node (signalbox.agents.hands.processes.limits.at-once)",
+              "This node is running too many processes. Retry later or raise"
+                  + " signalbox.agents.hands.processes.limits.at-once.",
               Optional.of(COME_BACK))
           .withCode(ErrorCode.OVERLOADED);
     }
@@ -69,14 +73,14 @@ public final class ProcessHand implements Hand {
       }
       return told(order, Run.of(settings, launch, place, time), time);
     } catch (IOException e) {
-      throw Setback.failed("runtime", 500, "the process cannot be started: " + e.getMessage())
+      throw Setback.failed("runtime", 500, "The process cannot be started: " + e.getMessage())
           .withCode(ErrorCode.PROCESS_FAILED);
     } finally {
       free.release();
     }
   }
 
-  /** A sandbox that does not work must not look like a command that fails. */
+  /** Tests the sandbox once, so that a broken sandbox is not reported as a failing command. */
   private void prove() throws Setback, IOException {
     if (proven.get()) {
       return;
@@ -90,7 +94,8 @@ public final class ProcessHand implements Hand {
         throw Setback.failed(
                 "runtime",
                 500,
-                "processes cannot be bounded on this node (signalbox.agents.hands.processes): "
+                "Processes cannot be sandboxed on this node. Check"
+                    + " signalbox.agents.hands.processes. The error was: "
                     + tail(ended.stderr()))
             .withCode(ErrorCode.PROCESS_FAILED);
       }
@@ -103,11 +108,14 @@ public final class ProcessHand implements Hand {
     boolean asked = returns.equals("code") || returns.equals("all");
     switch (ended.how()) {
       case LATE -> throw killed(order, "timeout", 408, "killed after " + time.toSeconds() + " s");
-      case FLOODING -> throw killed(order, "runtime", 500, "killed: it put out too much");
-      case STOPPED -> throw killed(order, "communication", 503, "killed: the gateway is stopping");
+      case FLOODING ->
+          throw killed(order, "runtime", 500, "killed because it produced too much output");
+      case STOPPED ->
+          throw killed(order, "communication", 503, "killed because the gateway is stopping");
       case BY_ITSELF -> {
         if (!asked && BY_LIMITS.contains(ended.code())) {
-          throw killed(order, "runtime", 500, "killed at one of its limits: " + ended.code());
+          throw killed(
+              order, "runtime", 500, "killed at one of its limits, with exit code " + ended.code());
         }
       }
     }
@@ -115,7 +123,7 @@ public final class ProcessHand implements Hand {
       throw Setback.failed(
               "runtime",
               500,
-              "the process ended with " + ended.code() + ": " + tail(ended.stderr()))
+              "The process ended with " + ended.code() + ": " + tail(ended.stderr()))
           .withCode(ErrorCode.PROCESS_FAILED);
     }
     return Done.with(
@@ -132,10 +140,11 @@ public final class ProcessHand implements Hand {
         });
   }
 
-  /** It ended in the middle of something, and nobody knows of what. */
+  /** A killed process may have done part of its work, so its outcome is unknown. */
   private static Setback killed(Perform order, String kind, int status, String how) {
     var error =
-        Setback.error(kind, status, "the process was " + how).withCode(ErrorCode.PROCESS_FAILED);
+        Setback.error(kind, status, "The process was " + how + ".")
+            .withCode(ErrorCode.PROCESS_FAILED);
     return new Setback(Stake.of(true, order).outcome(new Ending.Broken(error)));
   }
 

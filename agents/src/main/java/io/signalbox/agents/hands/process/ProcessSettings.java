@@ -12,10 +12,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Which processes may be started, and within what bounds; hands.conf says what each key means.
+ * The kinds of process that workflows may start, and their limits. The reference configuration
+ * describes each key.
  *
- * @param interpreters the command of each script language that is enabled, such as {@code python}
- * @param user numeric user and group to become, {@code UID:GID}; needs a gateway that runs as root
+ * @param interpreters the command of each enabled script language, such as {@code python}
+ * @param user the numeric user and group to run as, in the form {@code UID:GID}; requires a gateway
+ *     that runs as root
  */
 public record ProcessSettings(
     boolean shell,
@@ -29,11 +31,11 @@ public record ProcessSettings(
   private static final Pattern USER = Pattern.compile("[1-9][0-9]{0,9}:[1-9][0-9]{0,9}");
 
   /**
-   * What every process may take.
+   * The resource limits of every process.
    *
-   * @param atOnce processes of one node at the same time
-   * @param output bytes of standard output, and as many of standard error
-   * @param memory bytes of address space of each process
+   * @param atOnce the maximum number of concurrent processes on one node
+   * @param output the maximum bytes of standard output, and separately of standard error
+   * @param memory the maximum bytes of address space per process
    */
   public record Limits(
       int atOnce, long output, long memory, Duration cpu, int processes, int files, long fileSize) {
@@ -48,12 +50,12 @@ public record ProcessSettings(
   }
 
   /**
-   * The engine for containers, by its command line.
+   * The container engine, which is invoked through its command line.
    *
-   * @param command such as {@code docker} or {@code sudo podman}
-   * @param network name of the network containers join; {@code none} for none
-   * @param volumes host folders that may be mounted, with all below them
-   * @param environment what the command line itself needs, such as {@code DOCKER_HOST}
+   * @param command for example {@code docker} or {@code sudo podman}
+   * @param network the name of the network that containers join, or {@code none}
+   * @param volumes the host directories that may be mounted, including their subdirectories
+   * @param environment the variables that the engine's client needs, such as {@code DOCKER_HOST}
    */
   public record Engine(
       List<String> command,
@@ -77,11 +79,12 @@ public record ProcessSettings(
   public ProcessSettings {
     interpreters = Map.copyOf(interpreters);
     if (user.isPresent() && !USER.matcher(user.get()).matches()) {
-      throw new IllegalArgumentException("processes.user must be UID:GID, numbers, not root");
+      throw new IllegalArgumentException(
+          "processes.user must be UID:GID with numeric ids, and must not be root");
     }
   }
 
-  /** From {@code signalbox.agents.hands.processes}. */
+  /** Reads the {@code processes} section of the tool settings. */
   public static ProcessSettings from(Config processes) {
     Map<String, String> interpreters = new TreeMap<>();
     for (String language : List.of("python", "js")) {
@@ -131,7 +134,10 @@ public record ProcessSettings(
         environment);
   }
 
-  /** The kinds that workflows may run: {@code shell}, {@code script:python}, {@code container}. */
+  /**
+   * Returns the kinds that workflows may run, such as {@code shell}, {@code script:python} and
+   * {@code container}.
+   */
   public Set<String> kinds() {
     Set<String> kinds = new TreeSet<>();
     if (shell) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One process from its start to its end. Blocks; for virtual threads. */
+/** Runs one process to completion. It blocks, so call it on a virtual thread. */
 final class Run {
   private static final Logger LOG = LoggerFactory.getLogger(Run.class);
   private static final Duration MOMENT = Duration.ofSeconds(2);
@@ -24,16 +24,16 @@ final class Run {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  /** How it came to its end. */
+  /** The reason why the process ended. */
   enum How {
     BY_ITSELF,
     LATE,
-    /** Killed because the gateway stops. */
+    /** The process was killed because the gateway is stopping. */
     STOPPED,
     FLOODING
   }
 
-  /** What is left of it; output without the last line's end. */
+  /** The result of the process. The output has no trailing newline. */
   record Ended(How how, int code, String stdout, String stderr) {}
 
   private Run(Process process, List<String> after, long most) {
@@ -61,7 +61,8 @@ final class Run {
     Thread heeding = Thread.startVirtualThread(() -> read(process.getErrorStream(), err));
     try {
       boolean ended = process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS);
-      // also after a good end: nothing that it started stays behind, or holds its output open
+      // The group is killed after a normal exit too, so that no descendant survives or keeps the
+      // output open.
       kill(!ended);
       process.waitFor(MOMENT.toMillis(), TimeUnit.MILLISECONDS);
       hearing.join(MOMENT);
@@ -81,7 +82,7 @@ final class Run {
     try (OutputStream in = process.getOutputStream()) {
       in.write(stdin.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      LOG.debug("process {} did not read all of its input: {}", process.pid(), e.toString());
+      LOG.debug("Process {} did not read all of its input: {}", process.pid(), e.toString());
     }
   }
 
@@ -99,7 +100,7 @@ final class Run {
         }
       }
     } catch (IOException e) {
-      LOG.debug("output of process {} ends: {}", process.pid(), e.toString());
+      LOG.debug("Stopped reading the output of process {}: {}", process.pid(), e.toString());
     }
   }
 
@@ -110,7 +111,7 @@ final class Run {
     }
   }
 
-  /** It leads a group of its own, which is killed as one. */
+  /** Kills the whole process group, of which the process is the leader. */
   private void kill(boolean hard) {
     try {
       new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
@@ -129,7 +130,7 @@ final class Run {
         }
       }
     } catch (IOException e) {
-      LOG.warn("process group {} may still run: {}", process.pid(), e.toString());
+      LOG.warn("Process group {} may still be running: {}", process.pid(), e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

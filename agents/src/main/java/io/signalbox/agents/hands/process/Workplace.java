@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A folder that belongs to one process alone and goes with it. */
+/** The private working directory of one process. It is deleted when the process ends. */
 record Workplace(Path folder) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Workplace.class);
 
@@ -45,7 +45,7 @@ record Workplace(Path folder) implements AutoCloseable {
     try {
       Files.walkFileTree(folder, new Removal());
     } catch (IOException | UncheckedIOException e) {
-      LOG.warn("{} stays behind and should be deleted: {}", folder, e.toString());
+      LOG.warn("Could not remove the directory {}. Delete it manually: {}", folder, e.toString());
     }
   }
 

@@ -1,4 +1,7 @@
-/** Shell commands, scripts and containers of the DSL's {@code run}, each in a bounded process. */
+/**
+ * Runs the shell commands, scripts and containers of the DSL's {@code run} task, each in a
+ * sandboxed process.
+ */
 @NullMarked
 package io.signalbox.agents.hands.process;
 

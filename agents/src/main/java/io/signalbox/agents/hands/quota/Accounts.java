@@ -25,14 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a call counted before it is made, and tells afterwards how it ended. A call that cannot be
- * counted is not made. What is not {@link Expected} is called on a virtual thread: it may wait.
+ * Reserves quota before a call and settles it afterwards. A call whose quota cannot be reserved is
+ * not made. Except for the methods of {@link Expected}, methods may block, so call them on a
+ * virtual thread.
  */
 public final class Accounts implements Expected {
   private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
   private static final Duration COME_BACK = Duration.ofSeconds(5);
 
-  /** More calls than these are counted when their turn has come. */
+  /**
+   * The maximum number of advance reservations. Further calls reserve quota when they are executed.
+   */
   private static final int MOST_EXPECTED = 1000;
 
   private final Cache<Bill, CompletableFuture<QuotaReply>> expected;
@@ -71,7 +74,7 @@ public final class Accounts implements Expected {
         .toCompletableFuture();
   }
 
-  /** Makes the call, if nobody counts it or there is room for it. */
+  /** Executes the call if no budget applies to it or if its quota can be reserved. */
   public Outcome within(Perform order, Supplier<Outcome> call) {
     if (order.bill().isEmpty()) {
       return call.get();
@@ -90,10 +93,10 @@ public final class Accounts implements Expected {
     return outcome;
   }
 
-  /** Has it counted; the failure, if that is not possible. */
+  /** Reserves quota for the bill. Returns the failure if that is not possible. */
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
     Instant last = clock.instant().plus(patience.whole());
-    String why = "no answer";
+    String why = "it did not answer";
     while (clock.instant().isBefore(last)) {
       try {
         QuotaReply reply =
@@ -116,23 +119,27 @@ public final class Accounts implements Expected {
                     Optional.of(no.limit())));
           }
           case QuotaReply.Busy busy -> {
-            why = "it has too much to do";
+            why = "it is overloaded";
             pause(busy.retryAfter());
           }
-          case QuotaReply.Done _, QuotaReply.Gauges _ -> why = "a wrong answer";
+          case QuotaReply.Done _, QuotaReply.Gauges _ -> why = "it sent an unexpected reply";
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return Optional.of(unreachable("the gateway is stopping"));
       } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-        // its node may have died: it is asked again, wherever it lives by then
+        // The entity's node may have failed. The request is repeated and reaches the entity on its
+        // new node.
         why = String.valueOf(e.getCause() == null ? e : e.getCause().getMessage());
       }
     }
     return Optional.of(unreachable(why));
   }
 
-  /** The call may have waited for a place since, and others have made room. */
+  /**
+   * An advance refusal is stale, because quota may have been released while the call waited for a
+   * permit.
+   */
   private static boolean isOldRefusal(Future<QuotaReply> early) {
     return early.state() == Future.State.SUCCESS && early.resultNow() instanceof QuotaReply.Refused;
   }
@@ -147,12 +154,15 @@ public final class Accounts implements Expected {
     return new Outcome.Failed(
             "communication",
             503,
-            "nothing was sent: the keeper of quotas is out of reach: " + why,
+            "The quota entity is unreachable, so nothing was sent: " + why,
             Optional.of(COME_BACK))
         .withCode(ErrorCode.UNAVAILABLE);
   }
 
-  /** Tells how it ended, in the background; what cannot be told stays counted. */
+  /**
+   * Reports in the background how the call ended. If the report cannot be delivered, the
+   * reservation remains counted.
+   */
   public void settle(Bill bill, End end, Optional<Amounts> drawn) {
     settle(bill, end, drawn, patience.settling());
   }
@@ -172,7 +182,10 @@ public final class Accounts implements Expected {
                 CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
                     .execute(() -> settle(bill, end, drawn, tries - 1));
               } else {
-                LOG.warn("call {} stays counted: {}", bill.key(), failure);
+                LOG.warn(
+                    "Could not settle the quota of call {}, so its reservation remains counted: {}",
+                    bill.key(),
+                    failure);
               }
             });
   }
@@ -183,7 +196,8 @@ public final class Accounts implements Expected {
       case Outcome.Succeeded _ -> Optional.of(End.DONE);
       case Outcome.Failed _ -> sent ? Optional.of(End.FAILED) : Optional.empty();
       case Outcome.Unknown _ -> sent ? Optional.of(End.UNKNOWN) : Optional.empty();
-      // a call that came too late keeps its place: it is sent again under the same key
+      // A call whose lease expired keeps its reservation, because it is sent again under the same
+      // key.
       case Outcome.Absent _ -> sent ? Optional.empty() : Optional.of(End.FAILED);
     };
   }

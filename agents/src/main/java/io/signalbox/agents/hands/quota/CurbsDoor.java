@@ -4,13 +4,13 @@ import io.signalbox.protocol.quota.Curbs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What holds a tenant's calls back, as this node knows it: at most about a second old. */
+/** Provides a tenant's limits from this node's copy, which is at most about one second old. */
 @FunctionalInterface
 public interface CurbsDoor {
-  /** Fails where it cannot be read. */
+  /** Returns the tenant's limits. The result fails if they cannot be read. */
   CompletionStage<Curbs> of(String tenant);
 
-  /** Nothing holds anybody back. */
+  /** Returns a source that imposes no limits. */
   static CurbsDoor none() {
     return _ -> CompletableFuture.completedFuture(Curbs.NONE);
   }

@@ -9,10 +9,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** The way to a tenant's keeper of quotas, wherever in the cluster it lives. */
+/** Sends commands to a tenant's quota entity, on whichever node it lives. */
 @FunctionalInterface
 public interface QuotaDoor {
-  /** Asks once; fails when no answer comes in time. */
+  /** Sends the command once. The result fails if no reply arrives within the timeout. */
   CompletionStage<QuotaReply> ask(
       String tenant, Function<ActorRef<QuotaReply>, QuotaCommand> question, Duration patience);
 

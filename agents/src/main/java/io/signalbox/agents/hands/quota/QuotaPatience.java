@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How long the keeper of quotas is waited for.
+ * The timeouts of requests to the quota entity.
  *
- * @param ask one question; it is then asked again
- * @param whole until a call that could not be counted fails, with nothing sent
- * @param settling tries to tell the keeper how a call ended
+ * @param ask the timeout of one request, after which it is repeated
+ * @param whole the total time after which a call without a reservation fails unsent
+ * @param settling the number of attempts to report how a call ended
  */
 public record QuotaPatience(Duration ask, Duration whole, int settling) {
   public QuotaPatience {
@@ -18,7 +18,7 @@ public record QuotaPatience(Duration ask, Duration whole, int settling) {
     }
   }
 
-  /** Reads {@code quota}. */
+  /** Reads the {@code quota} section. */
   public static QuotaPatience from(Config config) {
     return new QuotaPatience(
         config.getDuration("ask"), config.getDuration("whole"), config.getInt("settling"));

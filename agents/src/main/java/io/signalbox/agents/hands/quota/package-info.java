@@ -1,4 +1,4 @@
-/** Calls that are counted: reserved before they are made, settled after. */
+/** Quota accounting for calls. Quota is reserved before a call and settled afterwards. */
 @NullMarked
 package io.signalbox.agents.hands.quota;
 

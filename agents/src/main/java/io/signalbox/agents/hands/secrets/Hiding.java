@@ -17,12 +17,13 @@ import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds values of secrets, plain or encoded as services echo them, and puts something else there.
+ * Replaces secret values in text, bytes and JSON. It finds them in plain form and in the encodings
+ * in which services echo them.
  */
 final class Hiding {
   private static final int SHORTEST = 4;
 
-  /** The longest first: one value may be a part of another. */
+  /** Ordered longest first, because one value may be part of another. */
   private final Map<String, String> shown =
       new TreeMap<>(
           Comparator.comparingInt(String::length)
@@ -31,7 +32,7 @@ final class Hiding {
 
   void add(String value, String instead) {
     if (value.length() < SHORTEST) {
-      return; // could be anything; the vault does not hand out values as short as this
+      return; // Such a short value could match any text. The secret store never returns one.
     }
     var percent = URLEncoder.encode(value, StandardCharsets.UTF_8);
     var bytes = value.getBytes(StandardCharsets.UTF_8);
@@ -41,7 +42,8 @@ final class Hiding {
     shown.putIfAbsent(percent.replace("+", "%20"), instead);
     var quoted = quoted(value);
     shown.putIfAbsent(quoted, instead);
-    shown.putIfAbsent(quoted(quoted), instead); // JSON within JSON, as echoing services have it
+    shown.putIfAbsent(
+        quoted(quoted), instead); // Services that echo a request may nest JSON inside JSON.
     shown.putIfAbsent(value.replace("/", "\\/"), instead);
     shown.putIfAbsent(Base64.getEncoder().encodeToString(bytes), instead);
     shown.putIfAbsent(Base64.getUrlEncoder().withoutPadding().encodeToString(bytes), instead);
@@ -63,7 +65,7 @@ final class Hiding {
     return result.endsWith(Shortened.CUT) ? withoutBeginning(result) : result;
   }
 
-  /** A text that was cut may end in the middle of a value. */
+  /** Masks the end of a truncated text, which may stop in the middle of a secret. */
   private String withoutBeginning(String cut) {
     int end = cut.length() - Shortened.CUT.length();
     int begin = end;
@@ -80,7 +82,7 @@ final class Hiding {
     return cut.substring(0, begin) + found + cut.substring(end);
   }
 
-  /** Byte by byte, whatever the bytes mean otherwise. */
+  /** Replaces secrets byte by byte, regardless of the content's encoding. */
   ByteString in(ByteString bytes) {
     if (shown.isEmpty()) {
       return bytes;

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Where the values of secrets are found: in the configuration, in the environment, in a folder, in
- * this order.
+ * The sources of secret values: the configuration, the environment and a directory, in that order
+ * of precedence.
  *
- * @param values text or a JSON object of texts, by the secret's name
- * @param environment what the environment says under the prefix, by the rest of the name
- * @param folder a file for each secret, or a folder for one with several values
- * @param refresh how old what was read of the folder may be
- * @param most so many secrets and no more are read
+ * @param values a string or a JSON object of strings, by secret name
+ * @param environment the environment variables that have the prefix, by their name without it
+ * @param folder a directory with one file per secret, or one subdirectory per secret that has
+ *     several values
+ * @param refresh the maximum age of values read from the directory
+ * @param most the maximum number of secrets
  */
 public record SecretsSettings(
     Map<String, String> values,
@@ -35,7 +36,7 @@ public record SecretsSettings(
     }
   }
 
-  /** Reads {@code secrets}; the environment is looked at once. */
+  /** Reads the {@code secrets} section. The environment is read only once. */
   public static SecretsSettings from(Config config, Map<String, String> environment) {
     var values = new TreeMap<String, String>();
     var named = config.getConfig("values");
@@ -72,7 +73,7 @@ public record SecretsSettings(
     return Optional.of(folder);
   }
 
-  /** Names, never values. */
+  /** Shows the names of secrets and never their values. */
   @Override
   public String toString() {
     return "SecretsSettings[values=%s, environment=%s, folder=%s]"

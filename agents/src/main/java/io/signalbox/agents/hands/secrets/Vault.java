@@ -18,11 +18,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * The values of secrets. A secret is one text, or has several by name. What was read of the folder
- * is kept for a moment, so that a changed file counts soon and without a restart.
+ * Provides the values of secrets. A secret is either one string or several named values. Values
+ * from the directory are cached briefly, so a changed file takes effect without a restart.
  */
 public final class Vault {
-  /** The name of a secret's only value. */
+  /** The field name under which a secret with only one value is stored. */
   static final String WHOLE = "";
 
   private static final int LONGEST = 64 * 1024;
@@ -40,8 +40,8 @@ public final class Vault {
   }
 
   /**
-   * Whether there is such a secret, by what was last read: nobody waits for the folder. Before the
-   * first look every secret is taken to be there, and the call that wants it tells.
+   * Returns whether the secret existed at the last read, without blocking. Before the first read it
+   * returns true, and the call that needs a missing secret reports the error.
    */
   public boolean has(String name) {
     if (isStale() && looking.compareAndSet(false, true)) {
@@ -50,7 +50,7 @@ public final class Vault {
             try {
               all();
             } catch (Setback _) {
-              // told to the call that wants a secret
+              // The call that needs a secret reports this error.
             } finally {
               looking.set(false);
             }
@@ -67,7 +67,7 @@ public final class Vault {
             && !clock.instant().isBefore(readAt.plus(settings.refresh())));
   }
 
-  /** The value that {@code NAME} or {@code NAME.FIELD} stands for. */
+  /** Returns the value of a reference of the form {@code NAME} or {@code NAME.FIELD}. */
   String value(String reference) throws Setback {
     var marker = SecretMarker.of(reference, "");
     var fields = fields(marker.secret());
@@ -76,18 +76,25 @@ public final class Vault {
     if (value == null) {
       throw missing(
           field.equals(WHOLE)
-              ? "the secret '%s' has several values (%s); take one of them, such as $secrets.%s.%s"
+              ? "The call must name a value, because the secret '%s' has several values (%s). Select one, such as $secrets.%s.%s."
                   .formatted(
                       marker.secret(),
                       String.join(", ", fields.keySet()),
                       marker.secret(),
                       fields.keySet().stream().findFirst().orElse("value"))
-              : "the secret '%s' has no value '%s'".formatted(marker.secret(), field));
+                  .formatted(
+                      marker.secret(),
+                      String.join(", ", fields.keySet()),
+                      marker.secret(),
+                      fields.keySet().stream().findFirst().orElse("value"))
+              : "The call cannot be made because the secret '%s' has no value '%s'."
+                  .formatted(marker.secret(), field)
+                  .formatted(marker.secret(), field));
     }
     return value;
   }
 
-  /** All values of a secret by their names; of one that is a text, under the empty name. */
+  /** Returns all values of a secret by name. A secret that is one string has the empty name. */
   public Map<String, String> fields(String name) throws Setback {
     var all = all();
     var found = all.getOrDefault(name, all.get(environmentName(name)));
@@ -95,26 +102,27 @@ public final class Vault {
       throw Setback.failed(
               "authorization",
               403,
-              "the secret '%s' is not configured: set the environment variable %s%s, put it under"
+              "The call cannot be made because the secret '%s' is not configured: set the environment variable %s%s, put it under"
                       .formatted(name, settings.prefix(), environmentName(name))
                   + " signalbox.agents.hands.secrets.values"
                   + settings
                       .folder()
-                      .map(it -> ", or make the file " + it.resolve(name))
+                      .map(it -> ", or create the file " + it.resolve(name))
                       .orElse(""))
           .withCode(ErrorCode.SECRET_MISSING);
     }
     for (var value : found.entrySet()) {
       if (value.getValue().length() < SHORTEST) {
         throw missing(
-            "the secret '%s' is too short to be kept out of answers: it must have at least %d characters"
+            "The call cannot be made because the secret '%s' is too short to be masked in responses. It must have at least %d characters."
+                .formatted(name, SHORTEST)
                 .formatted(name, SHORTEST));
       }
     }
     return found;
   }
 
-  /** Everything that is configured, by name. */
+  /** Returns all configured secrets by name. */
   synchronized Map<String, Map<String, String>> all() throws Setback {
     if (isStale()) {
       known = read();
@@ -132,13 +140,14 @@ public final class Vault {
         }
       }
     } catch (IOException e) {
-      throw missing("the folder of secrets cannot be read: " + e.getClass().getSimpleName());
+      throw missing("The folder of secrets cannot be read: " + e.getClass().getSimpleName());
     }
     settings.environment().forEach((name, value) -> all.put(name, parse(value)));
     settings.values().forEach((name, value) -> all.put(name, parse(value)));
     if (all.size() > settings.most()) {
       throw missing(
-          "there are %d secrets, more than signalbox.agents.hands.secrets.most = %d"
+          "There are %d secrets, more than signalbox.agents.hands.secrets.most = %d."
+              .formatted(all.size(), settings.most())
               .formatted(all.size(), settings.most()));
     }
     return all;
@@ -157,7 +166,7 @@ public final class Vault {
     return fields;
   }
 
-  /** Without what begins with a dot: Kubernetes keeps its own things under such names. */
+  /** Skips names that begin with a dot, which Kubernetes uses for its own files. */
   private static List<Path> entries(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries
@@ -174,7 +183,7 @@ public final class Vault {
     return Files.readString(file).replaceFirst("\\r?\\n\\z", "");
   }
 
-  /** A JSON object of plain values has several, anything else is one. */
+  /** A JSON object has one value per field. Any other text is a single value. */
   private static Map<String, String> parse(String value) {
     if (value.stripLeading().startsWith("{")) {
       try {
@@ -190,7 +199,7 @@ public final class Vault {
                             : it.getValue().toString()));
         return fields.isEmpty() ? Map.of(WHOLE, value) : fields;
       } catch (JsonProcessingException _) {
-        return Map.of(WHOLE, value); // a secret may well begin with a brace
+        return Map.of(WHOLE, value); // A secret that is not JSON may still begin with a brace.
       }
     }
     return Map.of(WHOLE, value);

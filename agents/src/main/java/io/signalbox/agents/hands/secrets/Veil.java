@@ -16,11 +16,14 @@ import java.util.Map;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The secrets of one call: puts values in place of their markers just before they are sent, and
- * markers in place of values in whatever comes back.
+ * Handles the secrets of one call. It replaces markers with their values just before the request is
+ * sent, and replaces values with markers in the response.
  */
 public final class Veil {
-  /** Shorter secrets of other calls are let be: too much that is no secret looks like them. */
+  /**
+   * Shorter secrets that the call does not reference are not masked, because they would match too
+   * much ordinary text.
+   */
   private static final int UNASKED = 8;
 
   private final Vault vault;
@@ -33,14 +36,17 @@ public final class Veil {
     this.tag = tag;
   }
 
-  /** Knows every configured secret, so as to hide it, and sends none. */
+  /** Returns a masker that masks every configured secret and resolves none. */
   public static Veil blind(Vault vault) throws Setback {
     var veil = new Veil(vault, "");
     veil.concealAll();
     return veil;
   }
 
-  /** Knows every configured secret, so as to hide it, and the call's own, so as to send them. */
+  /**
+   * Returns a masker that masks every configured secret and resolves those that the call
+   * references.
+   */
   public static Veil over(Vault vault, Perform order) throws Setback {
     var used = order.arguments().path("secrets");
     var web = order.tool().isEmpty() && used.path("tag").isTextual();
@@ -69,7 +75,7 @@ public final class Veil {
     }
   }
 
-  /** Whether the call's arguments hold the marker of what authentication comes to. */
+  /** Returns whether the call's arguments contain the marker of the authorization parameter. */
   public boolean wantsAuthorization(JsonNode arguments) {
     return arguments
         .at("/secrets/names")
@@ -77,7 +83,7 @@ public final class Veil {
         .anyMatch(name -> name.asText().equals(SecretMarker.AUTHORIZATION));
   }
 
-  /** From now on the marker of the authorization is replaced too. */
+  /** Sets the value that replaces the marker of the authorization parameter. */
   public void authorization(String parameter) {
     own(SecretMarker.AUTHORIZATION, parameter);
   }
@@ -88,17 +94,17 @@ public final class Veil {
     hiding.add(value, marker);
   }
 
-  /** Something that only this call knows, such as a token, and that must not show either. */
+  /** Adds a value that only this call knows and that must also be masked, such as a token. */
   public void conceal(String value, String what) {
     hiding.add(value, "__secret." + what + "__");
   }
 
-  /** The values of a secret that a policy names as a whole. */
+  /** Returns all values of a secret that a policy references as a whole. */
   public Map<String, String> fields(String secret) throws Setback {
     return vault.fields(secret);
   }
 
-  /** Whether there is a marker to replace in it. */
+  /** Returns whether the text contains a marker to resolve. */
   public boolean covers(String text) {
     return lifted.keySet().stream().anyMatch(text::contains);
   }
@@ -135,7 +141,10 @@ public final class Veil {
     return result;
   }
 
-  /** In an address a value is encoded, unless the address begins with it. */
+  /**
+   * Resolves the markers in an address. A value is percent-encoded unless the address begins with
+   * it.
+   */
   public String liftAddress(String address) {
     var result = address;
     for (var secret : lifted.entrySet()) {

@@ -1,4 +1,4 @@
-/** Secrets: where their values come from, and how they stay out of everything but the socket. */
+/** Loads secret values and ensures that they appear only in outbound requests. */
 @NullMarked
 package io.signalbox.agents.hands.secrets;
 

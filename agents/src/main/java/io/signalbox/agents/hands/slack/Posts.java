@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Posts messages, found again by their metadata in the channel's history. */
+/**
+ * Posts Slack messages. Message metadata lets a probe find the message in the channel's history.
+ */
 final class Posts implements Hand {
   private static final String EVENT = "signalbox_call";
   private static final int MOST_PAGES = 10;
@@ -46,7 +48,7 @@ final class Posts implements Hand {
     try {
       return look(slack, named, given.ifText("threadTs"), marker);
     } catch (Setback e) {
-      // posting takes a channel's name, reading its history takes only the id
+      // Posting accepts a channel name, but reading the history requires the channel id.
       if (!(e.outcome() instanceof Outcome.Failed no) || no.status() != 404) {
         throw e;
       }
@@ -79,7 +81,8 @@ final class Posts implements Hand {
         return Done.absent();
       }
     }
-    return new Outcome.Unknown("not among the newest messages, and there are more");
+    return new Outcome.Unknown(
+        "The message is not among the newest messages, and older ones were not searched.");
   }
 
   private static boolean carries(JsonNode message, Marker marker) {

@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Messages in channels: posting, which can be probed, and replacing what was posted. */
+/** The Slack tools for posting a message, which can be probed, and for updating one. */
 public final class Slack {
   private static final List<String> MESSAGE = List.of("channel", "ts");
 
@@ -28,7 +28,7 @@ public final class Slack {
     this.wire = wire;
   }
 
-  /** The hands by tool name. */
+  /** Returns the executors by tool name. */
   public static Map<String, Hand> hands(SlackSettings settings, Wire wire) {
     var slack = new Slack(settings, wire);
     return Map.of(
@@ -45,7 +45,7 @@ public final class Slack {
     return new WebApi(new Rest("Slack", settings.baseUrl(), headers, wire.talk(order)));
   }
 
-  /** Sending it twice leaves the same message. */
+  /** Updating a message is idempotent. */
   private Outcome update(Perform order) throws Setback {
     var given = new Arguments(order.arguments());
     var body = Json.object();

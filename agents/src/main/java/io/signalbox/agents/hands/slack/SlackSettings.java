@@ -5,7 +5,7 @@ import io.signalbox.agents.hands.kit.BaseUrl;
 import io.signalbox.agents.hands.kit.Secret;
 import java.net.URI;
 
-/** Where Slack's Web API is, and the bot token for it. */
+/** The address of Slack's Web API and the bot token for it. */
 public record SlackSettings(URI baseUrl, Secret token) {
   public static SlackSettings from(Config config) {
     return new SlackSettings(

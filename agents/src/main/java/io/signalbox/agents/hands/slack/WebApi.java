@@ -7,7 +7,10 @@ import io.signalbox.agents.hands.outcome.Stake;
 import io.signalbox.agents.hands.web.Rest;
 import java.util.Optional;
 
-/** Slack's manner: 200 for almost everything, the truth is in {@code ok} and {@code error}. */
+/**
+ * A client for Slack's Web API, which answers almost everything with status 200 and reports
+ * failures in {@code ok} and {@code error}.
+ */
 record WebApi(Rest rest) {
   JsonNode read(String method, String query) throws Setback {
     return checked(method, rest.get("/" + method + "?" + query), Stake.READ);
@@ -29,12 +32,15 @@ record WebApi(Rest rest) {
                   Setback.error(
                       "runtime",
                       502,
-                      "Slack answered " + method + " with neither ok nor an error"))));
+                      "Slack answered " + method + " with neither ok nor an error."))));
     }
     throw refusal(method, error, answer, stake);
   }
 
-  /** Slack says of its own inner errors that the operation may have taken place all the same. */
+  /**
+   * Maps a Slack error. Slack documents that an operation may have succeeded despite an internal
+   * error.
+   */
   private static Setback refusal(String method, String error, JsonNode answer, Stake stake) {
     var detail = "Slack refused " + method + ": " + error + more(answer);
     return switch (error) {

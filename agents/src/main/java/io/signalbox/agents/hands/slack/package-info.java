@@ -1,4 +1,4 @@
-/** The Slack connector (Web API). */
+/** The built-in Slack tools (Web API). */
 @NullMarked
 package io.signalbox.agents.hands.slack;
 

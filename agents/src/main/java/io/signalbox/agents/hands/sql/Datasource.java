@@ -16,7 +16,10 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One database: prepared once by its init script, then only read, through a small pool. */
+/**
+ * One database for SQL tools. Its init script runs once, and after that it is only read, through a
+ * small connection pool.
+ */
 final class Datasource implements AutoCloseable {
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration INIT = Duration.ofMinutes(1);
@@ -29,7 +32,7 @@ final class Datasource implements AutoCloseable {
   private final ReentrantLock preparing = new ReentrantLock();
   private volatile boolean prepared;
 
-  /** Who logs in where. */
+  /** The address and credentials of a database login. */
   record Login(String url, String user, Secret password) {}
 
   Datasource(String name, DatasourceSettings settings, Optional<GatewayDatabase> gateway) {
@@ -51,7 +54,9 @@ final class Datasource implements AutoCloseable {
     return gateway
         .map(own -> new Login(own.jdbcUrl(), own.user(), own.password()))
         .orElseThrow(
-            () -> new IllegalArgumentException("url = gateway, but no such database is known"));
+            () ->
+                new IllegalArgumentException(
+                    "url = gateway, but this process has no gateway database"));
   }
 
   private static HikariDataSource pool(String name, DatasourceSettings settings, Login reader) {
@@ -65,7 +70,7 @@ final class Datasource implements AutoCloseable {
     config.setMaximumPoolSize(settings.poolSize());
     config.setMinimumIdle(0);
     config.setConnectionTimeout(CONNECT.toMillis());
-    // the database may be away at start: then calls fail until it is back
+    // The database may be unavailable at startup. Calls then fail until it is back.
     config.setInitializationFailTimeout(-1);
     config.setReadOnly(true);
     config.setAutoCommit(false);
@@ -87,13 +92,13 @@ final class Datasource implements AutoCloseable {
     return settings.schema();
   }
 
-  /** A connection of the pool; its transaction is read-only, its session too. */
+  /** Borrows a pooled connection whose transaction and session are read-only. */
   Connection borrow() throws SQLException, IOException {
     prepare();
     return pool.getConnection();
   }
 
-  /** Runs the init script, once; tried again at the next call if it fails. */
+  /** Runs the init script once. If it fails, the next call tries again. */
   void prepare() throws SQLException, IOException {
     if (prepared || settings.initScript().isEmpty()) {
       return;
@@ -126,7 +131,7 @@ final class Datasource implements AutoCloseable {
         var statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(INIT.toMillis()));
-      // nodes that start together take turns
+      // The lock serializes nodes that start at the same time.
       statement.execute("select pg_advisory_xact_lock(" + INIT_LOCK + ")");
       statement.execute(text);
       connection.commit();

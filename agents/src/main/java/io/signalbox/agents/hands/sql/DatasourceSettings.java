@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/** A database that tools may read. */
+/** The settings of a database that SQL tools may read. */
 public record DatasourceSettings(
     String url,
     String user,
@@ -34,12 +34,12 @@ public record DatasourceSettings(
     }
   }
 
-  /** Reads {@code datasources.NAME}; says which datasource and which key is at fault. */
+  /** Reads {@code datasources.NAME}. An error names the datasource and the invalid key. */
   public static DatasourceSettings from(String name, Config config) {
     for (var key : config.root().keySet()) {
       if (!KEYS.contains(key)) {
         throw new IllegalArgumentException(
-            "datasources." + name + "." + key + " is not known; known are " + KEYS);
+            "datasources." + name + "." + key + " is not known; the valid keys are " + KEYS);
       }
     }
     try {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The configured databases by name; each is prepared at once, in the background. */
+/** The configured databases by name. Each is initialized in the background at startup. */
 public final class Datasources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Datasources.class);
 
@@ -20,7 +20,7 @@ public final class Datasources implements AutoCloseable {
     settings.forEach((name, its) -> named.put(name, new Datasource(name, its, gateway)));
   }
 
-  /** Runs the init scripts, so that the first call does not have to. */
+  /** Runs the init scripts in the background, so that the first call does not wait for them. */
   public void prepare() {
     named.values().forEach(it -> Thread.ofVirtual().name("prepare").start(() -> prepare(it)));
   }
@@ -30,7 +30,7 @@ public final class Datasources implements AutoCloseable {
       datasource.prepare();
     } catch (SQLException | IOException e) {
       LOG.warn(
-          "datasource {} is not prepared yet, the next call tries again: {}",
+          "Could not initialize datasource {}. The next call will try again: {}",
           datasource.name(),
           e.getMessage());
     }
@@ -40,7 +40,8 @@ public final class Datasources implements AutoCloseable {
     var found = named.get(name);
     if (found == null) {
       throw Setback.invalid(
-              "datasource '%s' is not configured; configured are %s"
+              "The datasource '%s' is not configured. The configured datasources are %s."
+                  .formatted(name, named.keySet())
                   .formatted(name, named.keySet()))
           .withCode(ErrorCode.CONFIGURATION_INVALID);
     }

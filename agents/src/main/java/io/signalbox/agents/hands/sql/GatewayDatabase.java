@@ -2,5 +2,5 @@ package io.signalbox.agents.hands.sql;
 
 import io.signalbox.agents.hands.kit.Secret;
 
-/** The gateway's own PostgreSQL, as the room that owns it reaches it. */
+/** The connection details of the gateway's own PostgreSQL database. */
 public record GatewayDatabase(String jdbcUrl, String user, Secret password) {}

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A query with {@code :named} parameters, turned into one with places for the driver. Knows what is
- * text, name or comment in PostgreSQL, so that a colon or question mark in there stays one.
+ * A query whose {@code :named} parameters were converted to JDBC placeholders. The parser
+ * recognizes PostgreSQL strings, quoted names and comments, and leaves colons and question marks
+ * inside them unchanged.
  *
- * @param sql with {@code ?} places
- * @param names of the parameters in the order of their places
+ * @param sql the query with {@code ?} placeholders
+ * @param names the parameter names in placeholder order
  */
 record NamedQuery(String sql, List<String> names) {
   private static final Pattern DOLLAR = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)?\\$");
@@ -77,7 +78,7 @@ record NamedQuery(String sql, List<String> names) {
       at = end;
     }
 
-    /** The driver would send what follows as a statement of its own. */
+    /** Rejects text after a semicolon, which the driver would send as a separate statement. */
     private void end() throws Setback {
       if (!text.substring(at + 1).isBlank()) {
         throw Setback.invalid("/config/query: must be one statement");

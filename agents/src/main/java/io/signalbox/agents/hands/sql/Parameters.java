@@ -7,7 +7,7 @@ import java.sql.Types;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** Binds JSON values: always as data, never as text of the query. */
+/** Binds JSON values as statement parameters. Values never become part of the query text. */
 final class Parameters {
   private Parameters() {}
 
@@ -24,7 +24,8 @@ final class Parameters {
       case BOOLEAN -> query.setBoolean(at, value.asBoolean());
       case NUMBER -> number(query, at, value);
       case ARRAY -> query.setArray(at, array(query, value));
-      // OTHER leaves the type to the server: the text fits a uuid, a date or an enum as well
+      // OTHER lets the server infer the type, so the string also works for a uuid, a date or an
+      // enum.
       case STRING -> query.setObject(at, value.asText(), Types.OTHER);
       case BINARY, OBJECT, POJO -> query.setObject(at, value.toString(), Types.OTHER);
     }

@@ -13,13 +13,18 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
 
-/** A result as JSON: numbers stay numbers, times are RFC 3339 in UTC, json stays json. */
+/**
+ * Converts a result set to JSON. Numbers stay numbers, times are RFC 3339 in UTC, and json columns
+ * stay JSON.
+ */
 final class Rows {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private Rows() {}
 
-  /** At most so many rows and so many bytes; says when there was more. */
+  /**
+   * Reads rows up to the row and byte limits, and marks the result as truncated if there were more.
+   */
   static ObjectNode read(ResultSet result, int rowLimit, long byteLimit) throws SQLException {
     var shape = Json.object();
     var rows = shape.putArray("rows");

@@ -6,7 +6,7 @@ import io.signalbox.protocol.ErrorCode;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 
-/** What went wrong at the database, in the DSL's kinds of errors. Reads never leave doubt. */
+/** Maps database errors to the DSL's error kinds. A read never has an unknown outcome. */
 final class SqlFaults {
   private SqlFaults() {}
 

@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * Tools of kind sql. Config: datasource, query with {@code :named} parameters, rowLimit. What keeps
- * a query from writing is the database itself: a read-only transaction that is always rolled back,
- * and the role it runs as.
+ * Executes tools of kind sql. The config has a datasource, a query with {@code :named} parameters,
+ * and a rowLimit. The database itself prevents writes: the query runs under a restricted role in a
+ * read-only transaction that is always rolled back.
  */
 public final class SqlHand implements Hand {
   private static final int USUAL_ROWS = 100;
@@ -53,12 +53,14 @@ public final class SqlHand implements Hand {
       throw SqlFaults.tell(datasource.name(), e);
     } catch (IOException e) {
       throw Setback.failed(
-              "communication", 503, "init script of " + datasource.name() + ": " + e.getMessage())
+              "communication",
+              503,
+              "The init script of " + datasource.name() + " cannot be read: " + e.getMessage())
           .withCode(ErrorCode.DATASOURCE_UNAVAILABLE);
     }
   }
 
-  /** All of it local to the transaction, so that nothing sticks to the pooled connection. */
+  /** All settings are local to the transaction, so none remains on the pooled connection. */
   private static void confine(Connection connection, Datasource datasource, Duration timeout)
       throws SQLException {
     try (var set =

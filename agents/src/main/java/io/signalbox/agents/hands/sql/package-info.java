@@ -1,4 +1,4 @@
-/** Tools of kind sql: one read-only query with bound parameters. */
+/** Tools of kind sql, which run one read-only query with bound parameters. */
 @NullMarked
 package io.signalbox.agents.hands.sql;
 

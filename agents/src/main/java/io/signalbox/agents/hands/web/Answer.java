@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
-/** One HTTP response, whole. */
+/** The complete response to an outbound HTTP request. */
 public record Answer(int status, HttpHeaders headers, ByteString body) {
   private static final Pattern CHARSET =
       Pattern.compile("charset\\s*=\\s*\"?([^\";\\s]+)", Pattern.CASE_INSENSITIVE);
@@ -36,7 +36,10 @@ public record Answer(int status, HttpHeaders headers, ByteString body) {
     return body.decodeString(charset());
   }
 
-  /** The body if it is a text: a picture never is, and of what else it may be its bytes tell. */
+  /**
+   * Returns the body if it is text. Binary media types never are, and for other types the bytes
+   * decide.
+   */
   Optional<String> readable() {
     if (BINARY.matcher(mediaType()).matches()) {
       return Optional.empty();

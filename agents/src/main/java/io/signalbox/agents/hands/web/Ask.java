@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * One HTTP request.
+ * An outbound HTTP request.
  *
- * @param stake what it may have changed over there once it was sent
+ * @param stake what the request may have changed on the server once it is sent
  */
 public record Ask(
     String method,
@@ -23,7 +23,7 @@ public record Ask(
     headers = Map.copyOf(headers);
   }
 
-  /** One that belongs to no call of a run. */
+  /** Creates a request that does not belong to a call of a run. */
   public Ask(
       String method,
       URI uri,
@@ -33,7 +33,7 @@ public record Ask(
     this(method, uri, headers, body, writes ? Stake.WRITE : Stake.READ);
   }
 
-  /** The same with one header set, or replaced. */
+  /** Returns a copy with the header added or replaced. */
   public Ask with(String header, String value) {
     var more = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
     more.putAll(headers);

@@ -3,18 +3,18 @@ package io.signalbox.agents.hands.web;
 import io.signalbox.agents.hands.kit.Setback;
 import java.util.Optional;
 
-/** How a request shows who sends it. */
+/** Adds credentials to an outbound request. */
 public interface Authorization {
-  /** The request as it is sent first. */
+  /** Returns the request for the first attempt. */
   Ask sign(Talk talk, Ask ask) throws Setback;
 
-  /** The request once more after it was answered 401, if that may help. */
+  /** Returns the request to send after a 401 response, or empty if a retry would not help. */
   Optional<Ask> again(Talk talk, Ask refused, Answer answer) throws Setback;
 
-  /** What stands behind the scheme in the header, where that is known before sending. */
+  /** Returns the part of the header that follows the scheme, if it is known before sending. */
   Optional<String> parameter(Talk talk) throws Setback;
 
-  /** Shows nothing. */
+  /** Adds no credentials. */
   Authorization NONE =
       new Authorization() {
         @Override

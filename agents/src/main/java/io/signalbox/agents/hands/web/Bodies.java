@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
-/** From evaluated JSON arguments to the parts of a request. */
+/** Converts evaluated JSON arguments to the parts of an HTTP request. */
 public final class Bodies {
   private Bodies() {}
 
@@ -23,7 +23,7 @@ public final class Bodies {
     return named.asText("get").toUpperCase(Locale.ROOT);
   }
 
-  /** The methods that HTTP itself calls safe change nothing. */
+  /** Returns whether HTTP defines the method as safe, which means that it changes nothing. */
   public static boolean isSafe(String method) {
     return switch (method) {
       case "GET", "HEAD", "OPTIONS" -> true;
@@ -63,7 +63,7 @@ public final class Bodies {
     return String.join("&", pairs);
   }
 
-  /** The body as bytes; sets the content type if none was given. */
+  /** Encodes the body, and sets the content type if the headers have none. */
   public static ByteString body(JsonNode body, Map<String, List<String>> headers) throws Setback {
     var type = String.join(",", headers.getOrDefault("content-type", List.of()));
     if (type.startsWith("application/x-www-form-urlencoded") && body.isObject()) {
@@ -101,7 +101,7 @@ public final class Bodies {
     return all;
   }
 
-  /** Percent-encoded, a space as well. */
+  /** Percent-encodes the text, including spaces. */
   public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }

@@ -12,7 +12,8 @@ import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects a response up to a size; beyond it hangs up. What came is kept, and what is wrong told.
+ * Collects a response body up to a size limit and cancels the transfer beyond it. It returns the
+ * bytes received and the reason why any are missing.
  */
 final class BoundedBody implements BodySubscriber<BoundedBody.Got> {
   private final CompletableFuture<Got> whole = new CompletableFuture<>();
@@ -20,10 +21,10 @@ final class BoundedBody implements BodySubscriber<BoundedBody.Got> {
   private final long limit;
   private Flow.@Nullable Subscription source;
 
-  /** What came of a body; all of it, if there is no fault. */
+  /** The bytes received. They are the complete body unless there is a truncation. */
   record Got(ByteString bytes, Optional<Fault> fault) {}
 
-  /** Why the rest is missing. */
+  /** The reason why the rest of the body is missing. */
   record Fault(String kind, String why) {}
 
   BoundedBody(long limit) {

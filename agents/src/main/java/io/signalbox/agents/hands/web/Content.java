@@ -12,14 +12,17 @@ import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.util.Base64;
 
-/** A response's body as data. */
+/** Converts a response body to JSON data. */
 public final class Content {
   private static final ObjectReader WHOLE =
       Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private Content() {}
 
-  /** JSON where the content type says so, a text where it is one, else base64; nothing is null. */
+  /**
+   * Returns JSON if the content type is JSON, a string if the body is text, and base64 otherwise.
+   * An empty body becomes null.
+   */
   public static JsonNode of(Answer answer, Stake stake) throws Setback {
     if (answer.body().isEmpty()) {
       return NullNode.getInstance();
@@ -29,7 +32,7 @@ public final class Content {
         : answer.readable().<JsonNode>map(TextNode::valueOf).orElseGet(() -> base64(answer));
   }
 
-  /** JSON, whatever the content type says. */
+  /** Parses the body as JSON, regardless of the content type. */
   public static JsonNode json(Answer answer, Stake stake) throws Setback {
     try {
       return WHOLE.readTree(answer.body().toArray());
@@ -40,7 +43,8 @@ public final class Content {
                   Setback.error(
                       "runtime",
                       502,
-                      "answered %d with something that is not JSON: %s"
+                      "The server answered %d with something that is not JSON: %s"
+                          .formatted(answer.status(), answer.shortened())
                           .formatted(answer.status(), answer.shortened())))));
     }
   }

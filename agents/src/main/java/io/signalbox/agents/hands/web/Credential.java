@@ -7,8 +7,8 @@ import io.signalbox.agents.hands.kit.Setback;
 import java.net.URI;
 
 /**
- * What a tool of kind http presents to a service, so that no definition holds a secret. It is sent
- * to its own origin and nowhere else, whatever a definition says.
+ * A configured credential for tools of kind http, which keeps secrets out of tool definitions. It
+ * is sent only to its own origin, regardless of the definition.
  */
 public record Credential(URI origin, String header, Secret value) {
   /** Reads {@code credentials.NAME}. */
@@ -21,13 +21,13 @@ public record Credential(URI origin, String header, Secret value) {
         new Secret(config.getString("value").strip()));
   }
 
-  /** Its value, if the address is of its origin. */
+  /** Returns the value if the target has the credential's origin, and throws otherwise. */
   public String valueFor(URI target) throws Setback {
     if (!Redirects.sameOrigin(origin, target)) {
       throw Setback.failed(
           "authorization",
           403,
-          "the tool's credential is for " + origin + ", not for this address");
+          "The tool's credential is for " + origin + ", not for this address.");
     }
     return value.value();
   }

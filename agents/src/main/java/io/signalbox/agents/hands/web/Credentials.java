@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** The value of an Authorization header. */
+/** Builds the values of Authorization headers. */
 public final class Credentials {
   private Credentials() {}
 
@@ -19,7 +19,7 @@ public final class Credentials {
     return "Bearer " + token;
   }
 
-  /** As the DSL writes it on an endpoint: {@code basic} or {@code bearer}. */
+  /** Builds the value from a DSL endpoint's {@code basic} or {@code bearer} authentication. */
   static Optional<String> of(JsonNode authentication) throws Setback {
     if (authentication.isMissingNode() || authentication.isNull()) {
       return Optional.empty();

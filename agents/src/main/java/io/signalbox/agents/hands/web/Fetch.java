@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
-/** Gets something that a call needs before it can be made. */
+/** Downloads a document that a call needs before it can be made. */
 public final class Fetch {
   private Fetch() {}
 
-  /** The whole of it, redirects followed. */
+  /** Returns the complete document, following redirects. */
   public static ByteString get(Talk talk, URI address, Authorization authorization, String what)
       throws Setback {
     var call =
@@ -32,7 +32,12 @@ public final class Fetch {
       throw Setback.failed(
           HttpCaller.kind(answer.status()),
           answer.status(),
-          "%s at %s: the server answered %d: %s"
+          ("Could not fetch %s at %s: the server answered %d: %s"
+                  .formatted(
+                      what,
+                      address.getHost() + address.getRawPath(),
+                      answer.status(),
+                      answer.shortened()))
               .formatted(
                   what,
                   address.getHost() + address.getRawPath(),

@@ -12,13 +12,14 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An HTTP call, ready to be made.
+ * An HTTP call that is ready to be sent.
  *
- * @param secretHeaders names of headers that results must not show and that stay with the call's
- *     own origin, besides the usual ones
- * @param secretBody whether the body holds a secret, and so stays with the call's own origin
- * @param redirect whether to follow redirects; otherwise a 3xx is a failure
- * @param stake what it may have changed over there once it was sent
+ * @param secretHeaders the headers, besides the standard credential headers, that are omitted from
+ *     results and sent only to the call's own origin
+ * @param secretBody whether the body contains a secret and is therefore sent only to the call's own
+ *     origin
+ * @param redirect whether to follow redirects; otherwise a 3xx status is a failure
+ * @param stake what the call may have changed on the server once it is sent
  */
 public record HttpCall(
     String method,
@@ -30,13 +31,13 @@ public record HttpCall(
     boolean secretBody,
     boolean redirect,
     Stake stake) {
-  /** What the caller wants of the response. */
+  /** The part of the response that the caller wants. */
   public enum Output {
     CONTENT,
     RESPONSE,
     RAW;
 
-    /** As the DSL names it; content where nothing is said. */
+    /** Parses the DSL's name. The default is content. */
     public static Output read(JsonNode named) throws Setback {
       return switch (named.asText("content").toLowerCase(Locale.ROOT)) {
         case "content", "" -> CONTENT;

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** Makes an HTTP call and shapes its response as the caller asked for. */
+/** Sends an HTTP call and converts its response to the form that the caller requested. */
 public final class HttpCaller {
   private static final Set<String> ALWAYS_SECRET =
       Set.of("Authorization", "Cookie", "Set-Cookie", "Proxy-Authorization");
@@ -29,9 +29,9 @@ public final class HttpCaller {
   }
 
   /**
-   * Makes the call.
+   * Sends the call.
    *
-   * @param hide takes secrets out of what came back, before it is read
+   * @param hide masks secrets in the response body before it is parsed
    */
   public static Outcome make(
       Talk talk, HttpCall call, Authorization authorization, UnaryOperator<ByteString> hide)
@@ -67,7 +67,7 @@ public final class HttpCaller {
             gone(call, followed, answer));
   }
 
-  /** What a call gives whose aim was reached before. */
+  /** Returns the result of a call whose goal an earlier attempt already reached. */
   private static JsonNode gone(HttpCall call, Followed followed, Answer answer) {
     return call.output() == HttpCall.Output.RESPONSE
         ? response(call, followed.ask(), answer, NullNode.getInstance())
@@ -78,7 +78,7 @@ public final class HttpCaller {
     return answer.status() >= 300 && answer.status() < 400;
   }
 
-  /** The DSL's standard kind of error for a status. */
+  /** Returns the DSL's standard error kind for a status. */
   static String kind(int status) {
     return switch (status) {
       case 401 -> "authentication";
@@ -107,7 +107,7 @@ public final class HttpCaller {
     return shape;
   }
 
-  /** Credentials stay out of results: those are journalled. */
+  /** Omits credentials, because results are journalled. */
   private static void fill(
       ObjectNode target, Map<String, List<String>> headers, Set<String> secret) {
     var hidden = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);

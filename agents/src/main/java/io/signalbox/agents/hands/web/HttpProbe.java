@@ -12,9 +12,10 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.net.URI;
 
 /**
- * Looks whether a call of a tool of kind http took effect: a GET of the config's {@code probe.url},
- * whose place {@code {idempotencyKey}} holds the call's key. A success means that it did, and its
- * body is the result; 404 means that it did not; anything else that nobody knows.
+ * Checks whether a call of an http tool took effect. It sends a GET to the config's {@code
+ * probe.url}, in which {@code {idempotencyKey}} is replaced by the call key. A success means that
+ * the call took effect, and the body is its result. Status 404 means that it did not. Any other
+ * status leaves the outcome unknown.
  */
 final class HttpProbe {
   private static final int NOT_FOUND = 404;

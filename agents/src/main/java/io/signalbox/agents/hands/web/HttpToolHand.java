@@ -21,10 +21,10 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Tools of kind http. Config: method, url, headers, query, body, output, credential,
- * idempotencyHeader, probe; texts in it hold {@code {name}} places. Arguments that no place uses go
- * into the query of a GET or DELETE and into the JSON body of anything else, unless the config says
- * what those are.
+ * Executes tools of kind http. The config has method, url, headers, query, body, output,
+ * credential, idempotencyHeader and probe, and its strings may contain {@code {name}} placeholders.
+ * Arguments that no placeholder uses go into the query of a GET or DELETE and into the JSON body of
+ * other methods, unless the config defines the query or body.
  */
 public final class HttpToolHand implements Hand {
   private final Wire wire;
@@ -95,7 +95,7 @@ public final class HttpToolHand implements Hand {
         Stake.of(writes, order));
   }
 
-  /** Adds the credential, if the config names one; answers with the header it went into. */
+  /** Adds the credential that the config names, if any, and returns the name of its header. */
   private Set<String> present(String name, URI uri, Map<String, List<String>> headers)
       throws Setback {
     if (name.isEmpty()) {

@@ -9,15 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Sends, authenticates and follows redirects: credentials stay with their origin. */
+/**
+ * Sends a request, answers authentication challenges and follows redirects. Credentials are sent
+ * only to their own origin.
+ */
 public final class Redirects {
   private static final int CHALLENGES = 2;
 
   private Redirects() {}
 
-  /** The last request and its answer. */
+  /** The last request and its response. */
   record Followed(Ask ask, Answer answer) {
-    /** Whether it only fetches what a request gave that was carried out before. */
+    /** Returns whether the request only fetches the result of a write that was already executed. */
     boolean isAfter(HttpCall call) {
       return call.stake().writes() && !ask.stake().writes();
     }
@@ -38,20 +41,28 @@ public final class Redirects {
         ask = next.get();
       }
       throw Setback.failed(
-          "communication", 508, "redirected more than " + talk.maxRedirects() + " times");
+          "communication",
+          508,
+          "The request was redirected more than " + talk.maxRedirects() + " times.");
     } catch (Setback e) {
       throw done ? new Setback(call.stake().outcome(new Ending.Unread(error(e)))) : e;
     }
   }
 
-  /** What went wrong with a request that only fetches what another one gave. */
+  /** Returns the error of a request that only fetches the result of an earlier write. */
   private static Failed error(Setback e) {
     return e.outcome() instanceof Failed failed
         ? failed
-        : Setback.error("communication", 502, "redirected, but " + e.getMessage());
+        : Setback.error(
+            "communication",
+            502,
+            "The request was redirected, but the next request failed: " + e.getMessage());
   }
 
-  /** The answer to a write lies elsewhere: whoever says so has dealt with the request. */
+  /**
+   * Returns whether the redirect changes the method to GET. For a write, this means that the server
+   * has processed the request.
+   */
   private static boolean turnsIntoGet(Ask ask, Answer answer) {
     return switch (answer.status()) {
       case 303 -> !ask.method().equals("HEAD");
@@ -60,7 +71,9 @@ public final class Redirects {
     };
   }
 
-  /** A 401 means that nothing was done: the request may be repeated with better credentials. */
+  /**
+   * Status 401 means that nothing was done, so the request may be repeated with other credentials.
+   */
   private static Followed authenticated(
       Talk talk, Ask first, boolean atHome, Authorization authorization) throws Setback {
     var ask = first;
@@ -98,7 +111,9 @@ public final class Redirects {
       throw Setback.failed(
           "communication",
           answer.status(),
-          "redirected to another place, " + target.getHost() + ", that must not have the secret");
+          "The request was redirected to another origin, "
+              + target.getHost()
+              + ", that must not have the secret in its body.");
     }
     return Optional.of(new Ask(ask.method(), target, headers, ask.body(), ask.stake()));
   }
@@ -110,15 +125,16 @@ public final class Redirects {
       if (downgraded
           || target.getHost() == null
           || !("http".equals(target.getScheme()) || "https".equals(target.getScheme()))) {
-        throw Setback.failed("communication", 502, "redirected to an unsafe place: " + target);
+        throw Setback.failed(
+            "communication", 502, "The request was redirected to an unsafe address: " + target);
       }
       return target;
     } catch (IllegalArgumentException _) {
-      throw Setback.failed("communication", 502, "redirected to a broken address");
+      throw Setback.failed("communication", 502, "The request was redirected to a broken address.");
     }
   }
 
-  /** Same scheme, host and port. */
+  /** Returns whether the scheme, host and port are equal. */
   public static boolean sameOrigin(URI one, URI other) {
     return one.getScheme().equals(other.getScheme())
         && one.getHost().equalsIgnoreCase(other.getHost())

@@ -17,9 +17,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
-/** A JSON service as its connector speaks to it: one address, one credential, one kind of no. */
+/**
+ * A client for the JSON API of a built-in integration, with one base address, one credential and
+ * uniform error handling.
+ */
 public final class Rest {
-  /** GitHub's limits on bursts may come without a header that says so; it then wants a minute. */
+  /**
+   * GitHub's secondary rate limits may come without a Retry-After header. GitHub then asks clients
+   * to wait one minute.
+   */
   private static final Pattern SECONDARY =
       Pattern.compile("(?i)secondary rate limit|abuse detection");
 
@@ -37,39 +43,39 @@ public final class Rest {
     this.talk = talk;
   }
 
-  /** Reads; a lost answer is a plain failure. */
+  /** Reads a resource. A lost response is an ordinary failure. */
   public JsonNode get(String pathAndQuery) throws Setback {
     return Content.json(page(pathAndQuery), Stake.READ);
   }
 
-  /** Reads one page of a list, with the headers that lead to the next. */
+  /** Reads one page of a list, including the headers that link to the next page. */
   public Answer page(String pathAndQuery) throws Setback {
     return ask("GET", pathAndQuery, Optional.empty(), Map.of(), Stake.READ);
   }
 
-  /** Reads in another representation. */
+  /** Reads a resource in another media type. */
   public Answer get(String pathAndQuery, String accept) throws Setback {
     return ask("GET", pathAndQuery, Optional.empty(), Map.of("Accept", accept), Stake.READ);
   }
 
-  /** A search that only happens to be a POST. */
+  /** Sends a read-only search that uses POST. */
   public JsonNode look(String pathAndQuery, JsonNode body) throws Setback {
     return Content.json(
         ask("POST", pathAndQuery, Optional.of(Bodies.json(body)), Map.of(), Stake.READ),
         Stake.READ);
   }
 
-  /** Acts, and gives what came of it. */
+  /** Sends a write and returns its JSON result. */
   public JsonNode post(String pathAndQuery, JsonNode body) throws Setback {
     return Content.json(act(pathAndQuery, body), stake());
   }
 
-  /** Acts where the answer is empty. */
+  /** Sends a write whose response has no body. */
   public Answer act(String pathAndQuery, JsonNode body) throws Setback {
     return ask("POST", pathAndQuery, Optional.of(Bodies.json(body)), Map.of(), stake());
   }
 
-  /** What is at stake where this order acts. */
+  /** Returns the classifier for this call's writes. */
   public Stake stake() {
     return talk.stake(true);
   }
@@ -115,7 +121,10 @@ public final class Rest {
         stake.outcome(Statuses.ending(method, status, said, error, NullNode.getInstance())));
   }
 
-  /** GitHub tells an exhausted quota by 403 or 429 and the second at which it is filled again. */
+  /**
+   * GitHub reports an exhausted quota with status 403 or 429 and the epoch second at which it
+   * resets.
+   */
   private Optional<Duration> quotaReset(Answer answer) {
     boolean exhausted =
         answer.headers().firstValue("x-ratelimit-remaining").filter("0"::equals).isPresent();
@@ -137,7 +146,7 @@ public final class Rest {
     };
   }
 
-  /** What the service says is wrong, in the shapes that services use. */
+  /** Extracts the error message from the body formats that these services use. */
   private static String complaint(Answer answer) {
     try {
       var body = Content.json(answer, Stake.READ);

@@ -8,7 +8,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
-/** When the other side wants to be asked again: seconds or an HTTP date. */
+/** Parses the Retry-After header, which contains seconds or an HTTP date. */
 public final class RetryAfter {
   private static final Duration LONGEST = Duration.ofDays(1);
 
@@ -18,7 +18,7 @@ public final class RetryAfter {
     return of(answer.headers(), now);
   }
 
-  /** Milliseconds, where a service has a header of its own for them, are more exact. */
+  /** Prefers the more precise {@code retry-after-ms} header if the service sends it. */
   public static Optional<Duration> of(HttpHeaders headers, Instant now) {
     return headers
         .firstValue("retry-after-ms")
@@ -39,7 +39,9 @@ public final class RetryAfter {
     }
   }
 
-  /** Never negative, and no service gets to park a run for longer than a day. */
+  /**
+   * Limits the delay to between zero and one day, so that a service cannot stall a run for longer.
+   */
   public static Duration bounded(Duration asked) {
     if (asked.isNegative()) {
       return Duration.ZERO;

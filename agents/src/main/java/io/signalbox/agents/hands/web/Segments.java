@@ -5,11 +5,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
-/** Values as segments of an address: they can never climb out of their place. */
+/** Encodes values as URL path segments, so that a value cannot cause path traversal. */
 public final class Segments {
   private Segments() {}
 
-  /** {@code /a/b%20c} of "a" and "b c". */
+  /** Joins the values into a path. For example, "a" and "b c" become {@code /a/b%20c}. */
   public static String path(Object... values) throws Setback {
     var segments = new ArrayList<String>();
     for (var value : values) {
@@ -18,10 +18,10 @@ public final class Segments {
     return "/" + String.join("/", segments);
   }
 
-  /** One value as a segment. */
+  /** Encodes one value as a segment. */
   public static String encode(String value) throws Setback {
     if (value.isEmpty() || value.equals(".") || value.equals("..")) {
-      throw Setback.invalid("'" + value + "' cannot be part of an address");
+      throw Setback.invalid("The value '" + value + "' cannot be part of an address.");
     }
     return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }

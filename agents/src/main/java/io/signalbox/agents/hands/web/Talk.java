@@ -9,7 +9,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The exchanges of one order: they share one deadline, and none begins after the lease is over. */
+/**
+ * Sends the HTTP requests of one call. They share one deadline, and none starts after the lease has
+ * expired.
+ */
 public final class Talk {
   private final Wire wire;
   private final InstantSource clock;
@@ -20,9 +23,9 @@ public final class Talk {
   private final Stake stake;
 
   /**
-   * Those of an order.
+   * Creates the scope of a call.
    *
-   * @param stake what is at stake where the order writes
+   * @param stake the classifier for the call's writes
    */
   Talk(
       Wire wire,
@@ -41,55 +44,63 @@ public final class Talk {
     this.stake = stake;
   }
 
-  /** The same with answers of so many bytes at most. */
+  /** Returns a copy that limits responses to the given number of bytes. */
   public Talk upTo(long bytes) {
     return new Talk(wire, clock, deadline, leaseUntil, maxRedirects, bytes, stake);
   }
 
-  /** Sends and waits for the whole answer, whatever its status. */
+  /** Sends the request and waits for the complete response, whatever its status. */
   public Answer ask(Ask ask) throws Setback {
     var now = clock.instant();
     if (!now.isBefore(leaseUntil)) {
       throw Setback.late();
     }
     if (!now.isBefore(deadline)) {
-      throw Setback.failed("timeout", 408, "out of time before sending");
+      throw Setback.failed("timeout", 408, "The call timed out before the request was sent.");
     }
     return wire.send(ask, Duration.between(now, deadline), maxBytes);
   }
 
-  /** Waits for a lock that others of this node hold while they ask, but not beyond the deadline. */
+  /**
+   * Acquires a lock that other calls on this node hold during their requests, waiting at most until
+   * the deadline.
+   */
   public void lock(ReentrantLock lock) throws Setback {
     try {
       var left = Duration.between(clock.instant(), deadline);
       if (!lock.tryLock(Math.max(0, left.toMillis()), TimeUnit.MILLISECONDS)) {
-        throw Setback.failed("timeout", 408, "out of time before sending");
+        throw Setback.failed("timeout", 408, "The call timed out before the request was sent.");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw Setback.failed("communication", 503, "interrupted, the gateway is stopping");
+      throw Setback.failed(
+          "communication", 503, "The call was interrupted because the gateway is stopping.");
     }
   }
 
-  /** Waits for a place among others of this node, but not beyond the deadline. */
+  /**
+   * Acquires a permit that is shared with other calls on this node, waiting at most until the
+   * deadline.
+   */
   public void await(Semaphore places) throws Setback {
     try {
       var left = Duration.between(clock.instant(), deadline);
       if (!places.tryAcquire(Math.max(0, left.toMillis()), TimeUnit.MILLISECONDS)) {
-        throw Setback.failed("timeout", 408, "out of time before sending");
+        throw Setback.failed("timeout", 408, "The call timed out before the request was sent.");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw Setback.failed("communication", 503, "interrupted, the gateway is stopping");
+      throw Setback.failed(
+          "communication", 503, "The call was interrupted because the gateway is stopping.");
     }
   }
 
-  /** What may have changed once a request is sent that writes, or one that does not. */
+  /** Returns the classifier for a request, depending on whether it writes. */
   Stake stake(boolean writes) {
     return writes ? stake : Stake.READ;
   }
 
-  /** How many redirects are followed before it is taken for an endless loop. */
+  /** Returns how many redirects are followed before they are treated as a loop. */
   int maxRedirects() {
     return maxRedirects;
   }

@@ -11,8 +11,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Fills {@code {name}} places from a call's arguments. A value stays a value: in an address it is
- * percent-encoded, in JSON it keeps its type where the place stands alone.
+ * Fills {@code {name}} placeholders from a call's arguments. A value cannot change the structure
+ * around it: it is percent-encoded in an address, and in JSON it keeps its type if the placeholder
+ * is the whole string.
  */
 final class Template {
   private static final Pattern PLACE = Pattern.compile("\\{([A-Za-z_][A-Za-z0-9_-]*)}");
@@ -24,7 +25,7 @@ final class Template {
     this.arguments = arguments;
   }
 
-  /** Names of the arguments that some template used. */
+  /** Returns whether a template has used the argument. */
   boolean isUsed(String name) {
     return used.contains(name);
   }
@@ -45,7 +46,10 @@ final class Template {
     return filled.append(template.substring(end)).toString();
   }
 
-  /** A JSON template; members whose lone argument is absent are left out. */
+  /**
+   * Fills a JSON template. A member that consists of one placeholder is omitted if its argument is
+   * missing.
+   */
   JsonNode fill(JsonNode template) {
     if (template.isTextual()) {
       return text(template.asText());

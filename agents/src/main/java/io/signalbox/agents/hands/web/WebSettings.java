@@ -3,7 +3,7 @@ package io.signalbox.agents.hands.web;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** How patient and how generous the wire is. */
+/** The timeouts and limits of outbound HTTP requests. */
 public record WebSettings(
     Duration connectTimeout, Duration timeout, long maxResponseBytes, int maxRedirects) {
   public WebSettings {
@@ -18,7 +18,7 @@ public record WebSettings(
     }
   }
 
-  /** Reads {@code http}. */
+  /** Reads the {@code http} section. */
   public static WebSettings from(Config config) {
     return new WebSettings(
         config.getDuration("connect-timeout"),

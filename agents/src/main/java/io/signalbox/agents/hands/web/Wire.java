@@ -32,11 +32,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import kamon.Kamon;
 
 /**
- * Sends one HTTP request and tells truly how far it got: answered, certainly not sent, or lost on
- * the way. Never retries by itself, never follows a redirect.
+ * Sends one HTTP request and reports accurately whether it was answered, was certainly not sent, or
+ * was lost. It never retries and never follows a redirect.
  */
 public final class Wire implements AutoCloseable {
-  /** What the JDK says when the other side does not speak TLS at all. */
+  /** The JDK's error message for a peer that does not speak TLS. */
   private static final Pattern NO_TLS = Pattern.compile("(?i)unrecognized SSL message");
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -57,7 +57,7 @@ public final class Wire implements AutoCloseable {
             .build();
   }
 
-  /** All exchanges of one order share its timeout and its lease. */
+  /** Returns the scope of a call. All of its requests share the call's timeout and lease. */
   public Talk talk(Perform order) {
     var patience = order.tool().map(tool -> tool.timeout()).orElse(settings.timeout());
     return new Talk(
@@ -70,13 +70,16 @@ public final class Wire implements AutoCloseable {
         Stake.of(true, order));
   }
 
-  /** Exchanges that no order asks for, such as for a token; they share this much time. */
+  /**
+   * Returns a scope for requests outside a call, such as token requests. They share the given
+   * timeout.
+   */
   public Talk talk(Duration patience) {
     var until = clock.instant().plus(patience);
     return talk(until, until);
   }
 
-  /** An exchange that belongs to no call of a run. */
+  /** Returns a scope for requests that do not belong to a call of a run. */
   public Talk talk(Instant deadline, Instant leaseUntil) {
     return new Talk(
         this,
@@ -104,13 +107,15 @@ public final class Wire implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       coming.cancel(true);
-      throw lost(ask, "communication", 503, "interrupted, the gateway is stopping");
+      throw lost(ask, "communication", 503, "interrupted because the gateway is stopping");
     } catch (ExecutionException e) {
       throw broken(ask, Objects.requireNonNullElse(e.getCause(), e));
     }
   }
 
-  /** What a refusal says is worth less than that it is one: it may be cut off. */
+  /**
+   * The body of an error response may be truncated, because its status matters more than its text.
+   */
   private static Answer whole(Ask ask, HttpResponse<BoundedBody.Got> response) throws Setback {
     BoundedBody.Got got = response.body();
     int status = response.statusCode();
@@ -142,14 +147,14 @@ public final class Wire implements AutoCloseable {
               .orElseGet(BodyPublishers::noBody);
       return request.method(ask.method(), body).build();
     } catch (IllegalArgumentException e) {
-      throw Setback.invalid("cannot be sent: " + e.getMessage());
+      throw Setback.invalid("The request cannot be sent: " + e.getMessage());
     }
   }
 
   /**
-   * Asking for HTTP/2 makes the client finish the TLS handshake before it sends, whatever version
-   * the two then agree on. A failed handshake is then told as such, but for rare races in the
-   * client, which show as a lost connection and so as unknown.
+   * Requesting HTTP/2 makes the client finish the TLS handshake before it sends, whichever version
+   * is negotiated. A failed handshake is then reported as such. Rare races in the client appear as
+   * a lost connection and therefore as an unknown outcome.
    */
   private static HttpClient.Version version(Ask ask) {
     return "https".equals(ask.uri().getScheme())
@@ -169,7 +174,10 @@ public final class Wire implements AutoCloseable {
     return lost(ask, "communication", 502, "connection lost: " + tell(cause));
   }
 
-  /** Failed while connecting or shaking hands, before the first byte of the request. */
+  /**
+   * Returns whether the failure occurred while connecting or during the TLS handshake, before the
+   * first byte of the request.
+   */
   private static boolean neverLeft(Throwable cause) {
     return cause instanceof ConnectException
         || cause instanceof HttpConnectTimeoutException
@@ -184,7 +192,7 @@ public final class Wire implements AutoCloseable {
     return new Setback(ask.stake().outcome(new Ending.Silent(Setback.error(kind, status, detail))));
   }
 
-  /** The address without query and user, where secrets like to hide. */
+  /** Returns the address without its query and user info, which may contain secrets. */
   private static String where(Ask ask) {
     var port = ask.uri().getPort() < 0 ? "" : ":" + ask.uri().getPort();
     return ask.uri().getScheme() + "://" + ask.uri().getHost() + port + ask.uri().getRawPath();

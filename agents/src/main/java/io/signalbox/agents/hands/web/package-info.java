@@ -1,4 +1,4 @@
-/** Plain HTTP: one exchange on the wire, HTTP calls of workflows, tools of kind http. */
+/** Outbound HTTP: the transport, the HTTP calls of workflows, and tools of kind http. */
 @NullMarked
 package io.signalbox.agents.hands.web;
 

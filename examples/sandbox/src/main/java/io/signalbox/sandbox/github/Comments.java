@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Comments on pull requests. As at GitHub, sending the same comment twice makes two. */
+/** Comments on pull requests. As on GitHub, sending the same comment twice creates two comments. */
 final class Comments {
   static final String KIND = "github.comment";
 

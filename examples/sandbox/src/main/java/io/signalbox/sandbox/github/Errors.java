@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.sandbox.Answer;
 import io.signalbox.sandbox.Json;
 
-/** GitHub's error answers. */
+/** Builds error responses in GitHub's format. */
 final class Errors {
   private Errors() {}
 
@@ -16,7 +16,7 @@ final class Errors {
     return of(404, "Not Found");
   }
 
-  /** 422 as for a field with a bad value. */
+  /** Returns the 422 response for a field with an invalid value. */
   static Answer invalid(String resource, String code, String field, String message) {
     ObjectNode body = body(422, "Validation Failed");
     ObjectNode error = body.putArray("errors").addObject();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Stands in for {@code https://api.github.com}, under {@code /github}. */
+/** Simulates {@code https://api.github.com} under {@code /github}. */
 public final class GitHub implements Service {
   private static final String PULL = "/repos/{owner}/{repo}/pulls/{number}";
   private static final String COMMENTS = "/repos/{owner}/{repo}/issues/{number}/comments";
@@ -96,7 +96,8 @@ public final class GitHub implements Service {
   public Answer limited(int retryAfterSeconds) {
     return Errors.of(
             403,
-            "You have exceeded a secondary rate limit. Please wait a few minutes before you try again.")
+            "You have exceeded a secondary rate limit. Please wait a few minutes before you try"
+                + " again.")
         .with("Retry-After", Integer.toString(retryAfterSeconds));
   }
 
@@ -106,11 +107,13 @@ public final class GitHub implements Service {
           Answer.text(
               403,
               "text/html",
-              "Request forbidden by administrative rules. Please make sure your request has a User-Agent header (https://docs.github.com/en/rest/overview/resources-in-the-rest-api#user-agent-required)."));
+              "Request forbidden by administrative rules. Please make sure your request has a"
+                  + " User-Agent header"
+                  + " (https://docs.github.com/en/rest/overview/resources-in-the-rest-api#user-agent-required)."));
     }
     Optional<String> given = request.header("authorization");
     if (given.isEmpty()) {
-      // a private repository is not there at all for a stranger
+      // GitHub reports a private repository as not found to an anonymous client.
       return Optional.of(
           request.method().equals("GET")
               ? Errors.notFound()

@@ -7,7 +7,7 @@ import io.signalbox.sandbox.Json;
 import io.signalbox.sandbox.Request;
 import java.util.List;
 
-/** GitHub's paging by {@code per_page} and {@code page}. */
+/** Implements GitHub's pagination with {@code per_page} and {@code page}. */
 final class Pages {
   private Pages() {}
 
@@ -18,7 +18,7 @@ final class Pages {
     return list;
   }
 
-  /** The page, with a link to the next one where there is one. */
+  /** Returns the requested page, with a link to the next page if there is one. */
   static Answer answer(Request request, List<? extends JsonNode> all) {
     Answer answer = Answer.json(200, of(request, all));
     int size = size(request);

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The pull requests that this GitHub knows; each is a webhook payload with its diff beside it. */
+/**
+ * The pull requests of the simulated GitHub. Each is loaded from a webhook payload and a diff file.
+ */
 public final class PullRequests {
-  /** One pull request; {@code body} is its object as the webhook carries it. */
+  /** A pull request. {@code body} is its object from the webhook payload. */
   record PullRequest(String repository, int number, JsonNode body, UnifiedDiff diff) {
     boolean hasCommit(String sha) {
       return body.at("/head/sha").asText().equals(sha) || body.at("/base/sha").asText().equals(sha);
@@ -25,7 +27,7 @@ public final class PullRequests {
     this.all = List.copyOf(all);
   }
 
-  /** Reads every {@code NAME.json} of a folder that has a {@code NAME.diff} beside it. */
+  /** Loads every {@code NAME.json} in the directory that has a matching {@code NAME.diff}. */
   public static PullRequests read(Path folder) throws IOException {
     List<PullRequest> all = new ArrayList<>();
     List<Path> files;

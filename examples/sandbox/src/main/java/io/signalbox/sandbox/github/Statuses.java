@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 
-/** Commit statuses; the newest of a context counts. */
+/** Commit statuses. The newest status of a context is the effective one. */
 final class Statuses {
   private static final String KIND = "github.status";
   private static final Set<String> STATES = Set.of("error", "failure", "pending", "success");

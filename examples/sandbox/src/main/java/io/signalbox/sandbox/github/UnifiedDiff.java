@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A diff as git writes it, cut into the files that it changes. */
+/** A diff in git's format, split into the files that it changes. */
 record UnifiedDiff(String text) {
   private static final Pattern START = Pattern.compile("(?m)^diff --git a/(.+) b/(.+)$");
   private static final Pattern BLOB = Pattern.compile("(?m)^index [0-9a-f]+\\.\\.([0-9a-f]+)");
   private static final Pattern RENAMED = Pattern.compile("(?m)^rename from (.+)$");
 
-  /** The files in the shape of GitHub's list of a pull request's files. */
+  /** Returns the files in the format of GitHub's list of pull request files. */
   List<ObjectNode> files() {
     List<Integer> starts = new ArrayList<>();
     Matcher start = START.matcher(text);

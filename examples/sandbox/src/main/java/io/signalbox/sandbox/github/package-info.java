@@ -1,4 +1,4 @@
-/** GitHub's REST API as far as a review of a pull request needs it. */
+/** Simulates the parts of GitHub's REST API that a pull request review needs. */
 @NullMarked
 package io.signalbox.sandbox.github;
 

@@ -13,7 +13,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 
-/** Comments on issues, with their properties where {@code expand=properties} asks for them. */
+/**
+ * Comments on issues. Their properties are included if the request has {@code expand=properties}.
+ */
 final class Comments {
   private static final String KIND = "jira.comment";
   private static final DateTimeFormatter TIME =

@@ -7,7 +7,7 @@ import io.signalbox.sandbox.Effect;
 import io.signalbox.sandbox.Routes.Match;
 import java.util.Optional;
 
-/** Making an issue. As at Jira, sending the same twice makes two. */
+/** Creates issues. As in Jira, sending the same request twice creates two issues. */
 final class Creation {
   private final Issues issues;
 
@@ -83,7 +83,7 @@ final class Creation {
                     + " Format)"));
   }
 
-  /** Whether a value is an Atlassian Document. */
+  /** Returns whether the value is in the Atlassian Document Format. */
   static boolean isDocument(JsonNode value) {
     return value.path("type").asText().equals("doc")
         && value.path("version").asInt() == 1

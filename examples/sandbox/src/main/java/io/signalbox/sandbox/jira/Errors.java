@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.sandbox.Answer;
 import io.signalbox.sandbox.Json;
 
-/** Jira's error answers: messages, or errors by field. */
+/** Builds error responses in Jira's format, with general messages or errors by field. */
 final class Errors {
   private Errors() {}
 

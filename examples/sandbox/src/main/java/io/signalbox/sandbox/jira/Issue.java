@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An issue as it is now.
+ * The current state of an issue.
  *
- * @param made the issue as it was created, with {@code id}, {@code key}, {@code self}, {@code
+ * @param made the issue as it was created, with {@code id}, {@code key}, {@code self} and {@code
  *     fields}
  */
 record Issue(JsonNode made, String status, Map<String, JsonNode> properties) {
@@ -40,7 +40,7 @@ record Issue(JsonNode made, String status, Map<String, JsonNode> properties) {
     return labels;
   }
 
-  /** The issue with its current status, as the API shows it. */
+  /** Returns the issue with its current status, in the API's format. */
   ObjectNode json() {
     ObjectNode fields = made.path("fields").deepCopy();
     fields.set("status", Workflow.status(status));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The issues, read from what was ever brought about. */
+/** Reconstructs the issues from the effects in the journal. */
 final class Issues {
   static final String CREATED = "jira.issue";
   static final String PROPERTY = "jira.property";
@@ -22,7 +22,7 @@ final class Issues {
     this.journal = journal;
   }
 
-  /** Newest first. */
+  /** Returns all issues, newest first. */
   List<Issue> all() {
     return journal.effects(CREATED).stream().map(made -> issue(made.data())).toList().reversed();
   }

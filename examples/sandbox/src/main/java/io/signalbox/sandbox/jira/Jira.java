@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Stands in for {@code https://SITE.atlassian.net}, under {@code /jira}. */
+/** Simulates {@code https://SITE.atlassian.net} under {@code /jira}. */
 public final class Jira implements Service {
   private static final String ISSUE = "/rest/api/3/issue/{issue}";
   private static final String PROPERTY = ISSUE + "/properties/{property}";
@@ -105,7 +105,10 @@ public final class Jira implements Service {
         .put("active", true);
   }
 
-  /** Basic, with an e-mail address and the token, or Bearer for OAuth apps. */
+  /**
+   * Accepts Basic authentication with an email address and the token, or a Bearer token for OAuth
+   * apps.
+   */
   private boolean allowed(Request request) {
     String given = request.header("authorization").orElse("");
     if (given.startsWith("Basic ")) {
@@ -120,7 +123,7 @@ public final class Jira implements Service {
     return given.equals("Bearer " + token);
   }
 
-  /** Answers about one issue. */
+  /** Handles a request for one issue. */
   @FunctionalInterface
   private interface OnIssue {
     Answer answer(Match match, Issue issue);

@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of JQL that this stand-in understands: {@code project}, {@code labels}, {@code key},
- * {@code status} and {@code summary}, joined by {@code AND}, with an optional {@code ORDER BY}.
+ * The subset of JQL that the sandbox supports: {@code project}, {@code labels}, {@code key}, {@code
+ * status} and {@code summary}, joined by {@code AND}, with an optional {@code ORDER BY}.
  */
 record Jql(List<Predicate<Issue>> conditions) {
-  /** A query that Jira would refuse, in its words. */
+  /** Thrown for a query that Jira would reject, with Jira's message. */
   static final class Refused extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Jira's enhanced search: an issue shows only its id unless fields are asked for. */
+/**
+ * Jira's enhanced search. A result contains only the issue's id unless the request names fields.
+ */
 final class Search {
   private final Issues issues;
 

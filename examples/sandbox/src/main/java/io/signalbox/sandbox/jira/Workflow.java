@@ -6,9 +6,9 @@ import io.signalbox.sandbox.Json;
 import java.util.List;
 import java.util.Optional;
 
-/** Jira's simplified workflow: three states, each reachable from everywhere. */
+/** Jira's simplified workflow, with three states that are each reachable from every state. */
 final class Workflow {
-  /** A move to a state of the same name. */
+  /** A transition to the state of the same name. */
   record Transition(String id, String to, String category) {}
 
   static final String FIRST = "To Do";

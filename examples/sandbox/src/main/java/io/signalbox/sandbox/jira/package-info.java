@@ -1,4 +1,4 @@
-/** Jira Cloud's REST API, version 3, as far as a ticket's life needs it. */
+/** Simulates the parts of Jira Cloud's REST API, version 3, that an issue's lifecycle needs. */
 @NullMarked
 package io.signalbox.sandbox.jira;
 

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Messages in channels. As at Slack, sending the same twice makes two. */
+/** Messages in channels. As in Slack, sending the same message twice creates two messages. */
 final class Messages {
   static final String BOT = "U0SANDBOX";
   private static final String POSTED = "slack.message";
@@ -159,7 +159,7 @@ final class Messages {
     return Optional.ofNullable(CHANNELS.get(channel.replaceFirst("^#", "")));
   }
 
-  /** Seconds and a number that no other message has, as Slack's message ids. */
+  /** Returns a message id in Slack's format: epoch seconds and a unique number. */
   private String timestamp() {
     return String.format(
         Locale.ROOT, "%d.%06d", Instant.now().getEpochSecond(), journal.count() % 1_000_000);

@@ -12,7 +12,7 @@ import io.signalbox.sandbox.Service;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Stands in for {@code https://slack.com/api}, under {@code /slack/api}. */
+/** Simulates {@code https://slack.com/api} under {@code /slack/api}. */
 public final class Slack implements Service {
   private final String token;
   private final Routes routes;
@@ -62,7 +62,7 @@ public final class Slack implements Service {
         .with("Retry-After", Integer.toString(retryAfterSeconds));
   }
 
-  /** As at Slack, a refusal is a 200 whose body says {@code ok: false}. */
+  /** As in Slack, an error is a 200 response with {@code ok: false} in its body. */
   static Answer error(String code) {
     return Answer.json(200, Json.object().put("ok", false).put("error", code));
   }
@@ -77,7 +77,7 @@ public final class Slack implements Service {
         : Optional.of(error("invalid_auth"));
   }
 
-  /** Slack takes JSON, forms and query parameters alike; a form's values may hold JSON. */
+  /** Slack accepts JSON, forms and query parameters. A form value may contain JSON. */
   private static JsonNode arguments(Request request) {
     boolean json = request.header("content-type").orElse("").startsWith("application/json");
     if (json && !request.body().isBlank()) {

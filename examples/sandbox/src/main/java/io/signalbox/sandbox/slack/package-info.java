@@ -1,4 +1,4 @@
-/** Slack's Web API as far as posting, updating and reading messages needs it. */
+/** Simulates the parts of Slack's Web API that post, update and read messages. */
 @NullMarked
 package io.signalbox.sandbox.slack;
 

@@ -22,7 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
-/** A run's talk with its child runs; what gets no answer is said again by the run's entity. */
+/**
+ * Sends a run's commands to its child runs. The run's entity repeats a command that gets no answer.
+ */
 final class ChildCalls {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -51,9 +53,9 @@ final class ChildCalls {
   }
 
   /**
-   * Begins the child; one that has begun before is asked how it is.
+   * Starts the child, or gets its status if it has already started.
    *
-   * @param catalog the number of the catalog that this run goes by
+   * @param catalog the catalog version that this run uses
    */
   void start(Effect.StartChild e, long catalog) {
     EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, e.child().text());
@@ -78,11 +80,11 @@ final class ChildCalls {
             });
   }
 
-  /** One that has failed and cannot be tried again, as it has undone what it did, is no more. */
+  /** Treats a failed child that cannot be retried, because it was compensated, as missing. */
   private static RunReply spent(RunReply reply) {
     return reply instanceof RunReply.Is(RunView view)
             && Children.outcome(view).map(it -> it instanceof Outcome.Failed).orElse(false)
-        ? new RunReply.Refused(new Refusal.NotFound("run " + view.id() + " cannot go on"))
+        ? new RunReply.Refused(new Refusal.NotFound("Run " + view.id() + " cannot continue."))
         : reply;
   }
 
@@ -94,7 +96,7 @@ final class ChildCalls {
     return new RunCommand.Control(
         RunCommand.Verb.RETRY,
         "run:" + run.id(),
-        Optional.of("the run that waits for this one is tried again"),
+        Optional.of("the parent run is being retried"),
         Optional.empty(),
         replyTo);
   }
@@ -133,7 +135,7 @@ final class ChildCalls {
             new RunCommand.Control(
                 RunCommand.Verb.CANCEL,
                 "run:" + run.id(),
-                Optional.of("the task that waited for this run was given up"),
+                Optional.of("the task that waited for this run was cancelled"),
                 Optional.empty(),
                 to),
         (reply, failure) ->

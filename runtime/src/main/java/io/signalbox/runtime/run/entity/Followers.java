@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who waits for one call of a run, and the words that its models have said so far. */
+/**
+ * Holds the callers that follow a call of a run, and the output that its models have streamed so
+ * far.
+ */
 final class Followers {
-  /** Characters of one reply; the rest is told when it is whole. */
+  /** The buffer limit per response. The rest is delivered with the complete response. */
   private static final int MOST_WORDS = 200_000;
 
-  /** So many fit into a message between nodes. */
+  /** This many characters fit into one message between nodes. */
   private static final int AT_ONCE = 16_000;
 
   private static final int MOST = 1_000;
@@ -31,7 +34,7 @@ final class Followers {
     this.run = run;
   }
 
-  /** The one that has waited longest gives way to a new one, and asks again. */
+  /** Adds a follower. At the limit the oldest one is dropped, and it asks again. */
   void follow(RunCommand.Follow it, RunState state) {
     if (!tell(it, state)) {
       if (waiting.size() >= MOST) {
@@ -67,7 +70,7 @@ final class Followers {
       it.replyTo()
           .tell(
               new RunReply.Refused(
-                  new Refusal.NotFound("there is no run " + run.id())
+                  new Refusal.NotFound("There is no run " + run.id() + ".")
                       .withCode(ErrorCode.RUN_NOT_FOUND)));
       return true;
     }

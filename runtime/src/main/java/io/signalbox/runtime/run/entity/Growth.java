@@ -11,16 +11,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Notices when a run has come to hold too much, by itself or together with others. All of it is
- * weighed only where what came since the last time could have made a difference.
+ * Detects when a run holds too much memory, alone or together with other runs. The whole state is
+ * only measured when the growth since the last measurement could matter.
  */
 final class Growth {
-  /**
-   * A run that holds less is an ordinary one: it is not counted, and never has to go for others.
-   */
+  /** A run below this size is not tracked and is never evicted for other runs. */
   private static final long LITTLE = 256 << 10;
 
-  /** No fact tells what a run lets go of, so one that is counted is weighed again after so long. */
+  /** No event shows what a run releases, so a tracked run is measured again after this time. */
   private static final long STALE = Duration.ofSeconds(1).toNanos();
 
   private final RunId run;
@@ -37,15 +35,15 @@ final class Growth {
     this.most = most;
     this.holdings = holdings;
     this.evict = evict;
-    this.atMost = most + 1; // what it held before it came into memory is not known
+    this.atMost = most + 1; // The size of a recovered run is not known yet.
   }
 
   /**
-   * Takes note of a turn, and says so if the run holds too much by itself.
+   * Accounts for an event batch, and returns an input if the run exceeds its own limit.
    *
-   * @param whole the state with all values
-   * @param resting the same as it stays in memory, with claims
-   * @param more what the facts weigh that led to it
+   * @param whole the state with all values resolved
+   * @param resting the state as it stays in memory, with blob references
+   * @param more the size of the batch's events
    */
   Optional<Stimulus.Overgrown> after(RunState whole, RunState resting, long more) {
     uncounted += more;
@@ -63,12 +61,12 @@ final class Growth {
         : Optional.empty();
   }
 
-  /** One that is undoing its steps is left to finish that. */
+  /** A run that is compensating is allowed to finish. */
   static boolean canFault(RunState state) {
     return state.phase() instanceof Phase.Running && state.saga().cause().isEmpty();
   }
 
-  /** Tells the node what the run holds now. */
+  /** Reports the run's current size to the node. */
   void count(RunState resting) {
     long bytes = Weight.resident(resting);
     uncounted = 0;
@@ -82,7 +80,8 @@ final class Growth {
   }
 
   /**
-   * Whether it still holds about as much as when it was picked to go; if not, it is counted anew.
+   * Returns whether the run is still about as large as when it was chosen for eviction. Otherwise
+   * it is measured again.
    */
   boolean stillHolds(RunState resting, long bytes) {
     if (Weight.resident(resting) > bytes / 2) {
@@ -92,7 +91,7 @@ final class Growth {
     return false;
   }
 
-  /** The run leaves memory. */
+  /** Stops tracking the run. */
   void release() {
     if (counted > 0) {
       counted = 0;

@@ -16,14 +16,16 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * A busy run whose node leaves sends itself a last word, which finds it where it lives next: it
- * goes on at once, and its calls that are under way are not in doubt.
+ * Moves a busy run off a leaving node. The run sends itself a message that arrives at its new node,
+ * so that it continues at once and its in-flight calls do not become unknown.
  */
 final class HandOver {
   private HandOver() {}
 
   /**
-   * @param news of calls that are over, which the journal does not have yet
+   * Sends the handover messages.
+   *
+   * @param news the outcomes that are not yet in the journal
    */
   static void goOn(
       ActorSystem<?> system, RunId run, Set<String> underWay, List<RunCommand.Performed> news) {
@@ -34,7 +36,7 @@ final class HandOver {
     }
   }
 
-  /** Without another node the word would keep this one from leaving. */
+  /** Without another node, the message would keep this node from leaving. */
   private static boolean others(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     for (var member : cluster.state().getMembers()) {
@@ -47,7 +49,7 @@ final class HandOver {
     return false;
   }
 
-  /** Calls that are made for the run and have time left. */
+  /** Returns the keys of the calls that are being executed and whose lease has not expired. */
   static Set<String> underWay(RunState state, Instant now) {
     Set<String> keys = new HashSet<>();
     for (Activation a : state.live().values()) {

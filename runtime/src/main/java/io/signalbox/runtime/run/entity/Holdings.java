@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What the runs of a node keep in memory between their turns, by tenant and together. Where that is
- * too much, the largest run of the tenant that holds most has to go, whoever grew last. Safe for
- * any thread.
+ * Tracks the memory that a node's runs hold between event batches, per tenant and in total. Above a
+ * limit it evicts the largest run of the largest tenant, regardless of which run grew last.
+ * Thread-safe.
  */
 public final class Holdings {
   private final long ofTenant;
@@ -27,16 +27,17 @@ public final class Holdings {
     long bytes;
   }
 
-  /** So many bytes for the runs of one tenant, and so many for all. */
+  /** Creates the accounting with a byte limit per tenant and one for the node. */
   public Holdings(long ofTenant, long ofAll) {
     this.ofTenant = ofTenant;
     this.ofAll = ofAll;
   }
 
   /**
-   * The run holds so much from now on.
+   * Sets the size of a run.
    *
-   * @param evict tells it to go, and must not wait; it counts no more from then on
+   * @param evict asks the run to leave memory and must not block; the run is no longer counted
+   *     afterwards
    */
   synchronized void hold(RunId run, long bytes, Consumer<Stimulus.Overgrown> evict) {
     release(run);
@@ -54,7 +55,7 @@ public final class Holdings {
     }
   }
 
-  /** The run holds nothing worth counting. */
+  /** Stops counting the run. */
   synchronized void release(RunId run) {
     Tenant tenant = tenants.get(run.tenant());
     Held held = tenant == null ? null : tenant.runs.remove(run.id());

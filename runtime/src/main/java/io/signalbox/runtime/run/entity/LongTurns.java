@@ -19,16 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells which runs may have killed a node. A turn that takes long is noted in the database, and
- * struck out when it ends: what stands there as often as {@link #deadly} says was under way each
- * time that its node died. Runs whose turns are short never cost a statement.
+ * Identifies runs that may have crashed a node. A slow decision is recorded in the database and
+ * deleted when it ends, so a remaining row counts the decisions that were in progress when their
+ * node died (see {@link #deadly}). Runs with fast decisions cause no statements.
  */
 public final class LongTurns {
   private static final Logger LOG = LoggerFactory.getLogger(LongTurns.class);
   private static final int DEATHS = 2;
   private static final Duration EVERY = Duration.ofMillis(200);
 
-  /** Every so many looks also what other nodes have left is read. */
+  /** The rows of other nodes are read at least once in this many polls. */
   private static final int OTHERS = 5;
 
   private final Database database;
@@ -43,7 +43,7 @@ public final class LongTurns {
     this.database = database;
   }
 
-  /** Knows at once what dead nodes have left. */
+  /** Starts a detector, which first reads the rows that dead nodes left. */
   public static LongTurns watch(ActorSystem<?> system, Database database) {
     LongTurns turns = new LongTurns(database);
     turns.look();
@@ -54,7 +54,7 @@ public final class LongTurns {
     return turns;
   }
 
-  /** A turn begins; it ends by {@link #end}, or with the node. */
+  /** Marks the start of a decision. It ends with {@link #end} or with the node. */
   void begin(RunId run) {
     underWay.putIfAbsent(run, System.nanoTime());
   }
@@ -63,12 +63,15 @@ public final class LongTurns {
     underWay.remove(run);
   }
 
-  /** The run gets as many tries again. */
+  /** Resets the run's crash count. */
   void forget(RunId run) {
     over.add(run);
   }
 
-  /** Whether nodes died while this run's turn was under way, twice since a long one ended. */
+  /**
+   * Returns whether a node died during this run's decision twice since a slow decision last
+   * finished.
+   */
   boolean deadly(RunId run) {
     return known.getOrDefault(run, 0) - (noted.contains(run) ? 1 : 0) >= DEATHS;
   }
@@ -87,7 +90,7 @@ public final class LongTurns {
               return true;
             });
       } catch (SQLException e) {
-        LOG.debug("long turns are noted later: {}", e.toString());
+        LOG.debug("Slow run decisions could not be recorded and will be retried: {}", e.toString());
       } finally {
         looking.set(false);
       }

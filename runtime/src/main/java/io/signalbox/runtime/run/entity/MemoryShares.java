@@ -4,32 +4,33 @@ import com.typesafe.config.Config;
 import java.util.List;
 
 /**
- * Which parts of the heap runs may take, each above 0 and at most 1; reference.conf says what each
- * key means.
+ * The fractions of the heap that runs may use, each above 0 and at most 1. Each key is described in
+ * reference.conf.
  */
 public record MemoryShares(double tenant, double node, double turns) {
   public MemoryShares {
     for (double part : List.of(tenant, node, turns)) {
       if (!(part > 0 && part <= 1)) {
         throw new IllegalArgumentException(
-            "signalbox.runtime.runs.memory: each is a part of the heap, above 0 and at most 1, not "
+            "signalbox.runtime.runs.memory: each value is a part of the heap and must be above 0"
+                + " and at most 1, not "
                 + part);
       }
     }
   }
 
-  /** From {@code signalbox.runtime.runs.memory}. */
+  /** Reads {@code signalbox.runtime.runs.memory}. */
   public static MemoryShares from(Config memory) {
     return new MemoryShares(
         memory.getDouble("tenant"), memory.getDouble("node"), memory.getDouble("turns"));
   }
 
-  /** A new account of what runs hold between their turns. */
+  /** Creates the accounting of the memory that runs hold between event batches. */
   public Holdings holdings() {
     return new Holdings(bytes(tenant), bytes(node));
   }
 
-  /** A new account of what their turns take. */
+  /** Creates the limiter of the memory that decisions use. */
   public TurnMemory turnMemory() {
     return new TurnMemory(bytes(turns));
   }

@@ -20,36 +20,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a run's entity tells itself; never leaves the node. */
+/** The commands that a run's entity sends to itself. They never leave the node. */
 sealed interface Own extends RunCommand {
-  /** Take what has arrived and decide. */
+  /** Decides on the queued inputs. */
   record Flush() implements Own {}
 
-  /** What the run needs in order to decide is at hand. */
+  /** The definition and the tenant's rules are loaded. */
   record Ready(Definition definition, Rulebook rules) implements Own {}
 
   record NotReady(Throwable why) implements Own {}
 
   /**
-   * A run's journal was followed through the definition it is to move to.
+   * The run's journal was replayed against the target definition of a migration.
    *
-   * @param rows how many rows were read
-   * @param rounds how often it was read on
+   * @param rows the number of rows read
+   * @param rounds the number of times that reading continued
    */
   record Checked(Migrate order, Replay replay, long rows, int rounds) implements Own {}
 
-  /** The check could not be made. */
+  /** The migration check could not be made. */
   record Unchecked(Migrate order, Throwable why) implements Own {}
 
-  /** The turns of the run that this one is to be a copy of, or why it cannot be. */
+  /** The event batches of a fork's source run, or the reason that it cannot be forked. */
   record Copied(
       Fork order, List<Turn> prefix, Optional<Definition> definition, Optional<Refusal> refusal)
       implements Own {}
 
-  /** The large values that the copied turns refer to. */
+  /** The blobs that the copied batches refer to. */
   record CopiedWhole(Copied copied, Map<Claim, JsonNode> values) implements Own {}
 
-  /** All rows of a fork, the large values of its first own one being stored. */
+  /** All rows of a fork. The blobs of its first own row are stored. */
   record Copy(
       Fork order,
       Definition definition,
@@ -59,55 +59,55 @@ sealed interface Own extends RunCommand {
       Set<Blob> values)
       implements Own {}
 
-  /** They could not be read. */
+  /** The source run could not be read. */
   record Uncopied(Fork order, Throwable why) implements Own {}
 
-  /** A turn was decided beside this actor. */
+  /** An event batch was decided on another thread. */
   record Reached(Turning.Decided decided) implements Own {}
 
-  /** It could not be. */
+  /** A decision on another thread failed. */
   record Broken(Throwable why) implements Own {}
 
-  /** Large values that the run needs in order to decide. */
+  /** The blobs that the run needs in order to decide. */
   record Fetched(Map<Claim, JsonNode> values) implements Own {}
 
-  /** The large values of the decided turn are stored, or not yet. */
+  /** The result of storing the blobs of the decided batch. */
   record Stored(Optional<Throwable> failure) implements Own {}
 
-  /** Try again to store them. */
+  /** Retries storing the blobs. */
   record StoreAgain() implements Own {}
 
   /** One of the run's timers is due. */
   record Due() implements Own {}
 
-  /** The runs of this node hold too much, and this one is the largest. */
+  /** The runs of this node hold too much memory, and this one is the largest. */
   record Evicted(Stimulus.Overgrown why) implements Own {}
 
-  /** Nothing has come for a while. */
+  /** The idle timer fired. */
   record Idle() implements Own {}
 
-  /** An effect that did not work and is tried again. */
+  /** Retries an effect that failed. */
   record Again(Effect effect) implements Own {}
 
-  /** An effect of which all large values are at hand, and as the journal has it. */
+  /** Executes an effect, given both with its blobs resolved and as it was journalled. */
   record Act(Effect whole, Effect effect) implements Own {}
 
-  /** An effect of which the large values could not be fetched. */
+  /** The blobs of an effect could not be fetched. */
   record ActLater(Effect effect) implements Own {}
 
-  /** The same, after a pause. */
+  /** Schedules the retry of an effect after a delay. */
   record AgainLater(String key, Effect effect, Duration pause) implements Own {}
 
-  /** A subscription is in the table, or was refused. */
+  /** A subscription was stored or refused. */
   record Subscribed(Effect.Subscribe effect, boolean kept) implements Own {}
 
-  /** The workflow a task runs was looked for in the catalog. */
+  /** The result of looking up a child workflow in the catalog. */
   record ChildFound(String key, Optional<Definitions.Named> workflow) implements Own {}
 
-  /** A child run has been cancelled, or needs it no more. */
+  /** A child run was cancelled or had already ended. */
   record ChildGone(String key, String how) implements Own {}
 
-  /** Something was heard that changes nothing. */
+  /** A reply that requires no action. */
   record Noted() implements Own {}
 
   /** The shard asks the entity to stop. */

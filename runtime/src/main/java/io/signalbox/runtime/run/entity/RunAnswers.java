@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a run's entity answers, and who waits for it to settle. */
+/** Sends the replies of a run's entity, and holds the callers that wait for the run to settle. */
 final class RunAnswers {
   private final RunId run;
   private final RunDoing doing;
@@ -34,14 +34,15 @@ final class RunAnswers {
     this.listed = listed;
   }
 
-  /** An answer to give once the turn is stored. */
+  /** A reply to send once the event batch is stored. */
   record Owed(ActorRef<RunReply> to, Stimulus stimulus, Optional<Refusal> refusal) {}
 
-  /** The run as it is. */
+  /** Returns the current view of the run as a reply. */
   RunReply told(RunState state) {
     if (state.begun().isEmpty()) {
       return new RunReply.Refused(
-          new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
+          new Refusal.NotFound("There is no run " + run.id() + ".")
+              .withCode(ErrorCode.RUN_NOT_FOUND));
     }
     return new RunReply.Is(doing.shown(Summaries.view(run, state, listed)));
   }
@@ -52,11 +53,11 @@ final class RunAnswers {
         .orElseGet(
             () ->
                 new RunReply.Refused(
-                    new Refusal.NotFound("approval " + id + " is not open")
+                    new Refusal.NotFound("Approval " + id + " is not open.")
                         .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
   }
 
-  /** Answers what a turn has settled. */
+  /** Replies to the inputs that an event batch has handled. */
   void give(List<Owed> owed, RunState before, List<Fact> facts, RunState state) {
     for (Owed o : owed) {
       boolean waits = patient.filter(o.to()::equals).isPresent();
@@ -82,7 +83,7 @@ final class RunAnswers {
           HearingFacts.had(d.subscription(), d.event(), before, facts)
               ? new RunReply.Done()
               : new RunReply.Refused(
-                  new Refusal.Conflict("the run does not wait for this event")
+                  new Refusal.Conflict("The run does not wait for this event.")
                       .withCode(ErrorCode.RUN_STATE_CONFLICT));
       case Stimulus.Decided d ->
           Summaries.decided(run, before, facts, d.approvalId())
@@ -115,12 +116,12 @@ final class RunAnswers {
     return told(state);
   }
 
-  /** Whoever starts the run and wants to hear of it once it has settled, not before. */
+  /** Defers the reply to the run's starter until the run has settled. */
   void patient(ActorRef<RunReply> starter) {
     patient = Optional.of(starter);
   }
 
-  /** Answered once the run has settled; the one that has waited longest gives way to a new one. */
+  /** Adds a caller that waits for the run to settle. At the limit the oldest one is dropped. */
   void await(ActorRef<RunReply> waiter) {
     if (waiters.size() >= most) {
       waiters.removeFirst();
@@ -140,7 +141,10 @@ final class RunAnswers {
         && state.live().values().stream().anyMatch(a -> a.work() instanceof Work.Held);
   }
 
-  /** Ended, suspended, or waiting for something other than time or a run of ours. */
+  /**
+   * Returns whether the run has ended, is suspended, or waits for something other than time or a
+   * child run.
+   */
   boolean settled(RunState state) {
     RunStatus status = Summaries.status(state);
     if (status.ended() || status == RunStatus.SUSPENDED) {

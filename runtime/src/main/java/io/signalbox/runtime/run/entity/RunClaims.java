@@ -21,15 +21,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Keeps large values out of a run's journal and its resting state: fetches them before a decision,
- * which sees values only, and puts claims in their place in what was decided (decision 11). A run
- * that never met a large value pays a comparison of sizes a turn and nothing else.
+ * Keeps large values out of a run's journal and resident state. It fetches blobs before a decision,
+ * which sees only values, and replaces them with blob references in the resulting events (decision
+ * 11). A run without large values pays only one size comparison per batch.
  */
-@SuppressWarnings("ReferenceEquality") // of a state that did not change nothing is fetched again
+@SuppressWarnings(
+    "ReferenceEquality") // Identity comparison avoids fetching the blobs of an unchanged state
+                         // again.
 final class RunClaims {
   /**
-   * Beyond so many values at hand, or so many bytes of them, all are let go; the node's cache still
-   * has the last ones.
+   * Above this many values or bytes the cache is cleared. The node's cache still holds the most
+   * recent ones.
    */
   private static final int MOST = 64;
 
@@ -43,20 +45,23 @@ final class RunClaims {
   private Optional<Whole> whole = Optional.empty();
   private long bytes;
 
-  /** A state with its claims, and the same with values. */
+  /** A state with blob references, and the same state with values. */
   private record Whole(RunState resting, RunState state) {}
 
-  /** A row ready to be journalled, once {@code keep} is stored. */
+  /** A row that can be journalled once the blobs in {@code keep} are stored. */
   record Written(JournalRow<Turn> row, Set<Blob> keep) {}
 
-  /** {@code closing} makes a row of a turn. */
+  /** Creates the cache. {@code closing} turns an event batch into a journal row. */
   RunClaims(String tenant, Blobs blobs, Function<Turn, JournalRow<Turn>> closing) {
     this.tenant = tenant;
     this.blobs = blobs;
     this.closing = closing;
   }
 
-  /** How many of these can be decided together, by what they claim; one at least. */
+  /**
+   * Returns how many of the inputs can be decided together, given the size of their blobs; at least
+   * one.
+   */
   int together(List<Stimulus> stimuli) {
     if (stimuli.size() == 1) {
       return 1;
@@ -71,7 +76,7 @@ final class RunClaims {
     return stimuli.size();
   }
 
-  /** What has to be fetched before these stimuli can be decided; none where all is at hand. */
+  /** Returns the blobs that must be fetched before these inputs can be decided. */
   Set<Claim> missing(RunEntity.Kept kept, List<Stimulus> stimuli) {
     Set<Claim> wanted = new HashSet<>();
     stimuli.forEach(stimulus -> wanted.addAll(Checking.claims(stimulus)));
@@ -90,7 +95,7 @@ final class RunClaims {
     return blobs.keep(tenant, values);
   }
 
-  /** These values are at hand from now on. */
+  /** Adds these values to the cache. */
   void take(Map<Claim, JsonNode> values) {
     values.forEach(this::take);
   }
@@ -102,7 +107,7 @@ final class RunClaims {
     known.put(value, claim);
   }
 
-  /** The state with values only. */
+  /** Returns the state with all blob references resolved. */
   RunState whole(RunEntity.Kept kept) {
     if (!kept.claimed()) {
       return kept.state();
@@ -117,12 +122,12 @@ final class RunClaims {
     return whole.map(it -> it.resting() == resting).orElse(false);
   }
 
-  /** The stimulus with values only. */
+  /** Returns the input with all blob references resolved. */
   Stimulus whole(Stimulus stimulus) {
     return Checking.out(stimulus, atHand);
   }
 
-  /** The turn with claims in place of large values. */
+  /** Returns the batch as a row with blob references in place of large values. */
   Written written(Turn turn) {
     if (known.isEmpty()) {
       JournalRow<Turn> plain = closing.apply(turn);
@@ -147,12 +152,12 @@ final class RunClaims {
     return new Written(closing.apply(light), checked.blobs());
   }
 
-  /** Values just kept need not be fetched for the next decision. */
+  /** Caches newly stored values, so that the next decision need not fetch them. */
   void kept(Set<Blob> values) {
     values.forEach(blob -> take(blob.claim(), blob.value()));
   }
 
-  /** The turn is stored: {@code decided} is what it left, with values, of the state with claims. */
+  /** Remembers {@code decided} as the resolved form of the state after a stored batch. */
   void stored(RunEntity.Kept kept, RunState decided, boolean resting) {
     whole = kept.claimed() ? Optional.of(new Whole(kept.state(), decided)) : Optional.empty();
     if (resting) {
@@ -160,14 +165,14 @@ final class RunClaims {
     }
   }
 
-  /** A turn is over: lets go of all values, unless they are few and small. */
+  /** Clears the cache after a batch, unless its values are few and small. */
   void trim() {
     if (known.size() > MOST || bytes > MOST_BYTES) {
       rest();
     }
   }
 
-  /** Lets go of all values. */
+  /** Clears the cache. */
   void rest() {
     whole = Optional.empty();
     atHand.clear();

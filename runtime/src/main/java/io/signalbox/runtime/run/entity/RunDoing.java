@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** Carries out a run's effects, and tries those again that the database held up. */
+/** Executes a run's effects, and retries those that fail because the database is unavailable. */
 final class RunDoing {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -52,7 +52,7 @@ final class RunDoing {
     this.children = new ChildCalls(run, parts.definitions(), context, sharding);
   }
 
-  /** Of a turn that is not written yet: its calls may be counted meanwhile, and no more. */
+  /** Starts reserving quota for the calls of a batch that is not written yet. Nothing is sent. */
   void expect(List<Effect> effects, Rulebook rules) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.Send(Perform order)
@@ -65,18 +65,21 @@ final class RunDoing {
     }
   }
 
-  /** The turn is written: from here on the hands answer for its calls. */
+  /** Forgets the prefetched calls after the write, because their executors now settle them. */
   void written() {
     expected.clear();
   }
 
-  /** The run begins anew or ends: what a turn that was not written would have ordered is not. */
+  /** Releases the quota of a batch that was never written, when the entity restarts or stops. */
   void unwritten() {
     expected.forEach(parts.expected()::over);
     expected.clear();
   }
 
-  /** What stays on this node gets its large values, what travels keeps its claims. */
+  /**
+   * Executes an effect. Blobs are resolved for local effects, and messages to sessions keep their
+   * references.
+   */
   void act(Effect effect) {
     if (effect instanceof Effect.Tell || Checking.claims(effect).isEmpty()) {
       act(effect, effect);
@@ -93,7 +96,9 @@ final class RunDoing {
   }
 
   /**
-   * @param effect as the journal has it
+   * Executes an effect whose blobs are resolved.
+   *
+   * @param effect the effect as it was journalled
    */
   void act(Effect whole, Effect effect) {
     switch (whole) {
@@ -160,7 +165,7 @@ final class RunDoing {
         (reply, failure) -> new Own.Subscribed(e, reply instanceof EventCommand.Reply.Accepted));
   }
 
-  /** The database has answered about a subscription. */
+  /** Handles the database's answer to a subscription. */
   void subscribed(Own.Subscribed s) {
     if (s.kept()) {
       subscribed.put(s.effect().subscription(), s.effect());
@@ -173,7 +178,10 @@ final class RunDoing {
     return new Own.AgainLater(key, effect, PAUSE);
   }
 
-  /** A run shows that it waits for an event only once no event can be missed any more. */
+  /**
+   * Hides a wait for an event until its subscription is stored, so that a caller cannot publish too
+   * early.
+   */
   RunView shown(RunView view) {
     List<RunView.WaitingFor> sure =
         view.waitingFor().stream()

@@ -63,29 +63,30 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * A run's shell: collects what arrives while it writes, lets the interpreter decide all of it as
- * one turn, journals the turn, and only then acts.
+ * The actor of one run. It queues the inputs that arrive during a write, lets the interpreter
+ * decide them as one event batch, journals the batch, and only then acts.
  *
- * <p>One turn goes this way, and only one is under way at a time:
+ * <p>One batch is in progress at a time, and it goes through these steps:
  *
  * <ol>
- *   <li>What arrives becomes a {@link Stimulus} in {@code arrived}; a message to itself ({@link
- *       Own.Flush}) ends the collecting.
- *   <li>What a decision needs is fetched first: definition and rulebook ({@link Own.Ready}), values
- *       that are kept apart ({@link Own.Fetched}).
- *   <li>The interpreter, a pure function, turns state and stimuli into facts.
- *   <li>Large values among them are stored ({@link Own.Stored}), then the row that refers to them.
- *   <li>Only now anybody hears of it: {@link RunDoing} acts on what {@link Effects} makes of the
- *       facts, and {@link RunAnswers} tells those who asked.
+ *   <li>Each command is queued as a {@link Stimulus}. A message to itself ({@link Own.Flush})
+ *       closes the batch.
+ *   <li>The entity loads the definition and the tenant's rules ({@link Own.Ready}), and any blobs
+ *       ({@link Own.Fetched}).
+ *   <li>The interpreter, a pure function, turns the state and the inputs into events.
+ *   <li>Large values are stored as blobs ({@link Own.Stored}), and then the row that refers to
+ *       them.
+ *   <li>Only now does anything become visible. {@link RunDoing} executes the effects that {@link
+ *       Effects} derives, and {@link RunAnswers} replies to the callers.
  * </ol>
  *
- * <p>A crash anywhere loses what was not journalled and nothing else. Whoever comes back begins
- * with {@link Stimulus.Recovered}: the interpreter says which calls are in doubt, and {@link
- * Effects#standing} what has to be said once more. Whatever can fail is tried again or told to
- * those who wait; nothing here blocks.
+ * <p>A crash at any point loses only what was not journalled. The recovered entity begins with
+ * {@link Stimulus.Recovered}: the interpreter determines which calls have an unknown outcome, and
+ * {@link Effects#standing} which effects to repeat. Every failure is retried or reported to the
+ * waiting callers, and nothing here blocks.
  *
- * <p>Longer than 300 lines because all that may write to a run's journal stands together, in the
- * order in which it happens.
+ * <p>Longer than 300 lines because it keeps everything that may write to a run's journal in one
+ * place, in the order in which it happens.
  */
 public final class RunEntity
     extends EventSourcedBehaviorWithEnforcedReplies<RunCommand, JournalRow<Turn>, RunEntity.Kept> {
@@ -96,25 +97,28 @@ public final class RunEntity
   private static final String EVICT = "evict";
   private static final String LEAVE = "leave";
 
-  /** Pekko's scheduler takes no more than 248 days; what is due later is looked at again. */
+  /** Pekko's scheduler accepts at most 248 days, so a later timer is set in several steps. */
   private static final Duration LONGEST_ALARM = Duration.ofDays(1);
 
-  /** How often a run that has to leave looks whether everybody has their answer, and how long. */
+  /** How often, and how many times, a stopping run checks whether all replies have been sent. */
   private static final Duration LEAVE_EVERY = Duration.ofMillis(20);
 
   private static final int LEAVE_LOOKS = 100;
 
-  /** Twice as often as the rules are looked at. */
+  /** This is twice as often as the rules are refreshed. */
   private static final Duration THAW_EVERY = Duration.ofMillis(500);
 
   /**
-   * The state, and the digest of the last stored row.
+   * The state and the digest of the last stored row.
    *
-   * @param claimed whether the run ever met a value that is kept apart; its state has claims then
+   * @param claimed whether the run ever had a value stored as a blob; its state then holds blob
+   *     references
    */
   public record Kept(RunState state, String head, boolean claimed) {}
 
-  /** A row on its way into the journal, and the state it leads to: it need not be folded twice. */
+  /**
+   * A row that is being written and the state that it leads to, so that it is not applied twice.
+   */
   private record Folded(JournalRow<Turn> row, RunState state) {}
 
   private static final SnapshotSerializer SNAPSHOTS = new SnapshotSerializer();
@@ -150,7 +154,7 @@ public final class RunEntity
   private Optional<Folded> folded = Optional.empty();
   private Optional<Instant> alarm = Optional.empty();
 
-  /** The entity of one run, restarted with back-off when its journal fails. */
+  /** Creates the entity of one run. It restarts with backoff when its journal fails. */
   public static Behavior<RunCommand> create(
       String entityId, RunParts parts, ActorRef<ClusterSharding.ShardCommand> shard) {
     Behavior<RunCommand> behavior =
@@ -165,7 +169,7 @@ public final class RunEntity
                 parts.settings().minBackoff(), parts.settings().maxBackoff(), 0.2));
   }
 
-  /** What the shard sends when the entity has to leave. */
+  /** Returns the message with which the shard stops the entity. */
   public static RunCommand stop() {
     return new Own.Stop();
   }
@@ -212,7 +216,7 @@ public final class RunEntity
     this.turning = new Turning(run, parts, claims);
   }
 
-  /** Tells the node where this run's shard lives. */
+  /** Records that this run's shard is hosted on this node. */
   private void settleIn() {
     ActorRef<?> above = Adapter.toTyped(Adapter.toClassic(context).parent());
     LocalShards.of(Adapter.toClassic(context.getSystem())).note(run, above);
@@ -266,7 +270,7 @@ public final class RunEntity
             RecoveryCompleted.instance(),
             kept -> {
               rest(parts.settings().idle());
-              growth.count(kept.state()); // also one that has ended and is only looked at
+              growth.count(kept.state()); // This also counts an ended run that is only being read.
               if (alive(kept.state())) {
                 revived = false;
                 if (parts.longTurns().deadly(run)) {
@@ -298,8 +302,8 @@ public final class RunEntity
         Verb.SUSPEND,
         "system:runs",
         Optional.of(
-            "twice the node that this run was on ended while the run was deciding what comes next,"
-                + " so it may be what ended them; resume it to try again, or cancel it"),
+            "Twice the node that hosted this run stopped while the run was deciding its next step,"
+                + " so the run may be the cause. Resume it to try again, or cancel it."),
         Optional.empty());
   }
 
@@ -424,11 +428,11 @@ public final class RunEntity
       case Own.Evicted c -> evicted(kept.state(), c.why());
       case Own.Idle _ -> idle(kept.state());
       case Own.Stop _ -> leave(kept.state());
-      default -> throw new IllegalArgumentException("unknown command " + command.getClass());
+      default -> throw new IllegalArgumentException("Unknown run command: " + command.getClass());
     };
   }
 
-  // -- what arrives ------------------------------------------------------------------------------
+  // Receiving inputs
 
   private ReplyEffect<JournalRow<Turn>, Kept> take(
       Kept kept, Stimulus stimulus, Optional<ActorRef<RunReply>> replyTo) {
@@ -440,15 +444,21 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** What came in before the flush is decided in one turn; what comes later makes the next. */
+  /**
+   * Queues an input. Inputs that arrive before the flush are decided in one batch, and later ones
+   * form the next.
+   */
   private void arrive(Stimulus stimulus, Optional<ActorRef<RunReply>> replyTo) {
     if (replyTo.isPresent() && arrived.size() >= parts.settings().maxArrived()) {
-      // only what can be asked again is turned away: news about calls in flight is bounded by them
+      // Only requests that can be retried are refused. Call outcomes are bounded by the calls in
+      // flight.
       replyTo
           .get()
           .tell(
               new RunReply.Refused(
-                  new Refusal.TooBusy("the run has too much to decide", Duration.ofSeconds(1))
+                  new Refusal.TooBusy(
+                          "The run has too many pending requests. Retry shortly.",
+                          Duration.ofSeconds(1))
                       .withCode(ErrorCode.OVERLOADED)));
       return;
     }
@@ -459,7 +469,10 @@ public final class RunEntity
     }
   }
 
-  /** Where another node has written the run on, what is not known here may still be wanted. */
+  /**
+   * Delivers an event. If another node has written to the journal, the subscription may be newer
+   * than this state.
+   */
   private ReplyEffect<JournalRow<Turn>, Kept> deliver(Kept kept, RunCommand.Deliver c) {
     if (HearingFacts.isAhead(c.subscription(), kept.state())) {
       passivate();
@@ -467,13 +480,14 @@ public final class RunEntity
           .reply(
               c.replyTo(),
               new RunReply.Refused(
-                  new Refusal.TooBusy("the run reads its journal anew", Duration.ofSeconds(1))));
+                  new Refusal.TooBusy(
+                      "The run is reloading its journal. Retry shortly.", Duration.ofSeconds(1))));
     }
     return take(
         kept, new Stimulus.Delivered(c.subscription(), c.event()), Optional.of(c.replyTo()));
   }
 
-  /** A tool call that is settled already is answered at once, without a turn. */
+  /** A tool call that is already settled is answered at once, without an event batch. */
   private ReplyEffect<JournalRow<Turn>, Kept> wanted(Kept kept, RunCommand.RequestTool c) {
     Effects.orphaned(kept.state(), c.session(), c.agentKey()).ifPresent(doing::act);
     kept.state().live().values().stream()
@@ -504,7 +518,7 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Comes before anything is decided about what was in flight. */
+  /** Applies a handover before the in-flight calls are decided. */
   private ReplyEffect<JournalRow<Turn>, Kept> goOn(RunCommand.GoOn c) {
     c.underWay().forEach(news::sent);
     arrived.replaceAll(
@@ -515,7 +529,7 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Whether somebody waits for what a turn that is under way comes to. */
+  /** Returns whether a caller waits for the result of a batch in progress. */
   private boolean owes() {
     return arrived.stream().anyMatch(p -> p.replyTo().isPresent())
         || storing.filter(decided -> !decided.owed().isEmpty()).isPresent();
@@ -560,18 +574,18 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  // -- deciding ----------------------------------------------------------------------------------
+  // Deciding
 
   private ReplyEffect<JournalRow<Turn>, Kept> flush(Kept kept) {
     flushing = false;
     if (engaged()) {
-      return Effect().noReply(); // decided once the turn before is stored
+      return Effect().noReply(); // The inputs are decided after the previous batch is stored.
     }
     Optional<String> digest = digest(kept.state());
     if (digest.isEmpty()) {
       answerAll(
           new RunReply.Refused(
-              new Refusal.NotFound("there is no run " + run.id())
+              new Refusal.NotFound("There is no run " + run.id() + ".")
                   .withCode(ErrorCode.RUN_NOT_FOUND)));
       arrived.clear();
       return Effect().noReply();
@@ -582,7 +596,7 @@ public final class RunEntity
     return loading ? Effect().noReply() : load(kept, digest.get());
   }
 
-  /** Whether a turn is under way that the journal does not have yet. */
+  /** Returns whether a batch is in progress that is not yet in the journal. */
   private boolean engaged() {
     return deciding || storing.isPresent();
   }
@@ -602,7 +616,7 @@ public final class RunEntity
                     .findFirst());
   }
 
-  /** Whoever starts a run finds in it what was deployed before, on whatever node that was. */
+  /** A new run must see everything that was deployed before it started, on any node. */
   private long catalog() {
     return arrived.stream()
         .flatMap(
@@ -622,7 +636,7 @@ public final class RunEntity
             .thenCombine(parts.rulebooks().load(run.tenant(), catalog()), Own.Ready::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
-      return ready(kept, needed.resultNow()); // this node knows it: the usual case
+      return ready(kept, needed.resultNow()); // The node has it cached, which is the usual case.
     }
     loading = true;
     context.pipeToSelf(
@@ -633,7 +647,7 @@ public final class RunEntity
   private ReplyEffect<JournalRow<Turn>, Kept> ready(Kept kept, Own.Ready ready) {
     loading = false;
     if (!digest(kept.state()).equals(Optional.of(ready.definition().digest()))) {
-      return flush(kept); // the run has moved to another definition meanwhile
+      return flush(kept); // The run has migrated to another definition in the meantime.
     }
     definition = Optional.of(ready.definition());
     return turn(kept, ready.definition());
@@ -642,11 +656,13 @@ public final class RunEntity
   private ReplyEffect<JournalRow<Turn>, Kept> notReady(Throwable why) {
     loading = false;
     seat.leave();
-    context.getLog().warn("run {} cannot load what it needs", run, why);
+    context.getLog().warn("Run {} could not load its definition, rules or blobs.", run, why);
     answerAll(
         new RunReply.Refused(
-            new Refusal.TooBusy("what the run needs is out of reach", Duration.ofSeconds(2))));
-    // what nobody waits for stays: results, and what became of calls before the restart
+            new Refusal.TooBusy(
+                "The run's definition, rules or blobs are unavailable. Retry shortly.",
+                Duration.ofSeconds(2))));
+    // Inputs without a waiting caller stay queued, such as results and the recovery of calls.
     wakeAt(parts.clock().instant().plusSeconds(2));
     return Effect().noReply();
   }
@@ -656,7 +672,7 @@ public final class RunEntity
     arrived.removeIf(p -> p.replyTo().isPresent());
   }
 
-  /** Fetches the large values that a decision needs; they come back as {@link Own.Fetched}. */
+  /** Fetches the blobs that a decision needs. They arrive as {@link Own.Fetched}. */
   private void fetch(Set<Claim> missing) {
     if (!loading) {
       loading = true;
@@ -682,7 +698,7 @@ public final class RunEntity
             ? parts.interpreter().bounds().limits().turnBytes()
             : 0;
     if (!seat.take(made + missing.stream().mapToLong(Claim::bytes).sum())) {
-      return Effect().noReply(); // flushed again once there is room
+      return Effect().noReply(); // The entity is flushed again once memory is available.
     }
     if (!missing.isEmpty()) {
       fetch(missing);
@@ -702,9 +718,9 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<Turn>, Kept> broken(Throwable why) {
     if (why instanceof Error error) {
-      throw error; // ends the process, as it would have done here
+      throw error; // This ends the process, as it would have on the actor's own thread.
     }
-    throw new IllegalStateException("a turn could not be decided", why);
+    throw new IllegalStateException("An event batch could not be decided.", why);
   }
 
   private ReplyEffect<JournalRow<Turn>, Kept> reached(Kept kept, Decided decided) {
@@ -723,7 +739,7 @@ public final class RunEntity
     }
     RunClaims.Written written = decided.written().get();
     if (!kept.claimed() && written.row().turn().claims().isEmpty()) {
-      // nothing large in it: what was decided is what the row says
+      // Without blobs, the decided state is exactly what the row leads to.
       folded = Optional.of(new Folded(written.row(), decided.state()));
     }
     if (written.keep().isEmpty()) {
@@ -733,7 +749,7 @@ public final class RunEntity
     return store();
   }
 
-  /** What is left over, or came meanwhile, makes the next turn. */
+  /** Starts the next batch for unfinished work or for inputs that arrived in the meantime. */
   private void goOn(boolean unfinished) {
     claims.trim();
     seat.leave();
@@ -745,7 +761,7 @@ public final class RunEntity
     }
   }
 
-  /** Large values are stored before the turn that refers to them. */
+  /** Stores the blobs before the batch that refers to them. */
   private ReplyEffect<JournalRow<Turn>, Kept> store() {
     storing
         .flatMap(Decided::written)
@@ -759,7 +775,7 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<Turn>, Kept> stored(Kept kept, Optional<Throwable> failure) {
     if (failure.isPresent()) {
-      context.getLog().warn("run {} cannot store a large value yet", run, failure.get());
+      context.getLog().warn("Run {} could not store a blob and will retry.", run, failure.get());
       timers.startSingleTimer(STORE, new Own.StoreAgain(), Duration.ofSeconds(2));
       return Effect().noReply();
     }
@@ -807,7 +823,7 @@ public final class RunEntity
     }
   }
 
-  // -- moving ------------------------------------------------------------------------------------
+  // Migration and forks
 
   private ReplyEffect<JournalRow<Turn>, Kept> migrate(RunState state, RunCommand.Migrate order) {
     Optional<Refusal> no = RunMoves.objection(state, run);
@@ -820,7 +836,10 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Moves only if the whole journal was followed: what came since is followed first. */
+  /**
+   * Migrates only after the whole journal was checked. Rows written in the meantime are checked
+   * first.
+   */
   private ReplyEffect<JournalRow<Turn>, Kept> checked(Kept kept, Own.Checked c) {
     Optional<Refusal> no = RunMoves.objection(kept.state(), run);
     if (no.isPresent()) {
@@ -870,11 +889,11 @@ public final class RunEntity
   }
 
   private static Refusal used() {
-    return new Refusal.Conflict("a run with this id was started before")
+    return new Refusal.Conflict("A run with this id was started before.")
         .withCode(ErrorCode.RUN_ALREADY_EXISTS);
   }
 
-  /** All rows, the copied ones and the fork's first own, are one write: there is no half a fork. */
+  /** The copied rows and the fork's first own row are one write, so a fork is never partial. */
   private ReplyEffect<JournalRow<Turn>, Kept> copied(Kept kept, Own.Copied c) {
     if (kept.state().begun().isPresent() || !arrived.isEmpty()) {
       return refuse(c.order().replyTo(), used());
@@ -923,7 +942,7 @@ public final class RunEntity
     if (last.keep().isEmpty()) {
       return begun(kept, ready);
     }
-    // large values are stored before the turn that refers to them
+    // Blobs are stored before the batch that refers to them.
     context.pipeToSelf(
         claims.keep(last.keep()),
         (_, failure) -> failure == null ? ready : new Own.Uncopied(c.order(), failure));
@@ -941,7 +960,7 @@ public final class RunEntity
             (Kept k) -> {
               definition = Optional.of(copy.definition());
               claims.rest();
-              // seen from nothing: what the other run had begun is not given up here
+              // Start from an empty state, so that no work of the source run is cancelled.
               Effects.of(run, rules, copy.facts(), RunState.UNSTARTED, k.state())
                   .forEach(doing::act);
               settle(kept, k, rules, List.of(), List.of());
@@ -957,18 +976,19 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<Turn>, Kept> unread(ActorRef<RunReply> replyTo, Throwable why) {
-    context.getLog().warn("run {} cannot read a journal or a definition", run, why);
+    context.getLog().warn("Run {} could not read a journal or a definition.", run, why);
     return refuse(
         replyTo,
         new Refusal.TooBusy(
-            "the run's journal or definition is out of reach", Duration.ofSeconds(2)));
+            "The run's journal or definition is unavailable. Retry shortly.",
+            Duration.ofSeconds(2)));
   }
 
   private void act(Effect effect, boolean claimed) {
     if (claimed) {
       doing.act(effect);
     } else {
-      doing.act(effect, effect); // nothing it could follow from is kept apart
+      doing.act(effect, effect); // The run has no blobs to resolve.
     }
   }
 
@@ -997,7 +1017,7 @@ public final class RunEntity
     thaws(rules, kept.state());
     Timers.next(kept.state()).ifPresent(this::wakeAt);
     if (!facts.isEmpty() && !alive(kept.state()) && arrived.isEmpty()) {
-      // it has ended: who wants to see it once more finds it in its journal
+      // The run has ended. A later reader recovers it from its journal.
       claims.rest();
       passivate();
     }
@@ -1008,7 +1028,7 @@ public final class RunEntity
     shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
   }
 
-  /** The end of a freeze sends no message: whoever waits for one looks. */
+  /** Polls for the end of a freeze, which sends no message. */
   private void thaws(Rulebook rules, RunState state) {
     if (Freezing.waits(rules, state)) {
       frozen = true;
@@ -1019,7 +1039,10 @@ public final class RunEntity
     }
   }
 
-  /** An alarm that is set for earlier stays: it costs a look, setting it anew costs every turn. */
+  /**
+   * An earlier timer is kept. It costs one extra wake-up, whereas resetting it would cost every
+   * batch.
+   */
   private void wakeAt(Instant at) {
     if (alarm.filter(set -> !set.isAfter(at)).isEmpty()) {
       alarm = Optional.of(at);
@@ -1043,7 +1066,7 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** One timer, looked at when it is due: a receive timeout is set anew by every message. */
+  /** Uses one timer, because a receive timeout would be reset by every message. */
   private void rest(Duration idle) {
     heard = false;
     timers.startSingleTimer(IDLE, new Own.Idle(), idle);
@@ -1062,7 +1085,10 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** One that only waits loses nothing by leaving memory: its timers are in the database too. */
+  /**
+   * Handles an eviction. A waiting run loses nothing by passivating, because its timers are also in
+   * the database.
+   */
   private ReplyEffect<JournalRow<Turn>, Kept> evicted(RunState state, Stimulus.Overgrown why) {
     if (!growth.stillHolds(state, why.bytes())) {
       return Effect().noReply();
@@ -1072,7 +1098,10 @@ public final class RunEntity
         arrive(why, Optional.empty());
       }
     } else if (engaged() || !arrived.isEmpty()) {
-      timers.startSingleTimer(EVICT, new Own.Evicted(why), THAW_EVERY); // the turn will tell which
+      timers.startSingleTimer(
+          EVICT,
+          new Own.Evicted(why),
+          THAW_EVERY); // The batch in progress determines which case applies.
     } else {
       passivate();
     }
@@ -1085,7 +1114,10 @@ public final class RunEntity
         .orElse(false);
   }
 
-  /** Also a suspended run whose call is under way: out of memory, it would doubt the answer. */
+  /**
+   * A suspended run with a call in flight is busy too, because passivation would make the outcome
+   * unknown.
+   */
   private boolean busy(RunState state) {
     return state.phase() instanceof Phase.Frozen
         || Summaries.status(state) == RunStatus.RUNNING

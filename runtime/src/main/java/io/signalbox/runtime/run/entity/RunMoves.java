@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads what a run's entity needs to know before the run moves to another definition, or begins as
- * a copy of another run. Off the actor's thread; what comes of it is told to the entity.
+ * Reads the history that a run's entity needs before it migrates to another definition or starts as
+ * a fork. It works off the actor's thread, and the entity receives the results as messages.
  */
 final class RunMoves {
   private static final int ROUNDS = 20;
@@ -34,38 +34,39 @@ final class RunMoves {
     this.parts = parts;
   }
 
-  // -- migration ---------------------------------------------------------------------------------
+  // Migration
 
-  /** What a migration needs of the run itself; absent when nothing stands against it. */
+  /** Returns a refusal if the run's state does not allow a migration. */
   static Optional<Refusal> objection(RunState state, RunId run) {
     if (state.begun().isEmpty()) {
       return Optional.of(
-          new Refusal.NotFound("there is no run " + run.id()).withCode(ErrorCode.RUN_NOT_FOUND));
+          new Refusal.NotFound("There is no run " + run.id() + ".")
+              .withCode(ErrorCode.RUN_NOT_FOUND));
     }
     if (state.saga().cause().isPresent()) {
       return Optional.of(
-          new Refusal.Conflict("the run undoes what it did, or has")
+          new Refusal.Conflict("The run is compensating or has been compensated.")
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     return switch (state.phase()) {
       case Phase.Deleted _ ->
           Optional.of(
-              new Refusal.NotFound("there is no run " + run.id())
+              new Refusal.NotFound("There is no run " + run.id() + ".")
                   .withCode(ErrorCode.RUN_NOT_FOUND));
       case Phase.Erased _ ->
           Optional.of(
-              new Refusal.Conflict("the run's content was erased")
+              new Refusal.Conflict("The run's content was erased.")
                   .withCode(ErrorCode.CONTENT_ERASED));
       case Phase.Completed _, Phase.Cancelled _ ->
           Optional.of(
-              new Refusal.Conflict("the run has ended; fork it at an earlier turn")
+              new Refusal.Conflict("The run has ended. Fork it at an earlier point.")
                   .withCode(ErrorCode.RUN_STATE_CONFLICT));
       case Phase.Unstarted _, Phase.Running _, Phase.Suspended _, Phase.Frozen _, Phase.Faulted _ ->
           Optional.empty();
     };
   }
 
-  /** Follows the journal through the definition the run is to move to. */
+  /** Replays the journal against the target definition. */
   CompletionStage<Own.Checked> check(RunState state, RunCommand.Migrate order) {
     CompletionStage<Definition> was =
         parts.definitions().byDigest(run.tenant(), state.began().digest());
@@ -75,7 +76,7 @@ final class RunMoves {
         .thenCompose(replay -> onward(new Own.Checked(order, replay, 0, 0)));
   }
 
-  /** The same for what was written since. */
+  /** Continues the check with the rows written since. */
   CompletionStage<Own.Checked> onward(Own.Checked so) {
     return parts
         .turns()
@@ -89,7 +90,7 @@ final class RunMoves {
         .thenApply(rows -> new Own.Checked(so.order(), so.replay(), rows, so.rounds() + 1));
   }
 
-  /** The verdict on a check that has come up with the run's state; absent when it may move. */
+  /** Returns a refusal if a completed check found a difference. */
   static Optional<Refusal> verdict(Replay replay) {
     String version = replay.definition().ref().version();
     return replay
@@ -97,7 +98,7 @@ final class RunMoves {
         .map(
             d ->
                 new Refusal.Conflict(
-                        "the run has gone another way than version %s would: at %s it was: %s; now: %s"
+                        "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
                             .formatted(version, d.pointer(), d.was(), d.now()),
                         List.of(new Fault(d.pointer(), "was: " + d.was() + "; now: " + d.now())))
                     .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
@@ -109,12 +110,15 @@ final class RunMoves {
 
   static Refusal tooFast() {
     return new Refusal.TooBusy(
-        "the run goes on faster than its journal is read; suspend it first", Duration.ofSeconds(1));
+        "The run advances faster than its journal can be checked. Suspend it first.",
+        Duration.ofSeconds(1));
   }
 
-  // -- forks -------------------------------------------------------------------------------------
+  // Forks
 
-  /** The other run's turns, to the end of the one that contains the number. */
+  /**
+   * Reads the source run's batches, up to and including the one that contains the history number.
+   */
   CompletionStage<Own.Copied> copy(RunCommand.Fork order) {
     List<Turn> prefix = new ArrayList<>();
     int most = parts.settings().forkTurns();
@@ -133,7 +137,7 @@ final class RunMoves {
         .thenCompose(_ -> judged(order, prefix, most));
   }
 
-  /** The other run's turn as it stands in this one's journal. */
+  /** Returns a batch of the source run as it is stored in the fork's journal. */
   static Turn copyOf(Turn turn, RunCommand.Fork order, String head) {
     return new Turn(
         turn.firstSeq(),
@@ -177,33 +181,33 @@ final class RunMoves {
       RunCommand.Fork order, List<Turn> prefix, int most, RunState state) {
     if (prefix.isEmpty()) {
       return Optional.of(
-          new Refusal.NotFound("there is no run " + order.order().from())
+          new Refusal.NotFound("There is no run " + order.order().from() + ".")
               .withCode(ErrorCode.RUN_NOT_FOUND));
     }
     if (state.begun().filter(begun -> Given.isErased(begun.input())).isPresent()) {
       return Optional.of(
-          new Refusal.Conflict("the run's content was erased").withCode(ErrorCode.CONTENT_ERASED));
+          new Refusal.Conflict("The run's content was erased.").withCode(ErrorCode.CONTENT_ERASED));
     }
     if (prefix.size() > most) {
       return Optional.of(
           new Refusal.Invalid(
-                  "too much history to copy",
+                  "The run has too much history to copy.",
                   List.of(
                       new Fault(
                           "/atSeq",
-                          "more than %d turns come before it (signalbox.runtime.runs.fork-turns)"
+                          "more than %d event batches come before it (signalbox.runtime.runs.fork-turns)"
                               .formatted(most))))
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return order.order().atSeq() < 1 || order.order().atSeq() >= state.nextSeq()
         ? Optional.of(
             new Refusal.Invalid(
-                "the run's history has no such number",
+                "The run's history has no such number.",
                 List.of(new Fault("/atSeq", "must be from 1 to " + (state.nextSeq() - 1)))))
         : Optional.empty();
   }
 
-  /** The last events that these turns emit, the oldest first. */
+  /** Returns the last CloudEvents that these batches emit, oldest first. */
   static List<Fact.EventEmitted> emitted(List<Turn> turns) {
     return turns.reversed().stream()
         .flatMap(it -> it.facts().reversed().stream())

@@ -16,12 +16,13 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What every run entity of a node works with.
+ * The dependencies that all run entities of a node share.
  *
- * @param atOnce carries out what takes but a moment, absent for all else
- * @param expected hears of calls whose turn is being written, to have them counted meanwhile
- * @param hands who carries out all else
- * @param slow where runs decide whose turns take long, and {@code longTurns} which those are
+ * @param atOnce executes instantaneous calls inline, and returns empty for all others
+ * @param expected reserves quota for calls while their batch is being written
+ * @param hands executes all other calls
+ * @param slow runs slow decisions on separate threads; {@code longTurns} detects those that crash a
+ *     node
  */
 public record RunParts(
     Interpreter interpreter,
@@ -41,16 +42,17 @@ public record RunParts(
     Settings settings) {
 
   /**
-   * How a run entity behaves.
+   * The settings of a run entity.
    *
-   * @param snapshotEvery turns between snapshots
-   * @param idle a run that waits leaves memory after this time without a message
-   * @param keepAwake unless a timer is due within this time
-   * @param lookAgain a busy run is looked at after this time, whatever deadline it has
-   * @param maxArrived stimuli held while a turn is being written; more are refused
-   * @param maxWaiters callers that wait for one run; the oldest is dropped for a new one
-   * @param forkTurns turns that one run can share with a fork
-   * @param minBackoff and {@code maxBackoff}: restart after the journal failed
+   * @param snapshotEvery the number of event batches between snapshots
+   * @param idle the time without a message after which a waiting run is passivated
+   * @param keepAwake a run is not passivated if a timer is due within this time
+   * @param lookAgain the interval at which a busy run is woken, whatever its deadlines
+   * @param maxArrived the number of inputs queued during a write; further ones are refused
+   * @param maxWaiters the number of callers that may wait for one run; the oldest is dropped for a
+   *     new one
+   * @param forkTurns the maximum number of batches that a fork copies
+   * @param minBackoff together with {@code maxBackoff}, the restart delay after a journal failure
    */
   public record Settings(
       int snapshotEvery,

@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * A run's state in the form it is kept in snapshots.
+ * A run's state in the form that snapshots store.
  *
- * @param head digest of the last row the state includes
- * @param claimed whether large values are kept apart, as {@link RunEntity.Kept} says
+ * @param head the digest of the last row that the state includes
+ * @param claimed whether the state may hold blob references, as in {@link RunEntity.Kept}
  */
 public record RunSnapshot(
     Phase phase,
@@ -34,7 +34,7 @@ public record RunSnapshot(
     Optional<Saga> saga) {
   public RunSnapshot {
     live = List.copyOf(live);
-    // absent from snapshots of before tools were kept apart
+    // Old snapshots do not have this field.
     tools = tools.map(Map::copyOf);
   }
 

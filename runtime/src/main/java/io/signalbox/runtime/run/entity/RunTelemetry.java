@@ -24,17 +24,17 @@ import kamon.trace.Span;
 import kamon.trace.SpanBuilder;
 
 /**
- * Tells metrics and traces what a journalled turn has ended: the run, or a message to an agent.
- * Spans have the times that the journal has, whichever node saw them begin. Never waits.
+ * Records metrics and spans for the runs and agent messages that a journalled batch has ended.
+ * Spans use the journal's times, whichever node saw them begin. It never blocks.
  */
 final class RunTelemetry {
   private static final Metric.Counter ENDED =
-      Kamon.counter("signalbox.runs.ended", "Runs that ended, by how");
+      Kamon.counter("signalbox.runs.ended", "Runs that ended, by final status");
   private static final Metric.Counter DOUBTED =
       Kamon.counter(
-          "signalbox.calls.unknown", "Calls whose outcome became unknown, by what follows");
+          "signalbox.calls.unknown", "Calls whose outcome became unknown, by the policy applied");
 
-  static { // a rate misses the first of a series that was never seen at 0
+  static { // A rate misses the first increment of a series that was never reported as 0.
     Stream.of(RunStatus.values())
         .filter(RunStatus::ended)
         .forEach(it -> ENDED.withTag("status", it.text()));
@@ -44,7 +44,8 @@ final class RunTelemetry {
   private RunTelemetry() {}
 
   static void tell(RunId run, RunState before, Turn turn, RunState after) {
-    Map<Long, String> ends = new HashMap<>(); // by activation: the error, or none
+    Map<Long, String> ends =
+        new HashMap<>(); // The error type by task execution; empty for a success.
     for (Fact fact : turn.facts()) {
       switch (fact) {
         case Fact.CallUnknown it -> DOUBTED.withTag("policy", it.policy().text()).increment();
@@ -55,7 +56,7 @@ final class RunTelemetry {
         case Fact.TaskFaulted it ->
             ends.putIfAbsent(it.id(), Integer.toString(it.error().status()));
         case Fact.TaskCancelled it -> ends.putIfAbsent(it.id(), "cancelled");
-        default -> {} // ends no call
+        default -> {} // Other events end no call.
       }
     }
     ends.forEach((id, error) -> message(run, before, id, error, turn.at()));

@@ -9,20 +9,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Where runs decide that take much work, aside from the threads that serve all others: those of a
- * workflow whose turns are long, and those that have had much of a processor lately. A workflow
- * that this node does not know yet begins there, and leaves once its turns were seen to be quick.
+ * Runs expensive decisions away from the threads that serve all other runs. This applies to
+ * workflows whose decisions are slow and to runs with high recent CPU usage. A workflow that is new
+ * to this node starts here, and leaves once its decisions have proved fast.
  */
 public final class SlowLane {
-  /** Processor time that a workflow's turns may take on average, and still be quick. */
+  /** The maximum average CPU time of a workflow's decisions that still counts as fast. */
   private static final long QUICK = Duration.ofMillis(5).toNanos();
 
-  /** Processor time of a run that is much, within about {@link #LATELY}. */
+  /** The CPU time within about {@link #LATELY} above which a run's usage is high. */
   private static final long MUCH = Duration.ofMillis(100).toNanos();
 
   private static final long LATELY = Duration.ofSeconds(10).toNanos();
 
-  /** Of how many turns the average is, the last ones most. */
+  /** The number of decisions in the moving average, in which recent ones weigh most. */
   private static final int TURNS = 8;
 
   private static final int MOST = 100_000;
@@ -30,7 +30,7 @@ public final class SlowLane {
   private final Map<String, Long> averages = new ConcurrentHashMap<>();
   private final Aside aside;
 
-  /** What one run has had of the processors lately; it has one turn at a time. */
+  /** The recent CPU usage of one run, which makes one decision at a time. */
   static final class Use {
     private long nanos;
     private long at = System.nanoTime();
@@ -50,17 +50,17 @@ public final class SlowLane {
     this.aside = aside;
   }
 
-  /** Whether the run's next turn is to be decided here. */
+  /** Returns whether the run's next decision should be offloaded. */
   boolean wants(String digest, Use use) {
     return use.much() || averages.getOrDefault(digest, Long.MAX_VALUE) > QUICK;
   }
 
-  /** Whether that is for what was seen of it, and not just because it is new. */
+  /** Returns whether the run was measured as expensive, and is not merely new. */
   boolean heavy(String digest, Use use) {
     return use.much() || averages.getOrDefault(digest, 0L) > QUICK;
   }
 
-  /** On the caller's thread: what was quick so far is expected to be so. */
+  /** Decides on the caller's thread, assuming that a workflow which was fast stays fast. */
   <T> T here(String digest, Use use, Supplier<T> turn) {
     aside.quick();
     return timed(digest, use, turn);
@@ -72,7 +72,7 @@ public final class SlowLane {
         () -> {
           try {
             decided.complete(timed(digest, use, turn));
-          } catch (Throwable e) { // an error too is its run's, which lets it through
+          } catch (Throwable e) { // An Error also goes to the run, which rethrows it.
             decided.completeExceptionally(e);
           }
         };
@@ -92,9 +92,9 @@ public final class SlowLane {
       long took = time.took();
       use.add(took);
       if (averages.size() > MOST) {
-        averages.clear(); // they begin anew
+        averages.clear(); // All workflows are measured again.
       }
-      // the first turn of all is slower than any later one
+      // The very first decision is slower than any later one, so it is discounted.
       averages.merge(digest, took / 4, (before, _) -> before + (took - before) / TURNS);
     }
   }

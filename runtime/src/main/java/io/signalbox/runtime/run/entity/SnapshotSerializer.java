@@ -8,7 +8,10 @@ import io.signalbox.protocol.journal.JsonSnapshots;
 import io.signalbox.runtime.run.Phase;
 import io.signalbox.runtime.run.Work;
 
-/** Keeps snapshots of runs as JSON under a logical name; the state itself knows nothing of JSON. */
+/**
+ * Serializes run snapshots as JSON under a logical name. The state classes need no JSON
+ * annotations.
+ */
 public final class SnapshotSerializer extends JsonSnapshots {
 
   private static final ObjectMapper MAPPER =

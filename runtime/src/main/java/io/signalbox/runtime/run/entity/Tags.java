@@ -3,13 +3,15 @@ package io.signalbox.runtime.run.entity;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Draws the tags of runs' secret markers; chance is data to those who decide. */
+/**
+ * Generates the tags of secret markers. The interpreter is pure, so it receives randomness as data.
+ */
 final class Tags {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private Tags() {}
 
-  /** 16 hex digits that nobody can guess. */
+  /** Returns 16 unguessable hex digits. */
   static String fresh() {
     byte[] bytes = new byte[8];
     RANDOM.nextBytes(bytes);

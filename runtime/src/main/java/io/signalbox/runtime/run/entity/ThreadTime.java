@@ -5,8 +5,8 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 
 /**
- * The processor time of a piece of work on this thread, too much by a millisecond at most. To ask
- * the system for it costs a tenth of a quick turn, so it is asked only once in a while.
+ * Measures the CPU time of a piece of work on this thread, overestimating by at most a millisecond.
+ * The system call costs a tenth of a fast decision, so it is only made occasionally.
  */
 final class ThreadTime {
   private static final long MOMENT = Duration.ofMillis(1).toNanos();
@@ -19,7 +19,7 @@ final class ThreadTime {
 
   private ThreadTime() {}
 
-  /** A piece of work begins; one at a time on a thread. */
+  /** Starts a measurement. A thread has one at a time. */
   static ThreadTime begin() {
     ThreadTime time = OWN.get();
     time.began = System.nanoTime();
@@ -30,7 +30,7 @@ final class ThreadTime {
     return time;
   }
 
-  /** Nanoseconds since then; not those in which the thread had to wait for long. */
+  /** Returns the nanoseconds since the start, excluding long waits. */
   long took() {
     long passed = System.nanoTime() - began;
     return passed < MOMENT ? passed : Math.min(passed, CPU.getCurrentThreadCpuTime() - told);

@@ -6,12 +6,12 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /**
- * The memory that a node's heavy turns take together, reserved before their large values are
- * fetched or made. A turn that finds none waits, and the tenants take turns; one that needs more
- * than there is goes alone. Safe for any thread.
+ * Limits the total memory of a node's heavy decisions. Memory is reserved before blobs are fetched
+ * or created. Decisions that do not fit wait, and tenants are served round-robin. A decision that
+ * needs more than the limit runs alone. Thread-safe.
  */
 public final class TurnMemory {
-  /** A turn that needs no more is not counted, and never waits. */
+  /** A decision that needs no more than this is not counted and never waits. */
   private static final long LITTLE = 256 << 10;
 
   private final long most;
@@ -24,17 +24,17 @@ public final class TurnMemory {
     SEATED
   }
 
-  /** So many bytes for all turns together. */
+  /** Creates a limiter with a total limit in bytes. */
   public TurnMemory(long most) {
     this.most = most;
   }
 
-  /** A run's way in; {@code seated} tells it that its waiting is over, and must not wait itself. */
+  /** Creates a run's permit. {@code seated} is called when its wait is over, and must not block. */
   Seat seat(String tenant, Runnable seated) {
     return new Seat(tenant, seated);
   }
 
-  /** Of one run, which has one turn at a time. */
+  /** The permit of one run, which makes one decision at a time. */
   final class Seat {
     private final String tenant;
     private final Runnable seated;
@@ -47,7 +47,8 @@ public final class TurnMemory {
     }
 
     /**
-     * Whether the turn may begin. Who has a seat never waits for more, so nobody waits in a circle.
+     * Returns whether the decision may begin. A holder never waits for more memory, so there is no
+     * deadlock.
      */
     boolean take(long needed) {
       return switch (standing) {
@@ -57,7 +58,7 @@ public final class TurnMemory {
       };
     }
 
-    /** The turn is over, or given up; harmless to repeat. */
+    /** Releases the permit or cancels the wait. This is idempotent. */
     void leave() {
       if (standing != Standing.OUTSIDE) {
         free(this);
@@ -86,7 +87,7 @@ public final class TurnMemory {
       SequencedSet<Seat> line = lines.pollFirstEntry().getValue();
       Seat next = line.removeFirst();
       if (!line.isEmpty()) {
-        lines.put(next.tenant, line); // behind the others
+        lines.put(next.tenant, line); // The tenant moves to the back of the queue.
       }
       next.seated.run();
     }

@@ -20,22 +20,22 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Makes one turn of what has arrived, bounded in facts, bytes and time: what is left over makes the
- * next. Changes nothing, so that it may be asked on any thread while its run waits.
+ * Decides the queued inputs as one event batch, bounded in events, bytes and time. Remaining inputs
+ * form the next batch. It does not change the run, so it may run on any thread while the run waits.
  */
 record Turning(RunId run, RunParts parts, RunClaims claims) {
   private static final long LONGEST = Duration.ofMillis(50).toNanos();
 
-  /** A stimulus and who wants to know what came of it. */
+  /** An input and the caller that waits for its result, if any. */
   record Pending(Stimulus stimulus, Optional<ActorRef<RunReply>> replyTo) {}
 
   /**
-   * A turn on its way into the journal.
+   * A decided batch that is not yet journalled.
    *
-   * @param written absent where nothing was decided
-   * @param state what it leaves, with all values
-   * @param weight of its facts, in bytes
-   * @param goOn whether there is more to do at once
+   * @param written absent if there are no events
+   * @param state the resulting state, with all blobs resolved
+   * @param weight the size of its events, in bytes
+   * @param goOn whether more work can be done at once
    */
   record Decided(
       Optional<RunClaims.Written> written,

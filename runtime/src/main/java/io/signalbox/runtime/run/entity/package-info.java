@@ -1,6 +1,5 @@
 /**
- * What acts for a run: its entity, the journal's and snapshots' forms, calls sent and answers
- * given.
+ * The actor of a run. It journals events and snapshots, executes effects and replies to callers.
  */
 @NullMarked
 package io.signalbox.runtime.run.entity;

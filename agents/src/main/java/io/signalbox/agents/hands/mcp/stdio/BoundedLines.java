@@ -4,9 +4,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reads lines of a bounded length. */
+/** Reads lines up to a maximum length. */
 record BoundedLines(BufferedReader from, int longest) {
-  /** The next line without its end; empty once there are none. */
+  /** Returns the next line without its terminator, or empty at the end of the input. */
   Optional<String> next() throws IOException {
     StringBuilder line = new StringBuilder();
     for (int c = from.read(); c >= 0; c = from.read()) {
@@ -14,7 +14,7 @@ record BoundedLines(BufferedReader from, int longest) {
         return Optional.of(line.toString());
       }
       if (line.length() == longest) {
-        throw new IOException("it put out a line of more than " + longest + " characters");
+        throw new IOException("it wrote a line of more than " + longest + " characters");
       }
       line.append((char) c);
     }

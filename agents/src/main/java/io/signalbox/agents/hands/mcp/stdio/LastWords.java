@@ -3,7 +3,7 @@ package io.signalbox.agents.hands.mcp.stdio;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What a process has said that was no message; only the newest of it is kept. */
+/** Keeps the latest lines of a process's output that were not protocol messages. */
 final class LastWords {
   private static final int LINES = 20;
   private static final int LENGTH = 280;
@@ -20,7 +20,10 @@ final class LastWords {
     }
   }
 
-  /** As many of the newest lines as an error message has room for; empty if it was silent. */
+  /**
+   * Returns as many of the latest lines as fit into an error message, or an empty string if there
+   * were none.
+   */
   synchronized String text() {
     StringBuilder text = new StringBuilder();
     for (String line : (Iterable<String>) lines::descendingIterator) {

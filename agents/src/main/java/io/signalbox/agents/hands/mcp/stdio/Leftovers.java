@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that what a server has started does not outlive the server, and no server this
- * gateway, whichever way that ends. Every process bears a mark in its environment, which those that
- * it starts inherit, so that one that has left its parent and its group is found too.
+ * Ensures that a server's child processes do not outlive the server, and that no server outlives
+ * this gateway, however it stops. Every process has a marker in its environment, which its children
+ * inherit. A process that has left its parent and its process group is therefore found too.
  */
 public final class Leftovers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
   private static final String MARK = "SIGNALBOX_SERVER";
 
-  /** Waits until its input ends, which it also does when the gateway is killed. */
+  /** The script waits for the end of its input, which also occurs when the gateway is killed. */
   private static final String SWEEP =
       """
       cat > /dev/null
@@ -33,7 +33,7 @@ public final class Leftovers implements AutoCloseable {
       done
       """;
 
-  /** What servers have, by themselves, to end well once the gateway is gone. */
+  /** The seconds that servers get to exit by themselves after the gateway has stopped. */
   private static final String GRACE = "1";
 
   private static final File NOTHING = new File("/dev/null");
@@ -43,7 +43,9 @@ public final class Leftovers implements AutoCloseable {
   private final AtomicLong count = new AtomicLong();
   private Optional<Process> guard = Optional.empty();
 
-  /** Marks a process that is about to be started; gives its mark. */
+  /**
+   * Adds a marker to the environment of a process that is about to start, and returns the marker.
+   */
   synchronized String mark(Map<String, String> environment) throws IOException {
     if (guard.filter(Process::isAlive).isEmpty()) {
       guard = Optional.of(start(MARK + "=" + own, GRACE, ProcessBuilder.Redirect.PIPE));
@@ -53,21 +55,21 @@ public final class Leftovers implements AutoCloseable {
     return MARK + "=" + mark;
   }
 
-  /** Ends all that bear this mark. Blocks. */
+  /** Kills all processes that have this marker. This method blocks. */
   static void sweep(String mark) {
     try {
       Process sweeping = start(mark, "0", ProcessBuilder.Redirect.from(NOTHING));
       if (!sweeping.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("looking for what a server over stdio has left behind takes long");
+        LOG.warn("The search for orphaned processes of a stdio server is taking a long time.");
       }
     } catch (IOException e) {
-      LOG.warn("processes of a server over stdio may still run: {}", e.toString());
+      LOG.warn("Processes of a stdio server may still be running: {}", e.toString());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // it goes on by itself
+      Thread.currentThread().interrupt(); // The script continues without this thread.
     }
   }
 
-  /** In a session of its own, lest it be ended together with the gateway. */
+  /** Starts the script in its own session, so that it is not killed together with the gateway. */
   private static Process start(String mark, String grace, ProcessBuilder.Redirect input)
       throws IOException {
     return new ProcessBuilder(List.of("setsid", "sh", "-c", SWEEP, mark, grace))
@@ -77,7 +79,7 @@ public final class Leftovers implements AutoCloseable {
         .start();
   }
 
-  /** Lets the guard go, which ends what is still there. */
+  /** Closes the watchdog's input, which makes it kill the remaining processes. */
   @Override
   public synchronized void close() throws IOException {
     if (guard.isPresent()) {

@@ -12,9 +12,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages in a line of a process's output, which may as well be a greeting or a log. */
+/**
+ * Parses the JSON-RPC messages in a line of process output. The line may also be a banner or a log
+ * entry.
+ */
 record Overheard(McpJsonMapper mapper) {
-  /** None where the line is something else. */
+  /** Returns the messages in the line, or an empty list if it has none. */
   List<JSONRPCMessage> in(String line) {
     int start = line.indexOf('{');
     int batch = line.indexOf('[');
@@ -22,7 +25,7 @@ record Overheard(McpJsonMapper mapper) {
       return List.of();
     }
     List<JSONRPCMessage> messages = new ArrayList<>();
-    // a prompt or a colour may stand before a message in its line
+    // A prompt or a colour code may precede the message on its line.
     for (int from : batch >= 0 && batch < start ? new int[] {batch, start} : new int[] {start}) {
       try {
         JsonNode tree = Json.MAPPER.readTree(line.substring(from));
@@ -39,7 +42,7 @@ record Overheard(McpJsonMapper mapper) {
 
   private JSONRPCMessage message(JsonNode tree) {
     if (!tree.has("jsonrpc")) {
-      throw new IllegalArgumentException("no message");
+      throw new IllegalArgumentException("The value is not a JSON-RPC message.");
     }
     if (tree.has("method")) {
       return tree.has("id")
@@ -47,7 +50,7 @@ record Overheard(McpJsonMapper mapper) {
           : mapper.convertValue(tree, JSONRPCNotification.class);
     }
     if (tree instanceof ObjectNode answer && answer.path("result").isNull()) {
-      answer.putObject("result"); // the SDK takes no answer without one
+      answer.putObject("result"); // The SDK rejects a response without a result.
     }
     return mapper.convertValue(tree, JSONRPCResponse.class);
   }

@@ -24,15 +24,18 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Speaks with a server that is a process, a line a message. What else it prints is stepped over and
- * told where something goes wrong, its end is noticed at once, and nothing that it has started is
- * left when this is closed.
+ * The transport to a server process, with one message per line. Other output is skipped and
+ * included in error messages. An exit of the process is detected immediately, and closing the
+ * transport kills every process that the server started.
  */
 public final class Piped implements McpClientTransport {
   private static final Logger LOG = LoggerFactory.getLogger(Piped.class);
   private static final Duration MOMENT = Duration.ofMillis(500);
 
-  /** To end by itself once its input has, and again once it was asked to. */
+  /**
+   * How long the process may take to exit after its input closes, and again after the termination
+   * signal.
+   */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final McpJsonMapper mapper;
@@ -54,8 +57,8 @@ public final class Piped implements McpClientTransport {
   /**
    * Starts the process.
    *
-   * @param environment all that it sees of one
-   * @param longest characters of a message
+   * @param environment the complete environment of the process
+   * @param longest the maximum number of characters in a message
    */
   public static Piped start(
       List<String> line,
@@ -105,7 +108,7 @@ public final class Piped implements McpClientTransport {
   }
 
   private void dropped(Throwable why) {
-    LOG.debug("a message of process {} is dropped: {}", process.pid(), why.toString());
+    LOG.debug("Dropped a message from process {}: {}", process.pid(), why.toString());
   }
 
   private void heed() {
@@ -115,7 +118,8 @@ public final class Piped implements McpClientTransport {
         words.add(line.get());
       }
     } catch (IOException e) {
-      LOG.debug("process {} says no more: {}", process.pid(), e.toString());
+      LOG.debug(
+          "Stopped reading the standard error of process {}: {}", process.pid(), e.toString());
     }
   }
 
@@ -132,15 +136,15 @@ public final class Piped implements McpClientTransport {
 
   private String said(String how) {
     String last = words();
-    return last.isEmpty() ? how : how + "; it said: " + last;
+    return last.isEmpty() ? how : how + "; its output was: " + last;
   }
 
-  /** The newest of what the process has said that was no message. */
+  /** Returns the latest output of the process that was not a protocol message. */
   public String words() {
     return words.text();
   }
 
-  /** Is told once how the process ended, also if it has by now. */
+  /** The handler is called once when the process exits, even if it has already exited. */
   @Override
   public void setExceptionHandler(Consumer<Throwable> handler) {
     var _ = end.thenAccept(how -> handler.accept(new ProcessEnd(how, true)));
@@ -180,7 +184,7 @@ public final class Piped implements McpClientTransport {
     return Mono.fromRunnable(this::stop);
   }
 
-  /** Blocks until nothing of it is left. */
+  /** Stops the process and blocks until it and its descendants are killed. */
   private void stop() {
     List<ProcessHandle> family = process.descendants().toList();
     try {
@@ -191,7 +195,7 @@ public final class Piped implements McpClientTransport {
         process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (RejectedExecutionException e) {
-      LOG.debug("process {} was stopped before", process.pid());
+      LOG.debug("Process {} was already stopped.", process.pid());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -205,7 +209,7 @@ public final class Piped implements McpClientTransport {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
-      LOG.debug("process {} has hung up before: {}", process.pid(), e.toString());
+      LOG.debug("The input of process {} was already closed: {}", process.pid(), e.toString());
     }
   }
 

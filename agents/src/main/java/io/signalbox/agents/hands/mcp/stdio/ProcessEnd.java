@@ -1,15 +1,15 @@
 package io.signalbox.agents.hands.mcp.stdio;
 
-/** A server's process is gone, and with it whatever it was asked. */
+/** Thrown when a server's process has exited, which fails its pending requests. */
 public final class ProcessEnd extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final boolean sent;
 
   /**
-   * Says how it ended.
+   * Creates the exception with a description of the exit.
    *
-   * @param sent whether the request may have reached it before
+   * @param sent whether the request may have reached the process before it exited
    */
   public ProcessEnd(String how, boolean sent) {
     super(how, null, false, false);

@@ -1,4 +1,7 @@
-/** Servers of the Model Context Protocol that are processes of the gateway's own. */
+/**
+ * MCP servers that run as child processes of the gateway and communicate over standard input and
+ * output.
+ */
 @NullMarked
 package io.signalbox.agents.hands.mcp.stdio;
 
