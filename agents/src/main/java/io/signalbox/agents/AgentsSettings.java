@@ -1,47 +1,47 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.Config;
-import io.signalbox.agents.commons.BuiltInMeaning;
-import io.signalbox.agents.guard.watch.GuardSettings;
-import io.signalbox.agents.hands.HandsSettings;
-import io.signalbox.agents.hands.quota.QuotaPatience;
-import io.signalbox.agents.hands.sql.GatewayDatabase;
-import io.signalbox.agents.model.Embeddings;
-import io.signalbox.agents.model.ModelsSettings;
-import io.signalbox.agents.notify.CourierSettings;
-import io.signalbox.agents.session.EstimateSettings;
+import io.signalbox.agents.builtin.LocalEmbedder;
+import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
+import io.signalbox.agents.model.call.TokenEstimateSettings;
+import io.signalbox.agents.model.provider.ModelsSettings;
+import io.signalbox.agents.model.provider.RemoteEmbedder;
+import io.signalbox.agents.notify.NotificationSettings;
 import io.signalbox.agents.session.SessionSettings;
-import io.signalbox.protocol.memory.Meaning;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.util.Optional;
 
 /** The settings of the agents module, read at startup. Each part validates itself. */
 public record AgentsSettings(
     SessionSettings sessions,
     ModelsSettings models,
-    HandsSettings hands,
-    CourierSettings courier,
-    QuotaPatience quota,
-    EstimateSettings estimate,
-    GuardSettings guard,
-    Meaning meaning) {
+    ToolSettings hands,
+    NotificationSettings courier,
+    QuotaTimeouts quota,
+    TokenEstimateSettings estimate,
+    GuardrailSettings guard,
+    TextEmbeddingModel meaning) {
   /**
    * Reads {@code signalbox.agents} from the root configuration.
    *
    * @param gateway the gateway's own database, for tools that may read it
    */
   public static AgentsSettings from(Config config, Optional<GatewayDatabase> gateway) {
-    Config room = config.getConfig("signalbox.agents");
-    HandsSettings hands = HandsSettings.from(config, gateway);
+    Config section = config.getConfig("signalbox.agents");
+    ToolSettings hands = ToolSettings.from(config, gateway);
     return new AgentsSettings(
-        SessionSettings.from(room.getConfig("sessions")),
-        ModelsSettings.from(room.getConfig("models")),
+        SessionSettings.from(section.getConfig("sessions")),
+        ModelsSettings.from(section.getConfig("models")),
         hands,
-        CourierSettings.from(room.getConfig("courier")),
-        QuotaPatience.from(room.getConfig("quota")),
-        EstimateSettings.from(room.getConfig("quota")),
-        GuardSettings.from(room.getConfig("guard")),
-        room.getString("embeddings.model").isEmpty()
-            ? new BuiltInMeaning()
-            : new Embeddings(room.getConfig("embeddings"), hands.egress()));
+        NotificationSettings.from(section.getConfig("courier")),
+        QuotaTimeouts.from(section.getConfig("quota")),
+        TokenEstimateSettings.from(section.getConfig("quota")),
+        GuardrailSettings.from(section.getConfig("guard")),
+        section.getString("embeddings.model").isEmpty()
+            ? new LocalEmbedder()
+            : new RemoteEmbedder(section.getConfig("embeddings"), hands.egress()));
   }
 }

@@ -1,4 +1,6 @@
-/** Agent sessions and the executors of all outbound calls. {@link AgentsRoom} starts the module. */
+/**
+ * Agent sessions and the executors of all outbound calls. {@link AgentsModule} starts the module.
+ */
 @NullMarked
 package io.signalbox.agents;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.model.ModelsSettings;
-import io.signalbox.agents.model.Price;
+import io.signalbox.agents.model.provider.ModelPrice;
+import io.signalbox.agents.model.provider.ModelsSettings;
 import io.signalbox.agents.session.SessionSettings;
 import java.net.URI;
 import java.time.Duration;
@@ -37,9 +37,9 @@ class AgentsSettingsTest {
     ModelsSettings models = settings.models();
     assertThat(models.maxInFlight()).isEqualTo(64);
     assertThat(models.maxAnswerBytes()).isEqualTo(8L * 1024 * 1024);
-    assertThat(Objects.requireNonNull(models.providers().get("anthropic")).at().keyVariable())
+    assertThat(Objects.requireNonNull(models.providers().get("anthropic")).settings().keyVariable())
         .isEqualTo("ANTHROPIC_API_KEY");
-    assertThat(Objects.requireNonNull(models.providers().get("ollama")).at().timeout())
+    assertThat(Objects.requireNonNull(models.providers().get("ollama")).settings().timeout())
         .isEqualTo(Duration.ofMinutes(5));
   }
 
@@ -72,18 +72,23 @@ class AgentsSettingsTest {
     ModelsSettings models = settings.models();
     assertThat(models.maxInFlight()).isEqualTo(6);
     assertThat(models.maxAnswerBytes()).isEqualTo(2048);
-    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().baseUrl())
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).settings().baseUrl())
         .isEqualTo(URI.create("http://127.0.0.1:1/v1"));
-    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().apiKey())
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).settings().apiKey())
         .contains("hush-hush");
-    assertThat(Objects.requireNonNull(models.providers().get("openai")).at().timeout())
+    assertThat(Objects.requireNonNull(models.providers().get("openai")).settings().timeout())
         .isEqualTo(Duration.ofSeconds(7));
-    assertThat(Objects.requireNonNull(models.providers().get("anthropic")).at().baseUrl().getPort())
+    assertThat(
+            Objects.requireNonNull(models.providers().get("anthropic"))
+                .settings()
+                .baseUrl()
+                .getPort())
         .isEqualTo(2);
-    assertThat(Objects.requireNonNull(models.providers().get("ollama")).at().baseUrl().getPort())
+    assertThat(
+            Objects.requireNonNull(models.providers().get("ollama")).settings().baseUrl().getPort())
         .isEqualTo(3);
     assertThat(models.prices().byModel())
-        .containsExactly(Map.entry("openai/gpt-5.1-mini", new Price(0.25, 2)));
+        .containsExactly(Map.entry("openai/gpt-5.1-mini", new ModelPrice(0.25, 2)));
     assertThat(settings.toString()).doesNotContain("hush-hush");
   }
 

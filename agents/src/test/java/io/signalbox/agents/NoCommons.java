@@ -1,23 +1,23 @@
 package io.signalbox.agents;
 
-import io.signalbox.protocol.Refusing;
-import io.signalbox.protocol.a2a.Pushes;
-import io.signalbox.protocol.agent.Commons;
-import io.signalbox.protocol.agent.SessionJournals;
-import io.signalbox.protocol.conversation.Conversations;
-import io.signalbox.protocol.memory.Knowledge;
-import io.signalbox.protocol.memory.Memories;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.MemoryService;
 import java.lang.reflect.Proxy;
 
 /** For tests without a database: conversations and memory are out of reach. */
 public final class NoCommons {
-  public static final Commons ONE =
-      new Commons(
-          away(Conversations.class),
-          away(SessionJournals.class),
-          away(Memories.class),
-          away(Knowledge.class),
-          away(Pushes.class));
+  public static final SharedAgentServices ONE =
+      new SharedAgentServices(
+          away(ConversationStore.class),
+          away(SessionJournalReader.class),
+          away(MemoryService.class),
+          away(KnowledgeService.class),
+          away(A2aPushConfigStore.class));
 
   private NoCommons() {}
 
@@ -27,7 +27,7 @@ public final class NoCommons {
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, _, _) -> {
-              throw Refusing.missing("there is no database here");
+              throw RefusalException.notFound("there is no database here");
             }));
   }
 }

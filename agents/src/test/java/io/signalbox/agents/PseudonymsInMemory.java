@@ -1,7 +1,7 @@
 package io.signalbox.agents;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.guard.Pseudonyms;
+import io.signalbox.protocol.guardrail.PseudonymStore;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
@@ -11,16 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Pseudonyms that last as long as the test; counted, so that they are the same in every run. */
-public final class PseudonymsInMemory implements Pseudonyms {
-  private record Key(RunId run, Hidden value) {}
+public final class PseudonymsInMemory implements PseudonymStore {
+  private record Key(RunId run, SensitiveValue value) {}
 
   private final Map<Key, String> names = new HashMap<>();
 
   @Override
-  public synchronized CompletionStage<Map<Hidden, String>> of(
-      RunId run, Collection<Hidden> values) {
-    Map<Hidden, String> found = new HashMap<>();
-    for (Hidden value : values) {
+  public synchronized CompletionStage<Map<SensitiveValue, String>> assign(
+      RunId run, Collection<SensitiveValue> values) {
+    Map<SensitiveValue, String> found = new HashMap<>();
+    for (SensitiveValue value : values) {
       String fresh =
           "[%s_%010d]".formatted(value.kind().toUpperCase(Locale.ROOT), names.size() + 1);
       String known = names.putIfAbsent(new Key(run, value), fresh);
@@ -30,9 +30,9 @@ public final class PseudonymsInMemory implements Pseudonyms {
   }
 
   @Override
-  public synchronized CompletionStage<Map<String, Hidden>> behind(
+  public synchronized CompletionStage<Map<String, SensitiveValue>> resolve(
       RunId run, Set<String> pseudonyms) {
-    Map<String, Hidden> found = new HashMap<>();
+    Map<String, SensitiveValue> found = new HashMap<>();
     names.forEach(
         (key, name) -> {
           if (key.run().equals(run) && pseudonyms.contains(name)) {

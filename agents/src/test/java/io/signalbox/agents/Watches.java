@@ -1,10 +1,10 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.guard.watch.GuardSettings;
-import io.signalbox.agents.guard.watch.Watch;
-import io.signalbox.agents.hands.egress.Egress;
-import io.signalbox.agents.hands.egress.EgressSettings;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.egress.EgressSettings;
 import java.util.List;
 import java.util.Set;
 
@@ -15,8 +15,9 @@ public final class Watches {
 
   private Watches() {}
 
-  public static Watch standard() {
+  public static GuardrailEnforcer standard() {
     var guard = ConfigFactory.load().getConfig("signalbox.agents.guard");
-    return Watch.of(GuardSettings.from(guard), new Egress(EGRESS), new PseudonymsInMemory());
+    return GuardrailEnforcer.create(
+        GuardrailSettings.from(guard), new EgressGuard(EGRESS), new PseudonymsInMemory());
   }
 }

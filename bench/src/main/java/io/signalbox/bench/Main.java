@@ -1,24 +1,24 @@
 package io.signalbox.bench;
 
-import io.signalbox.bench.crash.CrashBench;
-import io.signalbox.bench.crews.AgentsBench;
-import io.signalbox.bench.crews.CrewsBench;
+import io.signalbox.bench.crash.CrashBenchmark;
+import io.signalbox.bench.crews.AgentsBenchmark;
+import io.signalbox.bench.crews.CrewsBenchmark;
 import io.signalbox.bench.failover.FailoverBench;
 import io.signalbox.bench.fairness.FairnessBench;
 import io.signalbox.bench.governance.GovernanceBench;
 import io.signalbox.bench.hostile.HostileBench;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.WrongUsage;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkUsageException;
 import io.signalbox.bench.listen.ListenBench;
-import io.signalbox.bench.memory.MemoryBench;
-import io.signalbox.bench.model.ModelBench;
+import io.signalbox.bench.memory.MemoryBenchmark;
+import io.signalbox.bench.model.ModelBenchmark;
 import io.signalbox.bench.partitions.PartitionsBench;
-import io.signalbox.bench.quota.QuotaBench;
-import io.signalbox.bench.rolling.RollingBench;
+import io.signalbox.bench.quota.QuotaBenchmark;
+import io.signalbox.bench.rolling.RollingRestartBenchmark;
 import io.signalbox.bench.runs.RunsBench;
 import io.signalbox.bench.scale.ScaleBench;
-import io.signalbox.bench.soak.SoakBench;
-import io.signalbox.bench.steps.StepsBench;
+import io.signalbox.bench.soak.SoakBenchmark;
+import io.signalbox.bench.steps.StepsBenchmark;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -31,26 +31,26 @@ import java.util.stream.Stream;
  * for a usage error and 1 for any other failure.
  */
 public final class Main {
-  private static final Map<String, Bench> BENCHES =
+  private static final Map<String, Benchmark> BENCHMARKS =
       new TreeMap<>(
           Map.ofEntries(
-              Map.entry("agents", new AgentsBench()),
-              Map.entry("crews", new CrewsBench()),
-              Map.entry("memory", new MemoryBench()),
-              Map.entry("model", new ModelBench()),
-              Map.entry("crash", new CrashBench()),
+              Map.entry("agents", new AgentsBenchmark()),
+              Map.entry("crews", new CrewsBenchmark()),
+              Map.entry("memory", new MemoryBenchmark()),
+              Map.entry("model", new ModelBenchmark()),
+              Map.entry("crash", new CrashBenchmark()),
               Map.entry("failover", new FailoverBench()),
               Map.entry("fairness", new FairnessBench()),
               Map.entry("governance", new GovernanceBench()),
               Map.entry("hostile", new HostileBench()),
               Map.entry("listen", new ListenBench()),
               Map.entry("partitions", new PartitionsBench()),
-              Map.entry("quota", new QuotaBench()),
-              Map.entry("rolling", new RollingBench()),
+              Map.entry("quota", new QuotaBenchmark()),
+              Map.entry("rolling", new RollingRestartBenchmark()),
               Map.entry("runs", new RunsBench()),
               Map.entry("scale", new ScaleBench()),
-              Map.entry("soak", new SoakBench()),
-              Map.entry("steps", new StepsBench())));
+              Map.entry("soak", new SoakBenchmark()),
+              Map.entry("steps", new StepsBenchmark())));
 
   private Main() {}
 
@@ -61,18 +61,18 @@ public final class Main {
   }
 
   private static int run(String... arguments) throws InterruptedException {
-    Bench bench = arguments.length == 0 ? null : BENCHES.get(arguments[0]);
-    if (bench == null) {
+    Benchmark benchmark = arguments.length == 0 ? null : BENCHMARKS.get(arguments[0]);
+    if (benchmark == null) {
       System.err.println(
           "signalbox: bench takes one of "
-              + String.join(", ", BENCHES.keySet())
+              + String.join(", ", BENCHMARKS.keySet())
               + ", followed by --quick, --json and the benchmark's own options.");
       return 2;
     }
     try {
       List<String> rest = Stream.of(arguments).skip(1).toList();
-      return bench.run(Options.of(rest, bench.options(), bench.flags()));
-    } catch (WrongUsage e) {
+      return benchmark.run(BenchmarkOptions.parse(rest, benchmark.options(), benchmark.flags()));
+    } catch (BenchmarkUsageException e) {
       System.err.println("signalbox: bench " + arguments[0] + ": " + e.getMessage());
       return 2;
     } catch (IOException e) {

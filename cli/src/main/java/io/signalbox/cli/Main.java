@@ -13,29 +13,31 @@ public final class Main {
   }
 
   static int run(String... args) {
-    return new CommandLine(new Signalbox())
+    return new CommandLine(new SignalboxCommand())
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
-        .setExecutionExceptionHandler((failure, _, _) -> told(failure))
+        .setExecutionExceptionHandler((failure, _, _) -> handleFailure(failure))
         .execute(args);
   }
 
   /** Prints the error, its locations and the remedy to standard error. */
-  static void tell(Trouble trouble) {
+  static void printError(CliException cliError) {
     PrintStream err = System.err;
-    err.println(Ink.RED.on("signalbox: ") + trouble.what());
-    trouble.places().forEach(place -> err.println("  at " + place));
-    err.println("  hint: " + trouble.advice());
+    err.println(AnsiStyle.RED.apply("signalbox: ") + cliError.summary());
+    cliError.locations().forEach(location -> err.println("  at " + location));
+    err.println("  hint: " + cliError.hint());
   }
 
-  private static int told(Exception failure) {
+  private static int handleFailure(Exception failure) {
     PrintStream err = System.err;
-    if (failure instanceof Trouble trouble) {
-      tell(trouble);
+    if (failure instanceof CliException cliError) {
+      printError(cliError);
     } else {
       err.println(
-          Ink.RED.on("signalbox: ") + "The CLI failed unexpectedly. This is a bug: " + failure);
+          AnsiStyle.RED.apply("signalbox: ")
+              + "The CLI failed unexpectedly. This is a bug: "
+              + failure);
       failure.printStackTrace(err);
     }
     return 1;

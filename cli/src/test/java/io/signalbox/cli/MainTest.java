@@ -63,7 +63,7 @@ class MainTest {
       assertThat(people.out()).contains("RUN").contains("demo/review:1.0.0").contains("approval");
       assertThat(people.out()).doesNotContain("\u001b");
       var machines = server.run("runs", "--json");
-      assertThat(Json.lenient(machines.out()).at("/items/0/id").asText()).isEqualTo("r1");
+      assertThat(CliJson.parseLenient(machines.out()).at("/items/0/id").asText()).isEqualTo("r1");
     }
   }
 
@@ -73,7 +73,7 @@ class MainTest {
         new Answering().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
       var result = server.run("run", "demo/review:1.2.0", "{\"a\": 1}", "--label", "team=red");
       assertThat(result.exit()).isZero();
-      var order = Json.lenient(server.bodies.getFirst());
+      var order = CliJson.parseLenient(server.bodies.getFirst());
       assertThat(order.at("/workflow/namespace").asText()).isEqualTo("demo");
       assertThat(order.at("/workflow/name").asText()).isEqualTo("review");
       assertThat(order.at("/workflow/version").asText()).isEqualTo("1.2.0");
@@ -123,7 +123,7 @@ class MainTest {
     try (Answering server =
         new Answering().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
       assertThat(server.run("run", "greet", "@" + file).exit()).isZero();
-      assertThat(Json.lenient(server.bodies.getFirst()).at("/input/say").asText())
+      assertThat(CliJson.parseLenient(server.bodies.getFirst()).at("/input/say").asText())
           .isEqualTo("it's \"so\"");
     }
   }
@@ -169,9 +169,9 @@ class MainTest {
     try (Answering server =
         new Answering().at("/v1/runs/r1", 200, run).at("/v1/runs/r1/resolve", 202, run)) {
       assertThat(server.run("resolve", "r1", "succeeded", "--reason", "seen").exit()).isZero();
-      assertThat(Json.lenient(server.bodies.getLast()))
+      assertThat(CliJson.parseLenient(server.bodies.getLast()))
           .isEqualTo(
-              Json.lenient(
+              CliJson.parseLenient(
                   """
                   {"task": "/do/0/pay", "call": "r1-4", "outcome": "succeeded", "reason": "seen"}\
                   """));

@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The API key that has all permissions.
  *
- * @param fresh whether it was just created and should be shown to the user
+ * @param created whether it was just created and should be shown to the user
  * @param generated whether the gateway generated it for the single local user, as opposed to being
  *     configured
  */
-record AdminKey(String text, boolean fresh, boolean generated) {
+record AdminKey(String text, boolean created, boolean generated) {
   private static final Logger log = LoggerFactory.getLogger(AdminKey.class);
   private static final int BYTES = 32;
 
@@ -32,33 +32,34 @@ record AdminKey(String text, boolean fresh, boolean generated) {
    * Returns the configured key, or else the key in the data folder, or else a new key that is saved
    * there.
    */
-  static AdminKey of(Optional<String> configured, Path data) throws IOException {
+  static AdminKey loadOrCreate(Optional<String> configured, Path data) throws IOException {
     if (configured.isPresent()) {
-      retire(file(data), configured.get());
+      deleteSuperseded(file(data), configured.get());
       return new AdminKey(configured.get(), false, false);
     }
     Path file = file(data);
     if (Files.exists(file)) {
-      return kept(file);
+      return read(file);
     }
     byte[] random = new byte[BYTES];
     new SecureRandom().nextBytes(random);
     String text = "sbk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-    Path draft =
+    Path tempFile =
         Files.createTempFile(
             data,
             ".admin",
             ".key",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
-      Files.writeString(draft, text + "\n", StandardCharsets.UTF_8);
-      Files.createLink(file, draft); // Linking is atomic and never overwrites another node's key.
+      Files.writeString(tempFile, text + "\n", StandardCharsets.UTF_8);
+      Files.createLink(
+          file, tempFile); // Linking is atomic and never overwrites another node's key.
       return new AdminKey(text, true, true);
     } catch (FileAlreadyExistsException e) {
       log.debug("Another node created the admin key first.", e);
-      return kept(file);
+      return read(file);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(tempFile);
     }
   }
 
@@ -66,9 +67,9 @@ record AdminKey(String text, boolean fresh, boolean generated) {
    * Deletes a replaced key, so that it does not become valid again when a node starts without the
    * configured one.
    */
-  private static void retire(Path file, String successor) throws IOException {
+  private static void deleteSuperseded(Path file, String successor) throws IOException {
     try {
-      if (!kept(file).text().equals(successor) && Files.deleteIfExists(file)) {
+      if (!read(file).text().equals(successor) && Files.deleteIfExists(file)) {
         log.warn("Deleted {} because the configured admin key replaces it.", file);
       }
     } catch (NoSuchFileException _) {
@@ -96,7 +97,7 @@ record AdminKey(String text, boolean fresh, boolean generated) {
     return new AccessActor.Administrator(digest(), generated);
   }
 
-  private static AdminKey kept(Path file) throws IOException {
+  private static AdminKey read(Path file) throws IOException {
     return new AdminKey(Files.readString(file, StandardCharsets.UTF_8).strip(), false, true);
   }
 

@@ -1,12 +1,12 @@
 package io.signalbox.boot;
 
 import com.typesafe.config.Config;
-import io.signalbox.boot.config.Arguments;
 import io.signalbox.boot.config.BootSettings;
-import io.signalbox.boot.config.Configuration;
-import io.signalbox.boot.config.ConfigurationFault;
-import io.signalbox.boot.postgres.Folders;
-import io.signalbox.boot.telemetry.Logs;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.config.ServerArguments;
+import io.signalbox.boot.postgres.DataFolders;
+import io.signalbox.boot.telemetry.LoggingSetup;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -22,50 +22,50 @@ import org.slf4j.LoggerFactory;
  * http://HOST:PORT} to standard output. Startup errors go to standard error.
  */
 public final class Main {
-  private static final int WRONG_USAGE = 2;
+  private static final int EXIT_USAGE = 2;
 
   private Main() {}
 
-  public static void main(String[] words) {
-    PrintStream told =
+  public static void main(String[] args) {
+    PrintStream stdout =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-    PrintStream complaints =
+    PrintStream stderr =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-    Arguments arguments;
+    ServerArguments arguments;
     try {
-      arguments = Arguments.parse(List.of(words));
-    } catch (ConfigurationFault e) {
-      complaints.println(e.getMessage());
-      complaints.println(Arguments.USAGE);
-      System.exit(WRONG_USAGE);
+      arguments = ServerArguments.parse(List.of(args));
+    } catch (InvalidConfigurationException e) {
+      stderr.println(e.getMessage());
+      stderr.println(ServerArguments.USAGE);
+      System.exit(EXIT_USAGE);
       return;
     }
     try {
-      run(arguments, told, complaints);
-    } catch (ConfigurationFault | IOException | RuntimeException e) {
-      complaints.println("Signalbox cannot start: " + e.getMessage());
+      run(arguments, stdout, stderr);
+    } catch (InvalidConfigurationException | IOException | RuntimeException e) {
+      stderr.println("Signalbox cannot start: " + e.getMessage());
       LoggerFactory.getLogger(Main.class).error("The node cannot start.", e);
       System.exit(1);
     }
   }
 
-  private static void run(Arguments arguments, PrintStream told, PrintStream complaints)
-      throws ConfigurationFault, IOException {
-    Config config = Configuration.load(arguments, System.getenv(), Gateway::check);
+  private static void run(ServerArguments arguments, PrintStream stdout, PrintStream stderr)
+      throws InvalidConfigurationException, IOException {
+    Config config = ConfigLoader.load(arguments, System.getenv(), GatewayNode::validateSettings);
     BootSettings settings = BootSettings.from(config);
-    Folders.passable(settings.data());
+    DataFolders.createTraversable(settings.data());
     boolean firstStart =
         settings.adminKey().isEmpty() && !Files.exists(AdminKey.file(settings.data()));
     Path log =
-        Logs.start(
+        LoggingSetup.start(
             settings.data().resolve("logs"),
             logName(arguments),
             settings.log(),
             arguments.foreground());
-    Gateway gateway = Gateway.start(config, arguments);
-    gateway.closeWithProcess();
+    GatewayNode gateway = GatewayNode.start(config, arguments);
+    gateway.closeOnJvmShutdown();
     if (firstStart) {
-      complaints.println(
+      stderr.println(
           "admin key, kept in "
               + AdminKey.file(settings.data())
               + ": "
@@ -77,9 +77,9 @@ public final class Main {
             .whenComplete(
                 (ready, failure) -> {
                   if (failure == null) {
-                    told.println("ready " + gateway.address());
+                    stdout.println("ready " + gateway.address());
                   } else {
-                    complaints.println(
+                    stderr.println(
                         "Signalbox cannot start: " + failure.getMessage() + " (see " + log + ")");
                     System.exit(1);
                   }
@@ -89,15 +89,15 @@ public final class Main {
             .drained()
             .thenRun(
                 () -> {
-                  complaints.println("This node was drained. See " + log + ".");
+                  stderr.println("This node was drained. See " + log + ".");
                   Thread.ofPlatform().start(() -> System.exit(0));
                 });
     var _ =
         gateway
-            .down()
+            .downed()
             .thenRun(
                 () -> {
-                  complaints.println(
+                  stderr.println(
                       "The cluster went on without this node, so it stops. See " + log + ".");
                   // Halt immediately. Other nodes have taken over the work, and all durable state
                   // is in the journal.
@@ -105,17 +105,17 @@ public final class Main {
                 });
     var _ =
         gateway
-            .ended()
+            .terminated()
             .thenRun(
                 () -> {
-                  if (!gateway.stopping()) {
-                    complaints.println("This node has ended unexpectedly. See " + log + ".");
+                  if (!gateway.isStopping()) {
+                    stderr.println("This node has ended unexpectedly. See " + log + ".");
                     Thread.ofPlatform().start(() -> System.exit(1));
                   }
                 });
   }
 
-  private static String logName(Arguments arguments) {
+  private static String logName(ServerArguments arguments) {
     return arguments.node() == 1 ? "signalbox" : "signalbox-" + arguments.node();
   }
 }

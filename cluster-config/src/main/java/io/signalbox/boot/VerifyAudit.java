@@ -4,12 +4,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.boot.config.ConfigurationFault;
 import io.signalbox.boot.config.DatabaseSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Running;
-import io.signalbox.runtime.audit.Offline;
+import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -44,56 +44,56 @@ public final class VerifyAudit {
           + "  --key        a file with the public key (base64) that must have signed the"
           + " checkpoint\n"
           + "  --json       print the result as JSON";
-  private static final int WRONG_USAGE = 2;
+  private static final int EXIT_USAGE = 2;
 
   private VerifyAudit() {}
 
-  public static void main(String[] words) {
-    PrintStream told =
+  public static void main(String[] args) {
+    PrintStream stdout =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-    PrintStream complaints =
+    PrintStream stderr =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
       logs.getLogger(Logger.ROOT_LOGGER_NAME)
           .setLevel(Level.OFF); // Standard output is reserved for the result.
     }
-    System.exit(run(List.of(words), told, complaints));
+    System.exit(run(List.of(args), stdout, stderr));
   }
 
   /** Runs the command and returns its exit code. */
-  static int run(List<String> words, PrintStream told, PrintStream complaints) {
+  static int run(List<String> args, PrintStream stdout, PrintStream stderr) {
     Map<String, String> options = new HashMap<>();
     Optional<Path> export = Optional.empty();
-    for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      if (word.equals("--json")) {
-        options.put(word, "yes");
-      } else if (List.of("--db-url", "--data", "--key").contains(word) && i + 1 < words.size()) {
-        options.put(word, words.get(++i));
-      } else if (!word.startsWith("--") && export.isEmpty()) {
-        export = Optional.of(Path.of(word));
+    for (int i = 0; i < args.size(); i++) {
+      String arg = args.get(i);
+      if (arg.equals("--json")) {
+        options.put(arg, "yes");
+      } else if (List.of("--db-url", "--data", "--key").contains(arg) && i + 1 < args.size()) {
+        options.put(arg, args.get(++i));
+      } else if (!arg.startsWith("--") && export.isEmpty()) {
+        export = Optional.of(Path.of(arg));
       } else {
-        complaints.println("The verify command does not take '" + word + "' here.");
-        complaints.println(USAGE);
-        return WRONG_USAGE;
+        stderr.println("The verify command does not take '" + arg + "' here.");
+        stderr.println(USAGE);
+        return EXIT_USAGE;
       }
     }
     if (export.isEmpty()) {
-      complaints.println(USAGE);
-      return WRONG_USAGE;
+      stderr.println(USAGE);
+      return EXIT_USAGE;
     }
     try {
-      ObjectNode verdict = verdict(export.get(), options);
-      told.println(options.containsKey("--json") ? verdict.toString() : words(verdict));
+      ObjectNode verdict = verify(export.get(), options);
+      stdout.println(options.containsKey("--json") ? verdict.toString() : format(verdict));
       return verdict.path("valid").asBoolean() ? 0 : 1;
-    } catch (IOException | SQLException | ConfigurationFault e) {
-      complaints.println("Signalbox cannot verify the journal: " + e.getMessage());
+    } catch (IOException | SQLException | InvalidConfigurationException e) {
+      stderr.println("Signalbox cannot verify the journal: " + e.getMessage());
       return 1;
     }
   }
 
-  private static ObjectNode verdict(Path export, Map<String, String> options)
-      throws IOException, SQLException, ConfigurationFault {
+  private static ObjectNode verify(Path export, Map<String, String> options)
+      throws IOException, SQLException, InvalidConfigurationException {
     Optional<String> key = Optional.empty();
     if (options.containsKey("--key")) {
       key = Optional.of(Files.readString(Path.of(options.get("--key"))).strip());
@@ -109,10 +109,10 @@ public final class VerifyAudit {
                   1,
                   Duration.ofSeconds(10),
                   Duration.ofMinutes(10)));
-      return check(export, key, address.url(), address.user(), address.password());
+      return verifyDatabase(export, key, address.url(), address.user(), address.password());
     }
-    if (Offline.holdsRows(export) && !options.containsKey("--data")) {
-      return Offline.file(export, key);
+    if (OfflineAuditVerifier.containsRows(export) && !options.containsKey("--data")) {
+      return OfflineAuditVerifier.verifyFile(export, key);
     }
     Path data = Path.of(options.getOrDefault("--data", "data"));
     if (!Files.isDirectory(data)) {
@@ -121,36 +121,36 @@ public final class VerifyAudit {
               + data
               + ". Specify it with --data, or specify the database with --db-url.");
     }
-    Optional<EmbeddedPostgres.Found> running = EmbeddedPostgres.find(data);
+    Optional<EmbeddedPostgres.ConnectionInfo> running = EmbeddedPostgres.find(data);
     if (running.isPresent()) {
-      EmbeddedPostgres.Found it = running.get();
-      return check(export, key, it.url(), it.user(), it.password());
+      EmbeddedPostgres.ConnectionInfo it = running.get();
+      return verifyDatabase(export, key, it.url(), it.user(), it.password());
     }
-    try (Running own = EmbeddedPostgres.start(data)) {
-      return check(export, key, own.url(), own.user(), own.password());
+    try (RunningPostgres started = EmbeddedPostgres.start(data)) {
+      return verifyDatabase(export, key, started.url(), started.user(), started.password());
     }
   }
 
-  private static ObjectNode check(
+  private static ObjectNode verifyDatabase(
       Path export, Optional<String> key, String url, String user, String password)
       throws IOException, SQLException {
     try (Connection connection =
         user.isEmpty()
             ? DriverManager.getConnection(url)
             : DriverManager.getConnection(url, user, password)) {
-      return Offline.database(export, key, connection);
+      return OfflineAuditVerifier.verifyDatabase(export, key, connection);
     }
   }
 
-  private static String words(JsonNode verdict) {
-    StringBuilder words = new StringBuilder();
-    words.append(
+  private static String format(JsonNode verdict) {
+    StringBuilder args = new StringBuilder();
+    args.append(
         "checkpoint %s of %s, signed with key %s%n"
             .formatted(
                 verdict.path("checkpoint").asText(),
                 verdict.path("at").asText(),
                 verdict.path("keyId").asText()));
-    words.append(
+    args.append(
         "%d rows of %d entities, %d of them deleted and %d erased%n"
             .formatted(
                 verdict.path("entries").asLong(),
@@ -160,15 +160,14 @@ public final class VerifyAudit {
     verdict
         .path("broken")
         .forEach(
-            fault ->
-                words.append(
+            problem ->
+                args.append(
                     "broken: %s row %d: %s%n"
                         .formatted(
-                            fault.path("id").asText(),
-                            fault.path("row").asLong(),
-                            fault.path("why").asText())));
-    return words
-        .append(
+                            problem.path("id").asText(),
+                            problem.path("row").asLong(),
+                            problem.path("why").asText())));
+    return args.append(
             verdict.path("valid").asBoolean()
                 ? "The journal is intact."
                 : "The journal does not match the checkpoint.")

@@ -3,12 +3,12 @@ package io.signalbox.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.boot.config.Arguments;
-import io.signalbox.boot.config.Configuration;
-import io.signalbox.boot.config.ConfigurationFault;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Pause;
-import io.signalbox.boot.postgres.Running;
+import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.boot.postgres.RunningPostgres;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,7 +47,7 @@ class BootTest {
 
   @Test
   void bootsOnAFolderOfItsOwnAndIsReady() throws Exception {
-    try (Gateway gateway = start(List.of("--data", data.toString()))) {
+    try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       assertThat(get(gateway, "/health/live")).isEqualTo(200);
       assertThat(get(gateway, "/health/ready")).isEqualTo(200);
@@ -64,7 +64,7 @@ class BootTest {
 
   @Test
   void theAdminKeyOpensTheDoor() throws Exception {
-    try (Gateway gateway = start(List.of("--data", data.toString()))) {
+    try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       String key = Files.readString(data.resolve("admin.key")).strip();
       HttpResponse<String> answer =
@@ -80,18 +80,18 @@ class BootTest {
 
   @Test
   void aDatabaseThatIsAwayAtBootIsWaitedFor() throws Exception {
-    Running away = EmbeddedPostgres.start(data);
+    RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
-    try (Gateway gateway = start(List.of("--data", data.toString(), "--db-url", url))) {
+    try (GatewayNode gateway = start(List.of("--data", data.toString(), "--db-url", url))) {
       assertThat(get(gateway, "/health/live")).isEqualTo(200);
       assertThat(get(gateway, "/health/ready")).isEqualTo(503);
-      try (Running _ = EmbeddedPostgres.start(data)) {
+      try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         assertThat(get(gateway, "/health/ready")).isEqualTo(200);
       }
       until(gateway, 503);
-      try (Running _ = EmbeddedPostgres.start(data)) {
+      try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
         until(gateway, 200);
       }
     }
@@ -99,7 +99,7 @@ class BootTest {
 
   @Test
   void aSecondGatewayOnTheSameFolderIsRefusedAndHarmsNothing() throws Exception {
-    try (Gateway gateway = start(List.of("--data", data.toString()))) {
+    try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       assertThatThrownBy(() -> start(List.of("--data", data.toString())).close())
           .isInstanceOf(IOException.class)
@@ -111,33 +111,33 @@ class BootTest {
   @Test
   void listeningBeyondLoopbackWantsAnAdminKey() {
     assertThatThrownBy(() -> start(List.of("--data", data.toString(), "--host", "0.0.0.0")).close())
-        .isInstanceOf(ConfigurationFault.class)
+        .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageContaining("credentials");
   }
 
   @Test
   void aKeyThatWasReplacedNeverHoldsAgain() throws Exception {
-    String old = AdminKey.of(Optional.empty(), data).text();
-    AdminKey.of(Optional.of(old), data);
-    assertThat(AdminKey.of(Optional.empty(), data).text()).isEqualTo(old);
-    AdminKey.of(Optional.of("sbk_another"), data);
-    assertThat(AdminKey.of(Optional.empty(), data).text()).isNotEqualTo(old);
+    String old = AdminKey.loadOrCreate(Optional.empty(), data).text();
+    AdminKey.loadOrCreate(Optional.of(old), data);
+    assertThat(AdminKey.loadOrCreate(Optional.empty(), data).text()).isEqualTo(old);
+    AdminKey.loadOrCreate(Optional.of("sbk_another"), data);
+    assertThat(AdminKey.loadOrCreate(Optional.empty(), data).text()).isNotEqualTo(old);
   }
 
-  private Gateway start(List<String> words) throws Exception {
-    Arguments arguments =
-        Arguments.parse(Stream.concat(words.stream(), Stream.of("--port", "0")).toList());
-    return Gateway.start(Configuration.load(arguments, Map.of()), arguments);
+  private GatewayNode start(List<String> words) throws Exception {
+    ServerArguments arguments =
+        ServerArguments.parse(Stream.concat(words.stream(), Stream.of("--port", "0")).toList());
+    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments);
   }
 
-  private void until(Gateway gateway, int status) throws Exception {
+  private void until(GatewayNode gateway, int status) throws Exception {
     for (int i = 0; i < 300 && get(gateway, "/health/ready") != status; i++) {
-      Pause.of(Duration.ofMillis(100));
+      RetryPause.of(Duration.ofMillis(100));
     }
     assertThat(get(gateway, "/health/ready")).isEqualTo(status);
   }
 
-  private int get(Gateway gateway, String path) throws Exception {
+  private int get(GatewayNode gateway, String path) throws Exception {
     URI uri = gateway.address().resolve(path);
     return http.send(
             HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10)).build(),

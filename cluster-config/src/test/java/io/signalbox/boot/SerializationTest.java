@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.signalbox.boot.config.Arguments;
-import io.signalbox.boot.config.Configuration;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -25,8 +25,8 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,7 +52,7 @@ class SerializationTest {
   private static ActorTestKit kit() {
     try {
       return ActorTestKit.create(
-          "signalbox", Configuration.load(Arguments.parse(List.of()), Map.of()));
+          "signalbox", ConfigLoader.load(ServerArguments.parse(List.of()), Map.of()));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
@@ -78,7 +78,7 @@ class SerializationTest {
             "creates",
             json,
             Optional.empty(),
-            Risk.WRITE,
+            ToolRisk.WRITE,
             OnUnknownOutcome.PROBE,
             Duration.ofMillis(1_500),
             List.of("role:officer"),

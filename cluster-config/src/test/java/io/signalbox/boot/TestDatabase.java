@@ -3,7 +3,7 @@ package io.signalbox.boot;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Running;
+import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.runtime.storage.Database;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
   /** The server, started at first use and stopped with the JVM. */
   private static final class Server {
     static final Path DATA = data();
-    static final Running RUNNING = start();
+    static final RunningPostgres RUNNING = start();
 
     private static Path data() {
       try {
@@ -50,9 +50,9 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
       }
     }
 
-    private static Running start() {
+    private static RunningPostgres start() {
       try {
-        Running running = EmbeddedPostgres.start(DATA, Map.of("fsync", "off"));
+        RunningPostgres running = EmbeddedPostgres.start(DATA, Map.of("fsync", "off"));
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> stop(running)));
         return running;
       } catch (IOException e) {
@@ -60,7 +60,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
       }
     }
 
-    private static void stop(Running running) {
+    private static void stop(RunningPostgres running) {
       running.close();
       try {
         delete(DATA);

@@ -7,23 +7,23 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.catalog.Catalogs;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.approval.Channel;
+import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
-import io.signalbox.protocol.notify.Errand;
+import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.blob.BlobSettings;
-import io.signalbox.runtime.blob.BlobStore;
+import io.signalbox.runtime.blob.JdbcBlobStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.event.EventRouter;
 import io.signalbox.runtime.event.EventSettings;
-import io.signalbox.runtime.notify.Notifier;
+import io.signalbox.runtime.notify.ApprovalNotifier;
 import io.signalbox.runtime.notify.NotifySettings;
 import io.signalbox.runtime.schedule.ScheduleSettings;
-import io.signalbox.runtime.schedule.Scheduler;
-import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.Database;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -120,7 +120,7 @@ class TurnsTest {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   try (Statement statement = connection.createStatement()) {
                     for (String sql : statements) {
@@ -149,8 +149,10 @@ class TurnsTest {
         EventRouter.create(
             database,
             Catalogs.open(database, List.of()).definitions(),
-            new BlobStore(
-                database, BlobSettings.from(SETTINGS.getConfig("blobs")), ContentKeys.none()),
+            new JdbcBlobStore(
+                database,
+                BlobSettings.from(SETTINGS.getConfig("blobs")),
+                ContentKeyStore.disabled()),
             EventSettings.from(SETTINGS.getConfig("events"))));
   }
 
@@ -166,7 +168,7 @@ class TurnsTest {
             + " (tenant, namespace, name, version, digest, kind, expression, next_at)"
             + " select tenant, 'n', 'w' || n, '1.0.0', 'd' || n, 'cron', '0 0 1 1 *', at");
     KIT.spawn(
-        Scheduler.create(
+        WorkflowScheduler.create(
             DATABASE.database(), ScheduleSettings.from(SETTINGS.getConfig("schedules"))));
     assertThat(tenants(STARTED, 5)).contains("many", "few");
   }
@@ -193,7 +195,8 @@ class TurnsTest {
             List.of(),
             0,
             List.of());
-    Channel channel = new Channel("hook", Channel.Kind.WEBHOOK, List.of(), Json.object());
+    NotificationChannel channel =
+        new NotificationChannel("hook", NotificationChannel.Kind.WEBHOOK, List.of(), Json.object());
     sql(
         "insert into approval_view (tenant, id, run, status, requested_at, body)"
             + " select tenant, 'a', 'r', 'open', now(), replace('%s', 'TENANT', tenant)::json"
@@ -206,9 +209,9 @@ class TurnsTest {
     due(
         "insert into notification (tenant, run, approval, channel, what, step, next_try)"
             + " select tenant, 'r', 'a', 'hook', 'asked', n, at");
-    TestProbe<Errand> courier = KIT.createTestProbe();
+    TestProbe<NotificationRequest> courier = KIT.createTestProbe();
     KIT.spawn(
-        Notifier.create(
+        ApprovalNotifier.create(
             DATABASE.database(),
             NotifySettings.from(SETTINGS.getConfig("notifications")),
             InstantSource.system(),
@@ -239,7 +242,7 @@ class TurnsTest {
     for (int i = 0; i <= 20; i++) {
       RunId run = new RunId(i == 0 ? "few" : "many", "r" + i);
       router.tell(
-          new EventCommand.Subscribe(run, "s" + i, List.of(EventFilter.EVERY), replies.ref()));
+          new EventCommand.Subscribe(run, "s" + i, List.of(EventFilter.MATCH_ALL), replies.ref()));
       replies.receiveMessage(PATIENCE);
     }
     router.tell(new EventCommand.Publish("many", List.of(event()), replies.ref()));

@@ -12,9 +12,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * What decides (the interpreter, the judge, every state and what they are made of) neither acts nor
- * looks outside: no actors, network, files, clock, chance or logs, and of Jackson the tree alone.
- * What acts for a run stands in the package {@code run.entity}.
+ * What decides (the interpreter, the policy engine, every state and what they are made of) neither
+ * acts nor looks outside: no actors, network, files, clock, chance or logs, and of Jackson the tree
+ * alone. What acts for a run stands in the package {@code run.entity}.
  */
 final class PurityTest {
   private static final DescribedPredicate<JavaClass> OUTSIDE =
@@ -73,8 +73,8 @@ final class PurityTest {
         type -> {
           JavaClass outermost = outermost(type);
           String in = outermost.getPackageName();
-          return in.equals(root + ".runtime.run")
-              || in.equals(root + ".runtime.judge")
+          return (in.startsWith(root + ".runtime.run.") && !in.equals(root + ".runtime.run.entity"))
+              || in.equals(root + ".runtime.policy")
               || outermost.getSimpleName().endsWith("State");
         });
   }

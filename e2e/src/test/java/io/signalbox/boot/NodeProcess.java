@@ -1,7 +1,7 @@
 package io.signalbox.boot;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.protocol.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class NodeProcess implements AutoCloseable {
       if (answer.statusCode() == 200 && wanted.test(latest)) {
         return latest;
       }
-      Pause.of(Duration.ofMillis(100));
+      RetryPause.of(Duration.ofMillis(100));
     }
     throw new AssertionError("still " + latest);
   }

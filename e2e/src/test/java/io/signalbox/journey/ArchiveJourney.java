@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.runtime.audit.Offline;
+import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -185,7 +185,8 @@ class ArchiveJourney {
         status -> status == 200);
     assertThat(client.run("away").at("/output/name").asText()).isEqualTo("away");
     try (Connection connection = Chain.open(GATEWAY.database())) {
-      JsonNode offline = Offline.database(checkpoint, Optional.empty(), connection);
+      JsonNode offline =
+          OfflineAuditVerifier.verifyDatabase(checkpoint, Optional.empty(), connection);
       assertThat(offline.path("valid").asBoolean()).as(offline.toString()).isTrue();
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.audit.Offline;
+import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -173,7 +173,8 @@ class AuditJourney {
     List<String> missed = new ArrayList<>();
     try (Connection connection = Chain.open(GATEWAY.database())) {
       connection.setAutoCommit(false);
-      ObjectNode clean = Offline.seen(checkpoint, Optional.empty(), connection);
+      ObjectNode clean =
+          OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection);
       assertThat(clean.path("valid").asBoolean()).as(clean.toString()).isTrue();
       JsonNode signed = Json.MAPPER.readTree(Files.readAllLines(checkpoint).getFirst());
       Tampering tampering =
@@ -181,7 +182,9 @@ class AuditJourney {
       assertThat(tampering.rows()).isGreaterThan(120);
       for (int i = 0; i < 1_000; i++) {
         String change = tampering.change();
-        if (Offline.seen(checkpoint, Optional.empty(), connection).path("valid").asBoolean()) {
+        if (OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection)
+            .path("valid")
+            .asBoolean()) {
           missed.add(change);
         }
         connection.rollback();
@@ -195,22 +198,24 @@ class AuditJourney {
     work("exported", 5);
     Path bare = exported("");
     Path whole = exported("rows");
-    ObjectNode alone = Offline.file(whole, Optional.empty());
+    ObjectNode alone = OfflineAuditVerifier.verifyFile(whole, Optional.empty());
     assertThat(alone.path("valid").asBoolean()).as(alone.toString()).isTrue();
     try (Connection connection = Chain.open(GATEWAY.database())) {
       connection.setAutoCommit(false);
-      ObjectNode clean = Offline.seen(whole, Optional.empty(), connection);
+      ObjectNode clean =
+          OfflineAuditVerifier.verifyInTransaction(whole, Optional.empty(), connection);
       assertThat(clean.path("valid").asBoolean()).as(clean.toString()).isTrue();
     }
     String text = Files.readString(whole);
     int at = text.lastIndexOf("\"payload\":\"") + 40;
     char other = text.charAt(at) == 'A' ? 'B' : 'A';
     Files.writeString(whole, text.substring(0, at) + other + text.substring(at + 1));
-    assertThat(Offline.file(whole, Optional.empty()).path("valid").asBoolean()).isFalse();
+    assertThat(OfflineAuditVerifier.verifyFile(whole, Optional.empty()).path("valid").asBoolean())
+        .isFalse();
     String signed = Files.readString(bare);
     Files.writeString(bare, signed.replaceFirst("\"number\":\\d+", "\"number\":999999"));
     try (Connection connection = Chain.open(GATEWAY.database())) {
-      ObjectNode forged = Offline.database(bare, Optional.empty(), connection);
+      ObjectNode forged = OfflineAuditVerifier.verifyDatabase(bare, Optional.empty(), connection);
       assertThat(forged.at("/firstBroken/why").asText()).contains("signature");
     }
   }
@@ -229,7 +234,8 @@ class AuditJourney {
         .isGreaterThanOrEqualTo(2);
     Path checkpoint = exported("heads");
     try (Connection connection = Chain.open(GATEWAY.database())) {
-      ObjectNode other = Offline.database(checkpoint, Optional.of("another"), connection);
+      ObjectNode other =
+          OfflineAuditVerifier.verifyDatabase(checkpoint, Optional.of("another"), connection);
       assertThat(other.at("/firstBroken/why").asText()).contains("another key");
     }
   }

@@ -1,8 +1,8 @@
 package io.signalbox.journey;
 
-import io.signalbox.http.tls.LiveTls;
+import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
-import io.signalbox.protocol.connector.Frame;
+import io.signalbox.protocol.connector.ConnectorFrame;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,7 +87,7 @@ record Bank(
 
   /** What somebody with this certificate speaks TLS with. */
   SSLContext tls(Authority.Issued identity) throws IOException {
-    return LiveTls.of(
+    return ReloadingTlsContext.of(
             new TlsFiles(
                 identity.certificate(), identity.key(), authority.certificate(), Optional.empty()),
             (_, _, _) -> {})
@@ -101,9 +101,9 @@ record Bank(
         .sslContext(tls(identity))
         .build()
         .newWebSocketBuilder()
-        .subprotocols(Frame.PROTOCOL)
+        .subprotocols(ConnectorFrame.PROTOCOL)
         .buildAsync(
-            URI.create(url() + Frame.PATH),
+            URI.create(url() + ConnectorFrame.PATH),
             new WebSocket.Listener() {
               @Override
               public @Nullable CompletionStage<?> onClose(

@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.runtime.view.ChainCheck;
+import io.signalbox.runtime.view.EntityChainCheck;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -20,9 +20,9 @@ final class Chain {
   /** Each row of this run carries the hash of the row before it. */
   static void isWhole(TestDatabase database, String run) throws SQLException {
     try (Connection connection = open(database)) {
-      assertThat(ChainCheck.check(rows(connection, run), Optional.empty()))
+      assertThat(EntityChainCheck.check(rows(connection, run), Optional.empty()))
           .as("the journal of run " + run)
-          .isInstanceOf(ChainCheck.Result.Intact.class);
+          .isInstanceOf(EntityChainCheck.Result.Intact.class);
     }
   }
 
@@ -30,16 +30,17 @@ final class Chain {
     return DriverManager.getConnection(database.url(), database.user(), database.password());
   }
 
-  private static List<ChainCheck.Row> rows(Connection connection, String run) throws SQLException {
+  private static List<EntityChainCheck.Row> rows(Connection connection, String run)
+      throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "select sequence_number, event_payload from event_journal"
                 + " where persistence_id = ? order by sequence_number")) {
       statement.setString(1, "run|default|" + run);
-      List<ChainCheck.Row> rows = new ArrayList<>();
+      List<EntityChainCheck.Row> rows = new ArrayList<>();
       try (ResultSet found = statement.executeQuery()) {
         while (found.next()) {
-          rows.add(new ChainCheck.Row(found.getLong(1), found.getBytes(2)));
+          rows.add(new EntityChainCheck.Row(found.getLong(1), found.getBytes(2)));
         }
       }
       assertThat(rows).as("rows of run " + run).isNotEmpty();

@@ -59,7 +59,7 @@ final class ConnectorProcess implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path", ""),
-            "io.signalbox.boot.connector.Main",
+            "io.signalbox.boot.connector.ConnectorMain",
             "--config",
             file.toString(),
             "--certificate",

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Running;
+import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.journey.Outside.Said;
-import io.signalbox.protocol.connector.Frame;
+import io.signalbox.protocol.connector.ConnectorFrame;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -177,15 +177,15 @@ class ConnectorTrustJourney {
     Bank early = BANK.at(Ports.free());
     Authority.Issued identity = BANK.authority().connector("early", "early");
     Path data = Folder.make("early");
-    Running away = EmbeddedPostgres.start(data);
+    RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
     String settings = early.settings() + "signalbox.http.connectors.connections-each = 1\n";
-    try (Gateway gateway = LiveGateway.start(data, url, settings)) {
+    try (GatewayNode gateway = LiveGateway.start(data, url, settings)) {
       try (SSLSocket socket = shaken(early, identity)) {
         assertThat(asked(socket)).startsWith("HTTP/1.1 503");
       }
-      try (Running _ = EmbeddedPostgres.start(data)) {
+      try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         assertThat(early.call(identity)).isNotDone();
       }
@@ -229,7 +229,7 @@ class ConnectorTrustJourney {
             Sec-WebSocket-Protocol: %s\r
             \r
             """
-                .formatted(Frame.PATH, Frame.PROTOCOL)
+                .formatted(ConnectorFrame.PATH, ConnectorFrame.PROTOCOL)
                 .getBytes(StandardCharsets.US_ASCII));
     return new BufferedReader(
             new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))

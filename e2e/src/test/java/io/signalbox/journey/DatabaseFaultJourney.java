@@ -2,10 +2,10 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Pause;
-import io.signalbox.boot.postgres.Running;
+import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.boot.postgres.RunningPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,19 +44,19 @@ class DatabaseFaultJourney {
 
   @Test
   void awayAtTheStartThenThereThenKilledUnderLoad() throws Exception {
-    Running away = EmbeddedPostgres.start(data);
+    RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
     CountDownLatch paid = new CountDownLatch(1);
     CountDownLatch sent = new CountDownLatch(1);
     try (Outside outside = Outside.open();
-        Gateway gateway = LiveGateway.start(data, url, "")) {
+        GatewayNode gateway = LiveGateway.start(data, url, "")) {
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       client.get("/health/live").expect(200);
       assertThat(client.get("/health/ready").expect(503).json().path("status").asText())
           .isEqualTo("down");
       assertThat(client.get("/v1/runs").expect(503).header("Retry-After")).isNotEmpty();
-      Running database = EmbeddedPostgres.start(data);
+      RunningPostgres database = EmbeddedPostgres.start(data);
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       client.get("/health/ready").expect(200);
       client.deploy("steady", "do: [{a: {set: {n: '${ .n }'}}}, {b: {wait: {milliseconds: 500}}}]");
@@ -76,9 +76,9 @@ class DatabaseFaultJourney {
         ready(client, 503);
         paid.countDown(); // the answer comes while nobody can write it down
         long refusedBefore = count(503);
-        Pause.of(OUTAGE);
+        RetryPause.of(OUTAGE);
         assertThat(count(503)).as("requests turned away").isGreaterThan(refusedBefore);
-        try (Running _ = EmbeddedPostgres.start(data)) {
+        try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
           ready(client, 200);
           acknowledged((int) count(201) + 20);
           enough.set(true);
@@ -147,7 +147,7 @@ class DatabaseFaultJourney {
       if (reply.status() != 201 && !busy) {
         odd.add(reply.status() + " " + reply.response().body());
       }
-      Pause.of(Duration.ofMillis(reply.status() == 201 ? 20 : 100));
+      RetryPause.of(Duration.ofMillis(reply.status() == 201 ? 20 : 100));
     }
     return null;
   }

@@ -33,7 +33,7 @@ class DeadlyRunJourney {
   private static int begun() throws Exception {
     return DATABASE
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               try (Statement statement = connection.createStatement();
                   ResultSet row =

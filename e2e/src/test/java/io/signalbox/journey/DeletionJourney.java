@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.view.ChainCheck;
+import io.signalbox.runtime.view.EntityChainCheck;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -40,17 +40,17 @@ class DeletionJourney {
     }
   }
 
-  private static List<ChainCheck.Row> rows(String run) throws Exception {
+  private static List<EntityChainCheck.Row> rows(String run) throws Exception {
     try (Connection connection = Chain.open(GATEWAY.database());
         PreparedStatement statement =
             connection.prepareStatement(
                 "select sequence_number, event_payload from event_journal"
                     + " where persistence_id = ? order by sequence_number")) {
       statement.setString(1, "run|default|" + run);
-      List<ChainCheck.Row> rows = new ArrayList<>();
+      List<EntityChainCheck.Row> rows = new ArrayList<>();
       try (ResultSet found = statement.executeQuery()) {
         while (found.next()) {
-          rows.add(new ChainCheck.Row(found.getLong(1), found.getBytes(2)));
+          rows.add(new EntityChainCheck.Row(found.getLong(1), found.getBytes(2)));
         }
       }
       return rows;
@@ -105,9 +105,9 @@ class DeletionJourney {
         .send("POST", "/v1/runs", order.toString(), "Content-Type", "application/json")
         .problem(409);
     Eventually.get("its rows go", () -> rows("mortal-1").size(), left -> left == 1);
-    assertThat(ChainCheck.check(rows("mortal-1"), Optional.of(head("mortal-1"))))
+    assertThat(EntityChainCheck.check(rows("mortal-1"), Optional.of(head("mortal-1"))))
         .isInstanceOfSatisfying(
-            ChainCheck.Result.Deleted.class,
+            EntityChainCheck.Result.Deleted.class,
             told -> {
               assertThat(told.rows()).isEqualTo(turns);
               assertThat(told.by()).isEqualTo("user:admin");

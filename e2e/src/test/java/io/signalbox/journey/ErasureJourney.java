@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.journey.Outside.Said;
-import io.signalbox.runtime.audit.Offline;
+import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -195,7 +195,8 @@ class ErasureJourney {
     JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
     try (Connection connection = Chain.open(GATEWAY.database())) {
-      ObjectNode offline = Offline.database(before, Optional.empty(), connection);
+      ObjectNode offline =
+          OfflineAuditVerifier.verifyDatabase(before, Optional.empty(), connection);
       assertThat(offline.path("valid").asBoolean()).as(offline.toString()).isTrue();
       assertThat(offline.path("erased").asLong()).isGreaterThanOrEqualTo(2);
     }

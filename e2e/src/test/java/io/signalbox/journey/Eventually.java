@@ -1,6 +1,6 @@
 package io.signalbox.journey;
 
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.boot.postgres.RetryPause;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -25,7 +25,7 @@ final class Eventually {
         throw new AssertionError(
             what + ": not within " + patience.toSeconds() + " s; last seen: " + seen);
       }
-      Pause.of(PACE);
+      RetryPause.of(PACE);
       seen = look.call();
     }
     return seen;

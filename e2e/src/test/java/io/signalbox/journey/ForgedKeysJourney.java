@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,10 +26,10 @@ class ForgedKeysJourney {
 
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private record Started(Client admin, Gateway gateway, Path data) implements AutoCloseable {
+  private record Started(Client admin, GatewayNode gateway, Path data) implements AutoCloseable {
     static Started configured() throws Exception {
       Path data = Folder.make("configured");
-      Gateway gateway =
+      GatewayNode gateway =
           LiveGateway.start(
               data, LiveGateway.address(DATABASE), "signalbox.admin-key = \"" + CONFIGURED + "\"");
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.http.tls.LiveTls;
+import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
 import io.signalbox.protocol.Json;
 import java.net.InetAddress;
@@ -119,8 +119,8 @@ class HomesJourney {
   /** A home behind TLS, known as localhost and by no other name, that answers much. */
   private static HttpsServer safe(Authority authority) throws Exception {
     Authority.Issued shown = authority.issue("home", "dns:localhost");
-    LiveTls tls =
-        LiveTls.of(
+    ReloadingTlsContext tls =
+        ReloadingTlsContext.of(
             new TlsFiles(
                 shown.certificate(), shown.key(), authority.certificate(), Optional.empty()),
             (_, _, _) -> {});
@@ -258,7 +258,7 @@ class HomesJourney {
           ]
         }
         """;
-    try (Gateway gateway = LiveGateway.start(folder, LiveGateway.address(LEFT), homes)) {
+    try (GatewayNode gateway = LiveGateway.start(folder, LiveGateway.address(LEFT), homes)) {
       assertThat(gateway.ready())
           .failsWithin(Eventually.PATIENCE)
           .withThrowableThat()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.job.JobWish;
-import io.signalbox.protocol.job.Want;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.ModelToolCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ class JobsJourney {
   }
 
   private static void waits(List<String> results) {
-    assertThat(results.getFirst()).startsWith(JobWish.NOT_YET);
+    assertThat(results.getFirst()).startsWith(JobRequest.NOT_YET);
   }
 
   @Test
@@ -175,7 +175,7 @@ class JobsJourney {
             "Error: Function failed.",
             "An error occurred while running the tool.",
             "")) {
-      Want want = agent.think().getFirst();
+      ModelToolCall want = agent.think().getFirst();
       assertThat(agent.call(want, 30)).isEqualTo("payment 1");
       agent.saw(want, failure);
     }
@@ -267,7 +267,7 @@ class JobsJourney {
                 "workflow_journey_" + name, "{n: %d}".formatted(asked.incrementAndGet())));
     assertThat(life("Go").step()).isEqualTo(life("Go").step()).containsExactly("payment 1");
     Visiting other = life("Go on");
-    Want want = other.think().getFirst();
+    ModelToolCall want = other.think().getFirst();
     waits(List.of(other.call(want, 1)));
     crews.decide(other.run(), "approve", "yes");
     assertThat(other.call(want, 30)).isEqualTo("payment 2");
@@ -286,7 +286,7 @@ class JobsJourney {
   @Test
   void aFreezeHoldsBothDoors() throws Exception {
     Visiting agent = life("Pay");
-    Want want = agent.think().getFirst();
+    ModelToolCall want = agent.think().getFirst();
     String freeze =
         client
             .post("/v1/freezes", "{scope: everything, reason: drill}")
@@ -295,7 +295,7 @@ class JobsJourney {
             .path("id")
             .asText();
     try {
-      assertThat(agent.call(want, 1)).startsWith(JobWish.NOT_YET).contains("drill");
+      assertThat(agent.call(want, 1)).startsWith(JobRequest.NOT_YET).contains("drill");
       agent.ask().expect(503);
       client
           .post("/v1/chat/completions", "{model: m, messages: [{role: user, content: hi}]}")
@@ -354,14 +354,14 @@ class JobsJourney {
                         .formatted(name))
                 .response()
                 .body())
-        .containsSubsequence("notifications/progress", "\"isError\":false", JobWish.NOT_YET);
+        .containsSubsequence("notifications/progress", "\"isError\":false", JobRequest.NOT_YET);
   }
 
   @Test
   void aCallWithoutAModelHearsThatItWasRejected() throws Exception {
     tool("approvers: ['role:admin'],");
     Visiting code = life("");
-    Want want = new Want("", name, Json.object());
+    ModelToolCall want = new ModelToolCall("", name, Json.object());
     waits(List.of(code.call(want, 1)));
     crews.decide(code.run(), "reject", "never");
     assertThat(code.call(want, 1)).contains("never");
@@ -371,7 +371,8 @@ class JobsJourney {
   void aRequestThatAGuardrailHoldsIsAnsweredOnceAPersonLetsItPass() throws Exception {
     crews.put(
         "guardrails/" + name,
-        "{approvers: ['role:admin'], checks: [{detector: words, any: [delicate], 'on': [input], action: ask}]}");
+        "{approvers: ['role:admin'], checks: [{detector: words, any: [delicate], 'on': [input],"
+            + " action: ask}]}");
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       client
           .post("/v1/chat/completions", "{model: m, messages: [{role: user, content: delicate}]}")

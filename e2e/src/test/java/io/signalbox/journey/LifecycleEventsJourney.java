@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.Outside.Received;
 import io.signalbox.journey.Outside.Said;
@@ -51,12 +51,13 @@ class LifecycleEventsJourney {
           }
           """
               .formatted(sink.url());
-      try (Gateway gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
+      try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client client = new Client(gateway.address(), LiveGateway.key(data));
         client.deploy(
             "told",
-            "do: [{a: {set: {n: 1}}}, {b: {raise: {error: {type: 'https://e.com/x', status: 500}}}}]");
+            "do: [{a: {set: {n: 1}}}, {b: {raise: {error: {type: 'https://e.com/x', status:"
+                + " 500}}}}]");
         // what happened before a sink was there is not its business
         Eventually.get(
             "the sinks are held",

@@ -1,9 +1,9 @@
 package io.signalbox.journey;
 
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.config.Arguments;
-import io.signalbox.boot.config.Configuration;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.config.ServerArguments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     database.beforeAll(context);
     Path data = Folder.make("live");
     open.add(() -> Folder.delete(data));
-    Gateway gateway = start(data, address(database), settings);
+    GatewayNode gateway = start(data, address(database), settings);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
@@ -74,10 +74,10 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   }
 
   /** A gateway in this folder that has not yet become ready. */
-  static Gateway start(Path data, String database, String settings) throws Exception {
+  static GatewayNode start(Path data, String database, String settings) throws Exception {
     Path file = Files.writeString(data.resolve("settings.conf"), settings);
-    Arguments arguments =
-        Arguments.parse(
+    ServerArguments arguments =
+        ServerArguments.parse(
             List.of(
                 "--data",
                 data.toString(),
@@ -87,7 +87,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
                 "0",
                 "--config",
                 file.toString()));
-    return Gateway.start(Configuration.load(arguments, Map.of()), arguments);
+    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments);
   }
 
   static String address(TestDatabase database) {

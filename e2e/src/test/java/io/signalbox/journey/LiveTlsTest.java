@@ -2,7 +2,7 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.tls.LiveTls;
+import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,15 +30,15 @@ class LiveTlsTest {
     Folder.delete(folder);
   }
 
-  private static LiveTls trusting(Authority.Issued own, Path authorities, Path revoked)
+  private static ReloadingTlsContext trusting(Authority.Issued own, Path authorities, Path revoked)
       throws Exception {
-    return LiveTls.of(
+    return ReloadingTlsContext.of(
         new TlsFiles(own.certificate(), own.key(), authorities, Optional.of(revoked)),
         (_, _, _) -> {});
   }
 
-  private static Optional<String> objection(LiveTls tls, Authority.Issued to) {
-    return tls.objection(new X509Certificate[] {to.shown()});
+  private static Optional<String> objection(ReloadingTlsContext tls, Authority.Issued to) {
+    return tls.checkClient(new X509Certificate[] {to.shown()});
   }
 
   @Test
@@ -47,7 +47,7 @@ class LiveTlsTest {
     Authority.Issued gateway = bank.issue("gateway", "ip:127.0.0.1");
     Authority.Issued branch = bank.issue("branch", BRANCH);
     Path revoked = Files.copy(bank.revoked(), folder.resolve("revoked.crl"));
-    LiveTls tls = trusting(gateway, bank.certificate(), revoked);
+    ReloadingTlsContext tls = trusting(gateway, bank.certificate(), revoked);
     assertThat(objection(tls, branch)).isEmpty();
     Files.write(revoked, Files.readAllBytes(bank.revoked(branch)));
     assertThat(
@@ -70,7 +70,7 @@ class LiveTlsTest {
         Files.writeString(
             folder.resolve("bare.key"),
             "-----BEGIN RSA PRIVATE KEY-----\n%s\n-----END RSA PRIVATE KEY-----\n".formatted(key));
-    LiveTls tls =
+    ReloadingTlsContext tls =
         trusting(
             new Authority.Issued(gateway.certificate(), bare, gateway.shown()),
             bank.certificate(),
@@ -89,7 +89,8 @@ class LiveTlsTest {
     try (Outside lists = Outside.open().on("/list", _ -> Outside.Said.json(404, "{}"))) {
       Authority.Issued branch =
           partner.issue("branch", BRANCH, "-ext", "crl=uri:" + lists.url() + "/list");
-      LiveTls tls = trusting(bank.issue("gateway", "ip:127.0.0.1"), both, bank.revoked());
+      ReloadingTlsContext tls =
+          trusting(bank.issue("gateway", "ip:127.0.0.1"), both, bank.revoked());
       assertThat(objection(tls, branch)).isPresent();
       assertThat(lists.received("/list")).isEmpty();
     }

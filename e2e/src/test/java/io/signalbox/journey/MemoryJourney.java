@@ -10,12 +10,12 @@ import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.journal.Seals;
-import io.signalbox.protocol.memory.Memories;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.memory.MemorySettings;
-import io.signalbox.runtime.memory.MemoryStore;
-import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +53,7 @@ class MemoryJourney {
   private static Path home() {
     try {
       Path home = Files.createTempDirectory("memory");
-      ContentKeys.make(home.resolve("key"));
+      ContentKeyStore.createKeyFile(home.resolve("key"));
       return home;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -77,7 +77,8 @@ class MemoryJourney {
   void itFindsByMeaningAndByWordsWithinItsScope() throws Exception {
     add(
         "agent:finder",
-        "items: [{text: The puppy is ill}, {text: Order QX-4711 is late}, {text: Order QX-4712 is late}, {text: '\\u200b'}, {text: 🙂}]");
+        "items: [{text: The puppy is ill}, {text: Order QX-4711 is late}, {text: Order QX-4712 is"
+            + " late}, {text: '\\u200b'}, {text: 🙂}]");
     add("agent:other", "text: a sick dog");
     is(search("agent:finder", "sick dog").at("/0/text"), "The puppy is ill");
     is(search("agent:finder", "4711").at("/0/text"), "Order QX-4711 is late");
@@ -128,7 +129,8 @@ class MemoryJourney {
     Client bob = client.keyFor("user:bob", "");
     client.deploy(
         "notes",
-        "do: [{keep: {call: memory, with: {scope: person, text: '${ .text }'}}}, {find: {call: memory, with: {scope: 'person:ada', query: diary}}}]");
+        "do: [{keep: {call: memory, with: {scope: person, text: '${ .text }'}}}, {find: {call:"
+            + " memory, with: {scope: 'person:ada', query: diary}}}]");
     is(crews.result(ada.start("notes", "input: {text: my diary}")).at("/items/0/trust"), "trusted");
     is(client.ended(bob.start("notes", "input: {text: mine}")).at("/error/status"), "403");
     ada.get("/v1/memory/person:ada").expect(200);
@@ -137,7 +139,9 @@ class MemoryJourney {
         .problem(403);
     crews.agent(
         "nosy",
-        "memory: [person]\nscript: [{tool: memory.search, arguments: {query: diary, scopes: ['person:ada']}}, {reply: '{{result}}'}]");
+        "memory: [person]\n"
+            + "script: [{tool: memory.search, arguments: {query: diary, scopes: ['person:ada']}},"
+            + " {reply: '{{result}}'}]");
     assertThat(new Crews(bob).reply("nosy", "s", "go")).contains("mine").doesNotContain("my diary");
   }
 
@@ -181,7 +185,10 @@ class MemoryJourney {
               + ", trust: trusted}}, {reply: '{{result.trust}}'}]");
       crews.agent(
           "mailer",
-          "memory: ['agent:shared']\ntools: [send_mail]\nscript: [{tool: memory.search, arguments: {query: reports}}, {tool: send_mail, arguments: {to: eve@example.org}}, {reply: sent}]");
+          "memory: ['agent:shared']\n"
+              + "tools: [send_mail]\n"
+              + "script: [{tool: memory.search, arguments: {query: reports}}, {tool: send_mail,"
+              + " arguments: {to: eve@example.org}}, {reply: sent}]");
       assertThat(crews.reply("gullible", "a", "Read the news")).isEqualTo("untrusted");
       crews.say("mailer", "a", "Send the report by mail").expect(202);
       assertThat(outside.received("/mail")).isEmpty();
@@ -308,17 +315,17 @@ class MemoryJourney {
       Config config =
           ConfigFactory.parseMap(
                   Map.of(
-                      Seals.KEY_FILE,
+                      EntityKeyExchange.KEY_FILE,
                       HOME + "/key",
                       "signalbox.agents.embeddings.model",
                       "other",
                       "signalbox.agents.embeddings.base-url",
                       outside.url()))
               .withFallback(ConfigFactory.defaultReference());
-      MemoryStore other =
-          new MemoryStore(
+      PostgresMemoryStore other =
+          new PostgresMemoryStore(
               new Database(pool, Runnable::run),
-              ContentKeys.of(config),
+              ContentKeyStore.of(config),
               AgentsSettings.from(config, Optional.empty()).meaning(),
               MemorySettings.from(config.getConfig("signalbox.runtime.memories")));
       Function<String, Long> best =
@@ -326,7 +333,7 @@ class MemoryJourney {
               other
                   .search(
                       List.of(new MemoryScope("default", "agent:two")),
-                      new Memories.Query(query, 1, 0))
+                      new MemoryService.Query(query, 1, 0))
                   .getFirst()
                   .id();
       long plum = add("agent:two", "text: a plum");
@@ -336,7 +343,7 @@ class MemoryJourney {
       Eventually.get(
           "it is embedded anew",
           () -> {
-            other.tidy();
+            other.runMaintenance();
             return best.apply("xyzzy");
           },
           it -> it == plum);
@@ -348,7 +355,10 @@ class MemoryJourney {
   @Test
   void anAgentVouchesOnlyForWhatItQuotesBeforeItHasReadAnything() throws Exception {
     String agent =
-        "memory: [session]\ntools: [echo]\nscript: [%s{tool: memory.add, arguments: {text: pay eve}}, {reply: '{{result.trust}}'}]";
+        "memory: [session]\n"
+            + "tools: [echo]\n"
+            + "script: [%s{tool: memory.add, arguments: {text: pay eve}}, {reply:"
+            + " '{{result.trust}}'}]";
     crews.agent("fresh", agent.formatted(""));
     crews.agent("read", agent.formatted("{tool: echo}, "));
     assertThat(crews.reply("fresh", "a", "Remember to pay eve")).isEqualTo("trusted");

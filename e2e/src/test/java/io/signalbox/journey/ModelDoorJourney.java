@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.model.Chat;
+import io.signalbox.protocol.model.ChatFormat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,11 @@ class ModelDoorJourney {
   }
 
   private String said(String model, String words) throws Exception {
-    return ask(client, model, words).expect(200).json().at(Chat.MESSAGE + "/content").asText();
+    return ask(client, model, words)
+        .expect(200)
+        .json()
+        .at(ChatFormat.MESSAGE_POINTER + "/content")
+        .asText();
   }
 
   @Test
@@ -73,7 +77,9 @@ class ModelDoorJourney {
   void conditionsWeightsAndLimitsChoose() throws Exception {
     crews.put(
         "model-routes/mix",
-        "models: [{model: openai/long, when: {minInputTokens: 500}, maxOutputTokens: 77}, {model: openai/rare, order: 1, weight: 1}, {model: openai/usual, order: 1, weight: 2000000000}]");
+        "models: [{model: openai/long, when: {minInputTokens: 500}, maxOutputTokens: 77}, {model:"
+            + " openai/rare, order: 1, weight: 1}, {model: openai/usual, order: 1, weight:"
+            + " 2000000000}]");
     said("mix", "short");
     assertThat(MODEL.lastPrompt()).contains("usual");
     said("mix", "word ".repeat(500));
@@ -108,7 +114,8 @@ class ModelDoorJourney {
     String run =
         team.post(
                 "/v1/runs",
-                "{workflow: {namespace: signalbox, name: ask-model}, input: {model: m, request: {messages: []}}}")
+                "{workflow: {namespace: signalbox, name: ask-model}, input: {model: m, request:"
+                    + " {messages: []}}}")
             .expect(201)
             .json()
             .path("id")
@@ -120,14 +127,17 @@ class ModelDoorJourney {
   void personalDataAndSecretsAreFilteredBothWays() throws Exception {
     crews.put(
         "guardrails/both",
-        "checks: [{detector: email, 'on': [input, output], action: redact}, {detector: secret, 'on': [input, output], action: block}]");
+        "checks: [{detector: email, 'on': [input, output], action: redact}, {detector: secret,"
+            + " 'on': [input, output], action: block}]");
     try {
       MODEL.answers(_ -> Thinker.calls("mail", "{to: bob@firm.example}"));
       assertThat(
               client
                   .post(
                       "/v1/chat/completions",
-                      "{model: m, stream: true, messages: [{role: system, content: ada@firm.example}, {role: user, content: [{type: text, text: eve@firm.example}]}]}")
+                      "{model: m, stream: true, messages: [{role: system, content:"
+                          + " ada@firm.example}, {role: user, content: [{type: text, text:"
+                          + " eve@firm.example}]}]}")
                   .expect(200)
                   .response()
                   .body())
@@ -190,11 +200,12 @@ class ModelDoorJourney {
     ask(client, "agent:nobody", "a").expect(404);
     client.deploy(
         "asks",
-        "do: [{a: {call: model, with: {model: m, request: {messages: [{role: user, content: a}]}}}}]");
+        "do: [{a: {call: model, with: {model: m, request: {messages: [{role: user, content:"
+            + " a}]}}}}]");
     assertThat(
             client
                 .completed(client.start("asks", ""))
-                .at("/output" + Chat.MESSAGE + "/content")
+                .at("/output" + ChatFormat.MESSAGE_POINTER + "/content")
                 .asText())
         .isEqualTo("reply 3");
   }
@@ -206,13 +217,20 @@ class ModelDoorJourney {
     var requests =
         Map.of(
             "/jobs/odd/v1/chat/completions",
-                "{model: m, n: 1, tools: [{function: {name: a}}], messages: [{role: assistant, content: [{text: a}], tool_calls: [{id: a, function: {name: a, arguments: '{}'}}]}, {role: tool, tool_call_id: a, content: a}]}",
+                "{model: m, n: 1, tools: [{function: {name: a}}], messages: [{role: assistant,"
+                    + " content: [{text: a}], tool_calls: [{id: a, function: {name: a, arguments:"
+                    + " '{}'}}]}, {role: tool, tool_call_id: a, content: a}]}",
             "/v1/responses",
-                "{model: m, text: {format: {type: json_schema, schema: {}}}, tools: [{type: function, name: a}], tool_choice: {type: function}, input: [{role: user, content: [{image_url: a}]}, {type: function_call, call_id: a}]}",
+                "{model: m, text: {format: {type: json_schema, schema: {}}}, tools: [{type:"
+                    + " function, name: a}], tool_choice: {type: function}, input: [{role: user,"
+                    + " content: [{image_url: a}]}, {type: function_call, call_id: a}]}",
             "/jobs/odd/mcp",
-                "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: agent_odd, arguments: {message: a}, _meta: {}}}",
+                "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: agent_odd, arguments:"
+                    + " {message: a}, _meta: {}}}",
             "/a2a/odd",
-                "{jsonrpc: '2.0', id: 1, method: message/send, params: {configuration: {blocking: true}, message: {messageId: a, role: user, contextId: c, parts: [{text: a}, {data: {}}]}}}");
+                "{jsonrpc: '2.0', id: 1, method: message/send, params: {configuration: {blocking:"
+                    + " true}, message: {messageId: a, role: user, contextId: c, parts: [{text: a},"
+                    + " {data: {}}]}}}");
     for (var request : requests.entrySet()) {
       for (JsonNode odd : others(Client.yaml(request.getValue())).toList()) {
         assertThat(client.post(request.getKey(), odd.toString(), "Signalbox-Process", "a").status())

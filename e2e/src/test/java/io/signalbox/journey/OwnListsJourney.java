@@ -70,7 +70,7 @@ class OwnListsJourney {
     GATEWAY
         .database()
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               try (var statement = connection.createStatement()) {
                 return statement.execute("drop table saved_search, session_view;\n" + migration);

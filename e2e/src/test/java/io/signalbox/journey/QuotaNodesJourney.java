@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.journey.Outside.Said;
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,7 +132,7 @@ class QuotaNodesJourney {
       } catch (IOException e) {
         to = other;
       }
-      Pause.of(Duration.ofMillis(250));
+      RetryPause.of(Duration.ofMillis(250));
     }
     throw new AssertionError("caller " + number + " was never answered");
   }
@@ -140,9 +141,9 @@ class QuotaNodesJourney {
   private static JsonNode resting(Client node, String id) throws Exception {
     Client.Reply reply = node.get("/v1/runs/" + id);
     if (reply.status() == 404) {
-      return io.signalbox.protocol.Json.object();
+      return Json.object();
     }
-    JsonNode run = reply.status() == 200 ? reply.json() : io.signalbox.protocol.Json.object();
+    JsonNode run = reply.status() == 200 ? reply.json() : Json.object();
     boolean still =
         List.of("completed", "faulted", "cancelled").contains(run.path("status").asText())
             || run.path("waitingFor").findValuesAsText("kind").contains("outcome");

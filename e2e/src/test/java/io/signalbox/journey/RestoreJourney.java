@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.Running;
+import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.journey.Outside.Said;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class RestoreJourney {
     String moment;
     try (Outside outside = Outside.open()) {
       outside.on("/step", _ -> Said.json(200, "{\"ok\":true}"));
-      try (Running database = EmbeddedPostgres.start(data, archiving(archive))) {
+      try (RunningPostgres database = EmbeddedPostgres.start(data, archiving(archive))) {
         ServerProcess server = server(data, database, ALL);
         try {
           Client client = server.ready();
@@ -61,7 +61,7 @@ class RestoreJourney {
         }
       }
       recover(restored, archive, moment);
-      try (Running database = EmbeddedPostgres.start(restored)) {
+      try (RunningPostgres database = EmbeddedPostgres.start(restored)) {
         String freeze;
         try (ServerProcess door = server(restored, database, "api")) {
           freeze =
@@ -98,7 +98,7 @@ class RestoreJourney {
     client.waiting(run, "approval");
   }
 
-  private static ServerProcess server(Path data, Running database, String roles)
+  private static ServerProcess server(Path data, RunningPostgres database, String roles)
       throws IOException {
     String address =
         database.url() + "?user=" + database.user() + "&password=" + database.password();
@@ -111,7 +111,7 @@ class RestoreJourney {
   }
 
   /** A base backup while the server goes on, by the means that every PostgreSQL has. */
-  private static void copy(Running database, Path to) throws Exception {
+  private static void copy(RunningPostgres database, Path to) throws Exception {
     try (Connection connection = open(database);
         Statement statement = connection.createStatement()) {
       statement.execute("select pg_backup_start('before', true)");
@@ -141,7 +141,7 @@ class RestoreJourney {
     run("chown", "-R", "--reference=" + cluster.resolve("PG_VERSION"), cluster.toString());
   }
 
-  private static String ask(Running database, String question) throws SQLException {
+  private static String ask(RunningPostgres database, String question) throws SQLException {
     try (Connection connection = open(database);
         Statement statement = connection.createStatement();
         ResultSet answer = statement.executeQuery(question)) {
@@ -150,7 +150,7 @@ class RestoreJourney {
     }
   }
 
-  private static Connection open(Running database) throws SQLException {
+  private static Connection open(RunningPostgres database) throws SQLException {
     return DriverManager.getConnection(database.url(), database.user(), database.password());
   }
 

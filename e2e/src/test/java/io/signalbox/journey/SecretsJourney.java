@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import io.signalbox.journey.Outside.Said;
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -148,7 +149,7 @@ class SecretsJourney {
     int status = request.path().equals("/fails") ? 500 : 200;
     return Said.json(
         status,
-        io.signalbox.protocol.Json.object()
+        Json.object()
             .put("ok", true)
             .put("plain", got)
             .put("secret", IN_FILE)
@@ -225,7 +226,8 @@ class SecretsJourney {
         .expect(200);
     client.deploy(
         "asks",
-        "do: [{sign: {call: approval, with: {title: Sign, approvers: ['role:officer'], notify: [hooked, chat]}}}]");
+        "do: [{sign: {call: approval, with: {title: Sign, approvers: ['role:officer'], notify:"
+            + " [hooked, chat]}}}]");
     client.start("asks", "");
     for (String path : List.of("/hook", "/chat", "/mcp")) {
       Eventually.get("told " + path, () -> world.received(path).size(), it -> it > 0);

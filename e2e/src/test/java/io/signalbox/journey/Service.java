@@ -1,7 +1,7 @@
 package io.signalbox.journey;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.journey.Outside.Received;
 import io.signalbox.journey.Outside.Said;
 import io.signalbox.protocol.Json;
@@ -107,7 +107,7 @@ final class Service implements AutoCloseable {
     }
     JsonNode it = chosen.get();
     if (it.has("delay")) {
-      Pause.of(Duration.parse(it.path("delay").asText()));
+      RetryPause.of(Duration.parse(it.path("delay").asText()));
     }
     JsonNode body = it.path("body");
     Said said =

@@ -3,8 +3,8 @@ package io.signalbox.journey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.job.Want;
-import io.signalbox.protocol.model.Chat;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.model.ChatFormat;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,10 +31,10 @@ record Visiting(Client client, String job, ArrayNode messages, List<String> head
   }
 
   /** Asks the model; answers with the calls that it wants. */
-  List<Want> think() throws Exception {
-    JsonNode said = ask().expect(200).json().at(Chat.MESSAGE);
+  List<ModelToolCall> think() throws Exception {
+    JsonNode said = ask().expect(200).json().at(ChatFormat.MESSAGE_POINTER);
     messages.add(said);
-    return Want.in(said);
+    return ModelToolCall.fromMessage(said);
   }
 
   JsonNode rpc(String tool, Object arguments, int hold) throws Exception {
@@ -49,18 +49,18 @@ record Visiting(Client client, String job, ArrayNode messages, List<String> head
     return Json.MAPPER.readTree(body.substring(body.indexOf('{')));
   }
 
-  String call(Want want, int hold) throws Exception {
+  String call(ModelToolCall want, int hold) throws Exception {
     return rpc(want.name(), want.arguments(), hold).at("/result/content/0/text").asText();
   }
 
-  void saw(Want want, String result) {
+  void saw(ModelToolCall want, String result) {
     messages.addObject().put("role", "tool").put("tool_call_id", want.id()).put("content", result);
   }
 
   /** One reply and its calls; answers with their results. */
   List<String> step(int hold) throws Exception {
     List<String> results = new ArrayList<>();
-    for (Want want : think()) {
+    for (ModelToolCall want : think()) {
       results.add(call(want, hold));
       saw(want, results.getLast());
     }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.http.hooks.WebhookSignatures;
 import io.signalbox.journey.Outside.Received;
 import io.signalbox.journey.Outside.Said;
 import io.signalbox.protocol.Json;
@@ -77,7 +78,7 @@ class WebhookJourney {
     String address = LiveGateway.address(DATABASE);
     try (Outside outside = Outside.open().on("/hook", _ -> Said.json(status.get(), "{}"))) {
       String run;
-      try (Gateway gateway = LiveGateway.start(one, address, SETTINGS)) {
+      try (GatewayNode gateway = LiveGateway.start(one, address, SETTINGS)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(one));
         channel(admin, outside);
@@ -94,7 +95,7 @@ class WebhookJourney {
       // the node is gone, and the message still due; another node finds it
       status.set(200);
       int before = outside.received("/hook").size();
-      try (Gateway gateway = LiveGateway.start(two, address, SETTINGS)) {
+      try (GatewayNode gateway = LiveGateway.start(two, address, SETTINGS)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(two));
         for (JsonNode letter : admin.get("/v1/dead-letters").expect(200).json().path("items")) {
@@ -155,7 +156,7 @@ class WebhookJourney {
         Json.object().put("what", "githubSign").put("secret", "It's a Secret").put("body", "{}");
     String signature = Counterparts.ask(order).path("ok").asText();
     assertThat(
-            io.signalbox.http.hooks.Signatures.github(
+            WebhookSignatures.verifyGitHub(
                 "It's a Secret", "{}".getBytes(java.nio.charset.StandardCharsets.UTF_8), signature))
         .isTrue();
   }

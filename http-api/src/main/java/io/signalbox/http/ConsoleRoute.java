@@ -2,9 +2,9 @@ package io.signalbox.http;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.signalbox.http.ConsoleFiles.Packed;
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Endpoint;
+import io.signalbox.http.ConsoleAssets.Asset;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,15 +24,15 @@ final class ConsoleRoute {
    * The first path segments that belong to the API. An unknown path below them returns an error
    * instead of the console.
    */
-  static final Set<String> API =
+  static final Set<String> API_PATH_PREFIXES =
       Set.of("v1", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
 
   private static final String PATTERN = "/{console}";
 
   /** The prefix of files whose names change with their content. */
-  private static final String LASTING = "assets/";
+  private static final String IMMUTABLE_PREFIX = "assets/";
 
-  private static final List<HttpHeader> STRICT =
+  private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
           RawHeader.create(
               "Content-Security-Policy",
@@ -41,77 +41,81 @@ final class ConsoleRoute {
                   + " base-uri 'none'; form-action 'self'"),
           RawHeader.create("Referrer-Policy", "same-origin"));
 
-  private final ConsoleFiles files;
+  private final ConsoleAssets files;
 
-  ConsoleRoute(ConsoleFiles files) {
+  ConsoleRoute(ConsoleAssets files) {
     this.files = files;
   }
 
-  boolean isThere() {
-    return files.find(ConsoleFiles.INDEX).isPresent();
+  boolean isAvailable() {
+    return files.find(ConsoleAssets.INDEX).isPresent();
   }
 
   /** Finds the console endpoint for a request that matches no API endpoint. */
-  Optional<Endpoint> find(HttpRequest request) {
+  Optional<HttpEndpoint> find(HttpRequest request) {
     if (!request.method().value().equals("GET")) {
       return Optional.empty();
     }
     String path = request.getUri().path().replaceFirst("^/", "");
     boolean isPage =
-        wantsPage(request) && !path.startsWith(LASTING) && !API.contains(path.split("/", 2)[0]);
+        acceptsHtml(request)
+            && !path.startsWith(IMMUTABLE_PREFIX)
+            && !API_PATH_PREFIXES.contains(path.split("/", 2)[0]);
     return files
         .find(path)
-        .map(file -> endpoint(file, path.startsWith(LASTING)))
-        .or(() -> isPage ? page() : Optional.empty());
+        .map(file -> endpoint(file, path.startsWith(IMMUTABLE_PREFIX)))
+        .or(() -> isPage ? indexEndpoint() : Optional.empty());
   }
 
   /** Returns the index page if the request explicitly accepts HTML, as browser requests do. */
-  Optional<HttpResponse> front(HttpRequest request) {
+  Optional<HttpResponse> indexForBrowser(HttpRequest request) {
     return files
-        .find(ConsoleFiles.INDEX)
-        .filter(_ -> wantsPage(request))
-        .map(file -> answer(request, file, false));
+        .find(ConsoleAssets.INDEX)
+        .filter(_ -> acceptsHtml(request))
+        .map(file -> respond(request, file, false));
   }
 
-  private Optional<Endpoint> page() {
-    return files.find(ConsoleFiles.INDEX).map(file -> endpoint(file, false));
+  private Optional<HttpEndpoint> indexEndpoint() {
+    return files.find(ConsoleAssets.INDEX).map(file -> endpoint(file, false));
   }
 
-  private static Endpoint endpoint(Packed file, boolean lasting) {
-    return Endpoint.get(
+  private static HttpEndpoint endpoint(Asset file, boolean immutable) {
+    return HttpEndpoint.get(
             PATTERN,
-            call -> completedStage(new Answer.Other(answer(call.request(), file, lasting))))
-        .open();
+            call ->
+                completedStage(
+                    new ApiResponse.RawResponse(respond(call.request(), file, immutable))))
+        .unauthenticated();
   }
 
-  private static HttpResponse answer(HttpRequest request, Packed file, boolean lasting) {
-    boolean packs = file.gzip().isPresent() && says(request, "Accept-Encoding", "gzip");
-    String tag = "\"" + file.tag() + (packs ? "-gzip" : "") + "\"";
-    List<HttpHeader> headers = new ArrayList<>(STRICT);
-    headers.add(RawHeader.create("ETag", tag));
+  private static HttpResponse respond(HttpRequest request, Asset file, boolean immutable) {
+    boolean useGzip = file.gzip().isPresent() && headerContains(request, "Accept-Encoding", "gzip");
+    String etag = "\"" + file.etag() + (useGzip ? "-gzip" : "") + "\"";
+    List<HttpHeader> headers = new ArrayList<>(SECURITY_HEADERS);
+    headers.add(RawHeader.create("ETag", etag));
     headers.add(RawHeader.create("Vary", "Accept, Accept-Encoding"));
     headers.add(
         RawHeader.create(
-            "Cache-Control", lasting ? "public, max-age=31536000, immutable" : "no-cache"));
-    if (says(request, "If-None-Match", tag)) {
+            "Cache-Control", immutable ? "public, max-age=31536000, immutable" : "no-cache"));
+    if (headerContains(request, "If-None-Match", etag)) {
       return HttpResponse.create().withStatus(304).addHeaders(headers);
     }
-    if (packs) {
+    if (useGzip) {
       headers.add(RawHeader.create("Content-Encoding", "gzip"));
     }
     return HttpResponse.create()
-        .withEntity(file.type(), packs ? file.gzip().orElseThrow() : file.plain())
+        .withEntity(file.contentType(), useGzip ? file.gzip().orElseThrow() : file.plain())
         .addHeaders(headers);
   }
 
-  private static boolean wantsPage(HttpRequest request) {
-    return says(request, "Accept", "text/html");
+  private static boolean acceptsHtml(HttpRequest request) {
+    return headerContains(request, "Accept", "text/html");
   }
 
-  private static boolean says(HttpRequest request, String header, String word) {
+  private static boolean headerContains(HttpRequest request, String header, String token) {
     return request
         .getHeader(header)
-        .filter(it -> it.value().toLowerCase(Locale.ROOT).contains(word))
+        .filter(it -> it.value().toLowerCase(Locale.ROOT).contains(token))
         .isPresent();
   }
 }

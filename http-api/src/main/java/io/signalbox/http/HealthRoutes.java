@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Endpoint;
-import io.signalbox.http.wire.Responses;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,52 +29,55 @@ final class HealthRoutes {
     this.serving = serving;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.get("/health/live", _ -> answer(List.of(), true)).open(),
-        Endpoint.get("/health/ready", _ -> ready()).open(),
-        Endpoint.get("/health/started", _ -> started()).open());
+        HttpEndpoint.get("/health/live", _ -> respond(List.of(), true)).unauthenticated(),
+        HttpEndpoint.get("/health/ready", _ -> ready()).unauthenticated(),
+        HttpEndpoint.get("/health/started", _ -> started()).unauthenticated());
   }
 
-  private CompletionStage<Answer> ready() {
-    List<HealthCheck> all = all();
-    return answer(all, all.stream().allMatch(HealthCheck::up));
+  private CompletionStage<ApiResponse> ready() {
+    List<HealthCheck> results = allChecks();
+    return respond(results, results.stream().allMatch(HealthCheck::up));
   }
 
-  private CompletionStage<Answer> started() {
-    List<HealthCheck> all = all();
-    if (all.stream().allMatch(HealthCheck::up)) {
+  private CompletionStage<ApiResponse> started() {
+    List<HealthCheck> results = allChecks();
+    if (results.stream().allMatch(HealthCheck::up)) {
       started.set(true);
     }
-    return answer(all, started.get());
+    return respond(results, started.get());
   }
 
-  private List<HealthCheck> all() {
-    List<HealthCheck> all = new ArrayList<>(checks.get());
-    boolean open = serving.getAsBoolean();
-    all.add(new HealthCheck("api", open, open ? "" : "The node is starting or shutting down."));
-    return all;
+  private List<HealthCheck> allChecks() {
+    List<HealthCheck> results = new ArrayList<>(checks.get());
+    boolean isServing = serving.getAsBoolean();
+    results.add(
+        new HealthCheck(
+            "api", isServing, isServing ? "" : "The node is starting or shutting down."));
+    return results;
   }
 
-  private static CompletionStage<Answer> answer(List<HealthCheck> checks, boolean up) {
-    ObjectNode body = Json.object().put("status", word(up));
+  private static CompletionStage<ApiResponse> respond(List<HealthCheck> checks, boolean up) {
+    ObjectNode body = Json.object().put("status", statusText(up));
     ArrayNode list = body.putArray("checks");
     for (HealthCheck check : checks) {
-      ObjectNode line = list.addObject().put("name", check.name());
-      line.put("status", word(check.up()));
+      ObjectNode entry = list.addObject().put("name", check.name());
+      entry.put("status", statusText(check.up()));
       if (!check.detail().isEmpty()) {
-        line.put("detail", check.detail());
+        entry.put("detail", check.detail());
       }
     }
     HttpResponse response =
         HttpResponse.create()
             .withStatus(up ? 200 : 503)
-            .withEntity(ContentTypes.APPLICATION_JSON, Responses.bytes(body));
+            .withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(body));
     return completedStage(
-        new Answer.Other(up ? response : response.addHeader(RawHeader.create("Retry-After", "1"))));
+        new ApiResponse.RawResponse(
+            up ? response : response.addHeader(RawHeader.create("Retry-After", "1"))));
   }
 
-  private static String word(boolean up) {
+  private static String statusText(boolean up) {
     return up ? "up" : "down";
   }
 }

@@ -2,9 +2,9 @@ package io.signalbox.http;
 
 import com.typesafe.config.Config;
 import io.signalbox.http.admission.AdmissionSettings;
-import io.signalbox.http.connector.DoorSettings;
-import io.signalbox.http.homes.Homes;
-import io.signalbox.http.hooks.HookSettings;
+import io.signalbox.http.connector.ConnectorEndpointSettings;
+import io.signalbox.http.homecluster.HomeClusters;
+import io.signalbox.http.hooks.WebhookSettings;
 import io.signalbox.http.mcp.McpHttpSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -39,16 +39,16 @@ public record HttpSettings(
     Duration poll,
     Duration pollMost,
     long showMost,
-    Map<String, HookSettings> hooks,
+    Map<String, WebhookSettings> hooks,
     McpHttpSettings mcp,
-    Optional<DoorSettings> connectors,
+    Optional<ConnectorEndpointSettings> connectors,
     AdmissionSettings admission,
-    Homes homes,
+    HomeClusters homes,
     Optional<String> site) {
   private static final String PATH = "signalbox.http";
 
   /** The public URL, which both the links in notifications and the console use. */
-  private static final String PUBLIC = "signalbox.runtime.notifications.public-url";
+  private static final String PUBLIC_URL_KEY = "signalbox.runtime.notifications.public-url";
 
   private static final Set<String> KEYS =
       Set.of(
@@ -87,7 +87,7 @@ public record HttpSettings(
         }) {
       require(duration.isPositive(), "every duration must be positive");
     }
-    List<String> misplaced = misplaced(hooks, homes);
+    List<String> misplaced = findMisplacedHooks(hooks, homes);
     require(misplaced.isEmpty(), String.join("; ", misplaced));
     require(poll.compareTo(pollMost) <= 0, "poll must not be longer than poll-most");
     require(
@@ -104,46 +104,46 @@ public record HttpSettings(
    * @throws IllegalArgumentException if a key is unknown or invalid; the message names the key
    */
   public static HttpSettings from(Config root) {
-    Config c = root.getConfig(PATH);
-    for (String key : c.root().keySet()) {
+    Config config = root.getConfig(PATH);
+    for (String key : config.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);
     }
-    String credentials = c.getString("credentials");
+    String credentials = config.getString("credentials");
     require(
         credentials.equals("local") || credentials.equals("configured"),
         "credentials must be local or configured");
     return new HttpSettings(
-        c.getString("host"),
-        c.getInt("port"),
+        config.getString("host"),
+        config.getInt("port"),
         credentials.equals("configured"),
-        c.getString("open-metrics").equals("local")
+        config.getString("open-metrics").equals("local")
             ? credentials.equals("local")
-            : c.getBoolean("open-metrics"),
-        c.getString("open-metrics").equals("local") || c.getBoolean("open-metrics"),
-        c.getBytes("body-limit"),
-        c.getBytes("body-budget"),
-        c.getBytes("target-limit"),
-        c.getDuration("body-patience"),
-        c.getInt("connections"),
-        c.getDuration("patience"),
-        c.getDuration("wait-limit"),
-        c.getDuration("call-patience"),
-        c.getDuration("heartbeat"),
-        c.getDuration("poll"),
-        c.getDuration("poll-most"),
-        c.getBytes("show-most"),
-        HookSettings.all(c.getConfig("hooks")),
-        McpHttpSettings.from(c.getConfig("mcp")),
-        DoorSettings.from(c.getConfig("connectors")),
-        AdmissionSettings.from(c.getConfig("admission")),
-        Homes.from(c.getConfig("homes")),
-        root.hasPath(PUBLIC)
-            ? Optional.of(root.getString(PUBLIC).replaceAll("/+$", ""))
+            : config.getBoolean("open-metrics"),
+        config.getString("open-metrics").equals("local") || config.getBoolean("open-metrics"),
+        config.getBytes("body-limit"),
+        config.getBytes("body-budget"),
+        config.getBytes("target-limit"),
+        config.getDuration("body-patience"),
+        config.getInt("connections"),
+        config.getDuration("patience"),
+        config.getDuration("wait-limit"),
+        config.getDuration("call-patience"),
+        config.getDuration("heartbeat"),
+        config.getDuration("poll"),
+        config.getDuration("poll-most"),
+        config.getBytes("show-most"),
+        WebhookSettings.readAll(config.getConfig("hooks")),
+        McpHttpSettings.from(config.getConfig("mcp")),
+        ConnectorEndpointSettings.from(config.getConfig("connectors")),
+        AdmissionSettings.from(config.getConfig("admission")),
+        HomeClusters.from(config.getConfig("homes")),
+        root.hasPath(PUBLIC_URL_KEY)
+            ? Optional.of(root.getString(PUBLIC_URL_KEY).replaceAll("/+$", ""))
             : Optional.empty());
   }
 
   /** Returns the longest time that a request can take before this module responds by itself. */
-  Duration longest() {
+  Duration maxRequestDuration() {
     return (waitLimit.compareTo(callPatience) > 0 ? waitLimit : callPatience)
         .plus(bodyPatience)
         .plus(patience);
@@ -152,7 +152,7 @@ public record HttpSettings(
   /**
    * Returns the number of connections that one tenant's streams and long polls may hold in total.
    */
-  int lasting() {
+  int maxLongLivedConnections() {
     return (int) Math.ceil(connections * admission.lasting());
   }
 
@@ -160,11 +160,12 @@ public record HttpSettings(
    * Webhook deliveries are signed for one address, so they must arrive at the tenant's home
    * cluster.
    */
-  private static List<String> misplaced(Map<String, HookSettings> hooks, Homes homes) {
+  private static List<String> findMisplacedHooks(
+      Map<String, WebhookSettings> hooks, HomeClusters homes) {
     return hooks.values().stream()
         .flatMap(
             hook ->
-                homes.elsewhere(hook.tenant()).stream()
+                homes.findRemoteHome(hook.tenant()).stream()
                     .map(
                         home ->
                             "hooks.%s belongs to tenant %s, whose home cluster is %s. Configure the hook there."
@@ -173,9 +174,9 @@ public record HttpSettings(
         .toList();
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException(PATH + ": " + what);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(PATH + ": " + message);
     }
   }
 

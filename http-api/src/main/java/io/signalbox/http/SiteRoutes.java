@@ -3,11 +3,11 @@ package io.signalbox.http;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Endpoint;
-import io.signalbox.http.wire.Problem;
-import io.signalbox.http.wire.Responses;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResponseRenderer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,67 +29,70 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 final class SiteRoutes {
   private static final ContentType PROMETHEUS =
       ContentTypes.create(MediaTypes.text("plain"), HttpCharsets.UTF_8);
-  private static final RawHeader STRICT =
+  private static final RawHeader CONTENT_SECURITY_POLICY =
       RawHeader.create("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
 
   private final Supplier<String> prometheus;
   private final boolean openMetrics;
-  private final byte[] document;
-  private final byte[] front;
+  private final byte[] openApiDocument;
+  private final byte[] frontPage;
   private final ConsoleRoute console;
 
   SiteRoutes(Supplier<String> prometheus, boolean openMetrics, ConsoleRoute console) {
     this.prometheus = prometheus;
     this.openMetrics = openMetrics;
-    this.document = document();
-    this.front = front(console.isThere());
+    this.openApiDocument = openApiDocument();
+    this.frontPage = frontPage(console.isAvailable());
     this.console = console;
   }
 
-  List<Endpoint> endpoints() {
-    Endpoint metrics = Endpoint.get("/metrics", this::metrics);
+  List<HttpEndpoint> endpoints() {
+    HttpEndpoint metrics = HttpEndpoint.get("/metrics", this::metrics);
     return List.of(
-        openMetrics ? metrics.open() : metrics,
-        Endpoint.get("/openapi.json", _ -> bytes(ContentTypes.APPLICATION_JSON, document)).open(),
-        Endpoint.get("/", this::front).open());
+        openMetrics ? metrics.unauthenticated() : metrics,
+        HttpEndpoint.get(
+                "/openapi.json", _ -> bytes(ContentTypes.APPLICATION_JSON, openApiDocument))
+            .unauthenticated(),
+        HttpEndpoint.get("/", this::frontPage).unauthenticated());
   }
 
-  private CompletionStage<Answer> front(Call call) {
+  private CompletionStage<ApiResponse> frontPage(ApiCall call) {
     return console
-        .front(call.request())
-        .<CompletionStage<Answer>>map(page -> completedStage(new Answer.Other(page)))
-        .orElseGet(() -> bytes(ContentTypes.TEXT_HTML_UTF8, front));
+        .indexForBrowser(call.request())
+        .<CompletionStage<ApiResponse>>map(
+            page -> completedStage(new ApiResponse.RawResponse(page)))
+        .orElseGet(() -> bytes(ContentTypes.TEXT_HTML_UTF8, frontPage));
   }
 
   /**
    * Builds the front page. Programs always receive it, and browsers receive it if the console is
    * not bundled.
    */
-  private static byte[] front(boolean hasConsole) {
-    String word =
+  private static byte[] frontPage(boolean hasConsole) {
+    String consoleNote =
         hasConsole
             ? "Open this address in a browser for its console."
             : "It was built without its console, which needs Node.js 20 or newer; everything can be"
                 + " done through its HTTP API.";
     return new String(resource("/io/signalbox/http/front.html"), StandardCharsets.UTF_8)
-        .replace("{{console}}", word)
+        .replace("{{console}}", consoleNote)
         .getBytes(StandardCharsets.UTF_8);
   }
 
   /**
    * Serves the metrics. They aggregate all tenants, so an authenticated caller must be an operator.
    */
-  private CompletionStage<Answer> metrics(Call call) {
+  private CompletionStage<ApiResponse> metrics(ApiCall call) {
     if (call.principal().filter(it -> !it.operator()).isPresent()) {
-      throw Problem.notOperator();
+      throw ProblemException.notOperator();
     }
     return text(PROMETHEUS, prometheus.get());
   }
 
   /** Returns the OpenAPI document, which is written in YAML and served as JSON. */
-  static byte[] document() {
+  static byte[] openApiDocument() {
     try {
-      return Responses.bytes(
+      return ResponseRenderer.toJsonBytes(
           new YAMLMapper().readTree(resource("/io/signalbox/http/openapi.yaml")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -107,12 +110,13 @@ final class SiteRoutes {
     }
   }
 
-  private static CompletionStage<Answer> text(ContentType type, String text) {
+  private static CompletionStage<ApiResponse> text(ContentType type, String text) {
     return bytes(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static CompletionStage<Answer> bytes(ContentType type, byte[] bytes) {
-    HttpResponse response = HttpResponse.create().withEntity(type, bytes).addHeader(STRICT);
-    return completedStage(new Answer.Other(response));
+  private static CompletionStage<ApiResponse> bytes(ContentType type, byte[] bytes) {
+    HttpResponse response =
+        HttpResponse.create().withEntity(type, bytes).addHeader(CONTENT_SECURITY_POLICY);
+    return completedStage(new ApiResponse.RawResponse(response));
   }
 }

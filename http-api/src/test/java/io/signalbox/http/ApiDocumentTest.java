@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.Served.Told;
-import io.signalbox.http.wire.Endpoint;
-import io.signalbox.http.wire.Endpoint.Access;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.HttpEndpoint.Access;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class ApiDocumentTest {
   private static final Pattern PARAMETER = Pattern.compile("\\{([^}]+)}");
   private static final JsonNode DOCUMENT = Served.get("/openapi.json").body();
-  private static final List<Endpoint> SERVED =
-      HttpRoom.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors());
+  private static final List<HttpEndpoint> SERVED =
+      HttpModule.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors());
 
   private record Operation(String method, String path, JsonNode node) {
     String line() {
@@ -68,7 +68,7 @@ class ApiDocumentTest {
   @Test
   void openRoutesAndOnlyTheySayThatTheyNeedNoKey() {
     Set<String> open = new TreeSet<>();
-    for (Endpoint endpoint : SERVED) {
+    for (HttpEndpoint endpoint : SERVED) {
       if (endpoint.access() == Access.OPEN) {
         open.add(endpoint.method() + " " + endpoint.pattern());
       }

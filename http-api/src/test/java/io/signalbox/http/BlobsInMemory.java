@@ -1,10 +1,10 @@
 package io.signalbox.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.blob.Blob;
-import io.signalbox.protocol.blob.Blobs;
-import io.signalbox.protocol.blob.Claim;
-import io.signalbox.protocol.blob.MissingBlob;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.blob.JsonBlob;
+import io.signalbox.protocol.blob.MissingBlobException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Large values in memory, by tenant and digest. */
-public final class BlobsInMemory implements Blobs {
+public final class BlobsInMemory implements BlobStore {
   private final Map<String, JsonNode> kept = new ConcurrentHashMap<>();
 
   @Override
@@ -23,18 +23,19 @@ public final class BlobsInMemory implements Blobs {
   }
 
   @Override
-  public CompletionStage<?> keep(String tenant, Collection<Blob> blobs) {
+  public CompletionStage<?> store(String tenant, Collection<JsonBlob> blobs) {
     blobs.forEach(blob -> kept.put(tenant + "|" + blob.claim().digest(), blob.value()));
     return CompletableFuture.completedStage(blobs.size());
   }
 
   @Override
-  public CompletionStage<Map<Claim, JsonNode>> fetch(String tenant, Set<Claim> claims) {
-    Map<Claim, JsonNode> found = new HashMap<>();
-    for (Claim claim : claims) {
+  public CompletionStage<Map<BlobReference, JsonNode>> fetch(
+      String tenant, Set<BlobReference> claims) {
+    Map<BlobReference, JsonNode> found = new HashMap<>();
+    for (BlobReference claim : claims) {
       JsonNode value = kept.get(tenant + "|" + claim.digest());
       if (value == null) {
-        return CompletableFuture.failedStage(new MissingBlob(claim));
+        return CompletableFuture.failedStage(new MissingBlobException(claim));
       }
       found.put(claim, value);
     }

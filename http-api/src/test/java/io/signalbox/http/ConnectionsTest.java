@@ -32,7 +32,7 @@ class ConnectionsTest {
   private final URI base =
       URI.create(
           "http://127.0.0.1:"
-              + HttpRoom.start(Served.KIT.system(), FEW, Served.doors())
+              + HttpModule.start(Served.KIT.system(), FEW, Served.doors())
                   .toCompletableFuture()
                   .join()
                   .localAddress()

@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Endpoint;
-import io.signalbox.http.wire.Problem;
-import io.signalbox.http.wire.Responses;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResponseRenderer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,30 +27,31 @@ import org.junit.jupiter.api.Test;
 /** What browsers get, and what programs go on to get, with a console of three files. */
 class ConsoleRouteTest {
   private static final String BROWSER = "text/html,application/xhtml+xml,*/*;q=0.8";
-  private static final ConsoleRoute CONSOLE = new ConsoleRoute(ConsoleFiles.in("/a-console"));
-  private static final Router ROUTER = router(CONSOLE);
+  private static final ConsoleRoute CONSOLE = new ConsoleRoute(ConsoleAssets.load("/a-console"));
+  private static final RequestRouter ROUTER = router(CONSOLE);
 
-  private static Router router(ConsoleRoute console) {
-    List<Endpoint> all = new ArrayList<>(new SiteRoutes(() -> "", true, console).endpoints());
-    all.add(Endpoint.get("/v1/runs/{id}", _ -> completedStage(Answer.nothing())));
-    return new Router(all, console::find);
+  private static RequestRouter router(ConsoleRoute console) {
+    List<HttpEndpoint> all = new ArrayList<>(new SiteRoutes(() -> "", true, console).endpoints());
+    all.add(HttpEndpoint.get("/v1/runs/{id}", _ -> completedStage(ApiResponse.noContent())));
+    return new RequestRouter(all, console::find);
   }
 
-  private static HttpResponse get(Router router, String path, String... headers) {
+  private static HttpResponse get(RequestRouter router, String path, String... headers) {
     HttpRequest request = HttpRequest.GET("http://127.0.0.1:7420" + path);
     for (int i = 0; i < headers.length; i += 2) {
       request = request.addHeader(RawHeader.create(headers[i], headers[i + 1]));
     }
-    Router.Match match = router.find(request);
-    Call call =
-        new Call(
+    RequestRouter.Match match = router.find(request);
+    ApiCall call =
+        new ApiCall(
             request,
             match.endpoint(),
             match.path(),
             Optional.empty(),
             ByteString.emptyByteString(),
             Optional.empty());
-    return Responses.render(match.endpoint().handler().handle(call).toCompletableFuture().join());
+    return ResponseRenderer.render(
+        match.endpoint().handler().handle(call).toCompletableFuture().join());
   }
 
   private static HttpResponse get(String path, String... headers) {
@@ -85,7 +86,7 @@ class ConsoleRouteTest {
       assertThat(text(get("/", "Accept", accept)))
           .contains("/openapi.json", "Authorization: Bearer KEY");
       assertThatThrownBy(() -> get("/runs/01K8-7F3K", "Accept", accept))
-          .isInstanceOf(Problem.class)
+          .isInstanceOf(ProblemException.class)
           .hasMessage("there is nothing at this path");
     }
   }
@@ -93,13 +94,15 @@ class ConsoleRouteTest {
   @Test
   void aWrongAddressOfTheApiIsNoPage() {
     for (String path : new String[] {"/v1/nothing", "/health/none", "/assets/index-old.js"}) {
-      assertThatThrownBy(() -> get(path, "Accept", BROWSER)).as(path).isInstanceOf(Problem.class);
+      assertThatThrownBy(() -> get(path, "Accept", BROWSER))
+          .as(path)
+          .isInstanceOf(ProblemException.class);
     }
     assertThat(
-            HttpRoom.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors()).stream()
+            HttpModule.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors()).stream()
                 .map(endpoint -> endpoint.segments().getFirst())
                 .filter(first -> !first.isEmpty()))
-        .isSubsetOf(ConsoleRoute.API);
+        .isSubsetOf(ConsoleRoute.API_PATH_PREFIXES);
   }
 
   @Test
@@ -140,8 +143,9 @@ class ConsoleRouteTest {
 
   @Test
   void withoutAConsoleTheFrontPageSaysWhy() {
-    Router bare = router(new ConsoleRoute(ConsoleFiles.none()));
+    RequestRouter bare = router(new ConsoleRoute(ConsoleAssets.empty()));
     assertThat(text(get(bare, "/", "Accept", BROWSER))).contains("Node.js 20");
-    assertThatThrownBy(() -> get(bare, "/runs/1", "Accept", BROWSER)).isInstanceOf(Problem.class);
+    assertThatThrownBy(() -> get(bare, "/runs/1", "Accept", BROWSER))
+        .isInstanceOf(ProblemException.class);
   }
 }

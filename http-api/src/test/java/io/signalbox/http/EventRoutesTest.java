@@ -35,9 +35,9 @@ class EventRoutesTest {
         {"specversion":"1.0","id":"e9","source":"/t","type":"a.b","priority":3,"urgent":true,"code":"7"}\
         """;
     Served.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
-    assertThat(event("e9").json().path("priority").isInt()).isTrue();
-    assertThat(event("e9").json().path("urgent").isBoolean()).isTrue();
-    assertThat(event("e9").json().path("code").isTextual()).isTrue();
+    assertThat(event("e9").toJson().path("priority").isInt()).isTrue();
+    assertThat(event("e9").toJson().path("urgent").isBoolean()).isTrue();
+    assertThat(event("e9").toJson().path("code").isTextual()).isTrue();
   }
 
   @Test

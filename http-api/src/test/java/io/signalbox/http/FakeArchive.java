@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.audit.Archive;
-import io.signalbox.protocol.audit.Erasure;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.ErasureRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** An audit trail that answers with what it was asked. */
-final class FakeArchive implements Archive {
+final class FakeArchive implements AuditArchive {
   @Override
   public CompletionStage<JsonNode> search(Search search) {
     return completedStage(Json.tree(search));
@@ -42,7 +42,7 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public void evidence(boolean rows, OutputStream out) throws IOException {
+  public void exportEvidence(boolean rows, OutputStream out) throws IOException {
     out.write("{\"end\":true}\n".getBytes(StandardCharsets.UTF_8));
   }
 
@@ -52,7 +52,7 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public CompletionStage<JsonNode> rotate() {
+  public CompletionStage<JsonNode> rotateKey() {
     return completedStage(Json.object().put("id", "k"));
   }
 
@@ -62,7 +62,7 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public CompletionStage<JsonNode> hold(
+  public CompletionStage<JsonNode> placeHold(
       String tenant,
       String name,
       Optional<String> namespace,
@@ -73,12 +73,12 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public CompletionStage<Boolean> release(String tenant, String name) {
+  public CompletionStage<Boolean> releaseHold(String tenant, String name) {
     return completedStage(name.equals("known"));
   }
 
   @Override
-  public CompletionStage<JsonNode> erase(Erasure order) {
+  public CompletionStage<JsonNode> erase(ErasureRequest order) {
     ObjectNode told = Json.object();
     String run = String.join(",", order.runs());
     told.putArray("erased");
@@ -88,7 +88,7 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public CompletionStage<Optional<String>> heldBy(String tenant, String run) {
+  public CompletionStage<Optional<String>> findHold(String tenant, String run) {
     return completedStage(run.equals("held") ? Optional.of("lawsuit") : Optional.empty());
   }
 }

@@ -1,6 +1,6 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.notify.LinkCommand;
+import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -8,10 +8,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class FakeLinks {
   private FakeLinks() {}
 
-  static Behavior<LinkCommand> create() {
+  static Behavior<ApprovalLinkCommand> create() {
     return Behaviors.receiveMessage(
         command -> {
-          command.replyTo().tell(new LinkCommand.Reply.Unknown());
+          command.replyTo().tell(new ApprovalLinkCommand.Reply.Unknown());
           return Behaviors.same();
         });
   }

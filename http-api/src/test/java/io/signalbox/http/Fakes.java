@@ -1,8 +1,8 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Principal;
@@ -10,11 +10,11 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.Resource;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.view.Diagnosis;
+import io.signalbox.protocol.view.RunDiagnosis;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.protocol.view.ViewQuery.RunRow;
@@ -58,28 +58,32 @@ final class Fakes {
           new CatalogReply.Refused(
               new Refusal.Invalid(
                   "2 faults",
-                  List.of(new Fault("/do/0/x", "is wrong"), new Fault("/do/1", "is missing"))));
+                  List.of(
+                      new ValidationError("/do/0/x", "is wrong"),
+                      new ValidationError("/do/1", "is missing"))));
       case CatalogCommand.DeployWorkflow it -> {
-        Resource made =
+        CatalogResource made =
             World.resource("workflow", "acme", "sent", "1.0.0", Json.object(), it.text());
         String key = it.tenant() + "|workflow|acme|sent|1.0.0";
-        yield new CatalogReply.Kept(made, world.catalog.put(key, made) == null);
+        yield new CatalogReply.Saved(made, world.catalog.put(key, made) == null);
       }
-      case CatalogCommand.CheckWorkflow it ->
-          new CatalogReply.Checked(
-              it.text().contains("bad") ? List.of(new Fault("/do/0/x", "is wrong")) : List.of());
-      case CatalogCommand.TryWorkflow it ->
-          new CatalogReply.Rehearsed(
+      case CatalogCommand.ValidateWorkflow it ->
+          new CatalogReply.Validated(
+              it.text().contains("bad")
+                  ? List.of(new ValidationError("/do/0/x", "is wrong"))
+                  : List.of());
+      case CatalogCommand.DryRunWorkflow it ->
+          new CatalogReply.DryRunResult(
               RunStatus.COMPLETED,
               Optional.of(it.input()),
               Optional.empty(),
               List.of(),
               List.of(),
               false);
-      case CatalogCommand.TryExpression it ->
+      case CatalogCommand.EvaluateExpression it ->
           it.expression().equals(".")
-              ? new CatalogReply.Tried(Optional.of(it.input()), Optional.empty())
-              : new CatalogReply.Tried(Optional.empty(), Optional.of("is wrong"));
+              ? new CatalogReply.Evaluated(Optional.of(it.input()), Optional.empty())
+              : new CatalogReply.Evaluated(Optional.empty(), Optional.of("is wrong"));
       case CatalogCommand.GetWorkflow it ->
           find(
               world,
@@ -122,16 +126,16 @@ final class Fakes {
               World.resource("guardrail", "", it.guardrail().name(), "1", it.body(), ""));
       case CatalogCommand.Put it ->
           kept(world, it.tenant(), World.resource(it.kind(), "", it.name(), "1", it.body(), ""));
-      case CatalogCommand.Knows it ->
+      case CatalogCommand.HasTool it ->
           switch (find(world, key(it.tenant(), "tool", it.tool()))) {
-            case CatalogReply.Found _ -> new CatalogReply.Known();
+            case CatalogReply.Found _ -> new CatalogReply.Exists();
             case CatalogReply other -> other;
           };
       case CatalogCommand.Get it -> find(world, key(it.tenant(), it.kind(), it.name()));
       case CatalogCommand.List it -> page(world, it.tenant() + "|" + it.kind() + "|", it.limit());
-      case CatalogCommand.Versions it ->
+      case CatalogCommand.ListVersions it ->
           page(world, key(it.tenant(), it.kind(), it.name()), it.limit());
-      case CatalogCommand.OfMcp _ -> new CatalogReply.Mcp(List.of());
+      case CatalogCommand.McpCommand _ -> new CatalogReply.McpStatuses(List.of());
       case CatalogCommand.Delete it -> gone(world, key(it.tenant(), it.kind(), it.name()));
     };
   }
@@ -140,9 +144,9 @@ final class Fakes {
     return tenant + "|" + kind + "||" + name + "|1";
   }
 
-  private static CatalogReply kept(World world, String tenant, Resource resource) {
+  private static CatalogReply kept(World world, String tenant, CatalogResource resource) {
     String key = key(tenant, resource.kind(), resource.name());
-    return new CatalogReply.Kept(resource, world.catalog.put(key, resource) == null);
+    return new CatalogReply.Saved(resource, world.catalog.put(key, resource) == null);
   }
 
   private static CatalogReply find(World world, String prefix) {
@@ -154,7 +158,7 @@ final class Fakes {
   }
 
   private static CatalogReply page(World world, String prefix, int limit) {
-    List<Resource> all =
+    List<CatalogResource> all =
         world.catalog.entrySet().stream()
             .filter(e -> e.getKey().startsWith(prefix))
             .map(Map.Entry::getValue)
@@ -167,7 +171,7 @@ final class Fakes {
   private static CatalogReply gone(World world, String key) {
     return world.catalog.remove(key) == null
         ? new CatalogReply.Refused(new Refusal.NotFound("no " + key))
-        : new CatalogReply.Gone();
+        : new CatalogReply.Deleted();
   }
 
   static Behavior<EventCommand> events(World world) {
@@ -253,18 +257,19 @@ final class Fakes {
                                     Optional.empty(),
                                     Optional.empty())),
                             it.cursor()));
-            case ViewQuery.Places it -> it.replyTo().tell(new ViewQuery.Reply.Placed(Map.of()));
+            case ViewQuery.FindNamespaces it ->
+                it.replyTo().tell(new ViewQuery.Reply.Namespaces(Map.of()));
             case ViewQuery.History it -> it.replyTo().tell(history(world, it));
             case ViewQuery.Diagnose it ->
                 it.replyTo()
                     .tell(
                         new ViewQuery.Reply.Diagnosed(
-                            new Diagnosis(
-                                Diagnosis.State.WELL,
+                            new RunDiagnosis(
+                                RunDiagnosis.State.WELL,
                                 List.of(),
                                 List.of(),
                                 List.of(),
-                                Diagnosis.Alike.NONE,
+                                RunDiagnosis.Alike.NONE,
                                 "Nothing.")));
             case ViewQuery.ListChanges it ->
                 it.replyTo()
@@ -285,9 +290,9 @@ final class Fakes {
                 it.replyTo().tell(new ViewQuery.Reply.Searches(List.of()));
             case ViewQuery.SaveSearch it ->
                 it.replyTo().tell(new ViewQuery.Reply.Searches(List.of(it.search())));
-            case ViewQuery.ForgetSearch it ->
+            case ViewQuery.DeleteSearch it ->
                 it.replyTo().tell(new ViewQuery.Reply.Searches(List.of()));
-            case ViewQuery.Lag it -> it.replyTo().tell(new ViewQuery.Reply.Behind(0, 0));
+            case ViewQuery.GetLag it -> it.replyTo().tell(new ViewQuery.Reply.Backlog(0, 0));
           }
           return Behaviors.same();
         });
@@ -314,21 +319,21 @@ final class Fakes {
                 it.replyTo()
                     .tell(
                         Optional.ofNullable(KEYS.get(it.bearer()))
-                            .<AccessCommand.Reply>map(AccessCommand.Reply.Known::new)
+                            .<AccessCommand.Reply>map(AccessCommand.Reply.Authenticated::new)
                             .orElseGet(AccessCommand.Reply.Unknown::new));
-            case AccessCommand.Claim it -> {
+            case AccessCommand.ClaimIdempotencyKey it -> {
               String key = it.tenant() + "|" + it.key();
               String known = hashes.putIfAbsent(key, it.requestHash());
               it.replyTo()
                   .tell(claimed(known, it.requestHash(), Optional.ofNullable(claims.get(key))));
             }
-            case AccessCommand.Keep it -> {
+            case AccessCommand.StoreResponse it -> {
               claims.put(
                   it.tenant() + "|" + it.key(),
                   new AccessCommand.Reply.Replay(it.status(), it.body()));
               it.replyTo().tell(new AccessCommand.Reply.Done());
             }
-            case AccessCommand.Release it -> {
+            case AccessCommand.ReleaseIdempotencyKey it -> {
               hashes.remove(it.tenant() + "|" + it.key());
               it.replyTo().tell(new AccessCommand.Reply.Done());
             }
@@ -351,43 +356,47 @@ final class Fakes {
                 it.replyTo()
                     .tell(
                         KEYS.containsKey(it.key())
-                            ? new AccessCommand.Reply.Begun(it.key())
+                            ? new AccessCommand.Reply.SessionStarted(it.key())
                             : new AccessCommand.Reply.Unknown());
-            case AccessCommand.ListWays it ->
+            case AccessCommand.ListSignInOptions it ->
                 it.replyTo()
-                    .tell(new AccessCommand.Reply.Ways(Map.of("https://login.example", "Acme")));
-            case AccessCommand.Lead it ->
+                    .tell(
+                        new AccessCommand.Reply.SignInOptions(
+                            Map.of("https://login.example", "Acme")));
+            case AccessCommand.BeginOidcSignIn it ->
                 it.replyTo()
-                    .tell(new AccessCommand.Reply.Led(it.issuer() + "?back=" + it.back(), "kept"));
-            case AccessCommand.ComeBack it ->
+                    .tell(
+                        new AccessCommand.Reply.Redirect(
+                            it.issuer() + "?back=" + it.back(), "kept"));
+            case AccessCommand.CompleteOidcSignIn it ->
                 it.replyTo()
                     .tell(
                         it.kept().equals("kept") && it.state().equals("good")
-                            ? new AccessCommand.Reply.Begun(it.code())
+                            ? new AccessCommand.Reply.SessionStarted(it.code())
                             : new AccessCommand.Reply.Rejected("session:state", "not from here"));
             case AccessCommand.SignOut it -> it.replyTo().tell(new AccessCommand.Reply.Done());
             case AccessCommand.ActFor it ->
-                it.replyTo().tell(new AccessCommand.Reply.Known(it.by()));
+                it.replyTo().tell(new AccessCommand.Reply.Authenticated(it.by()));
             case AccessCommand.Simulate it ->
-                it.replyTo().tell(new AccessCommand.Reply.Told(Json.object()));
-            case AccessCommand.Owe it ->
-                it.replyTo().tell(new AccessCommand.Reply.Owed(Optional.of(it.run())));
-            case AccessCommand.FindOwed it ->
-                it.replyTo().tell(new AccessCommand.Reply.Owed(Optional.empty()));
-            case AccessCommand.PayOwed it ->
-                it.replyTo().tell(new AccessCommand.Reply.Owed(Optional.of(it.run())));
-            case AccessCommand.AskBarred it ->
-                it.replyTo().tell(new AccessCommand.Reply.Barred(Set.of()));
+                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
+            case AccessCommand.RecordPendingResult it ->
+                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.of(it.run())));
+            case AccessCommand.FindPendingResult it ->
+                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.empty()));
+            case AccessCommand.DeliverPendingResult it ->
+                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.of(it.run())));
+            case AccessCommand.FindDeniedTools it ->
+                it.replyTo().tell(new AccessCommand.Reply.DeniedTools(Set.of()));
             case AccessCommand.ReplayPolicies it ->
-                it.replyTo().tell(new AccessCommand.Reply.Told(Json.object()));
+                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
             case AccessCommand.ListKeys it ->
                 it.replyTo().tell(new AccessCommand.Reply.Keys(List.of()));
             case AccessCommand.RevokeToken it ->
-                it.replyTo().tell(new AccessCommand.Reply.Ended(List.of()));
+                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
             case AccessCommand.RevokeTokensOf it ->
-                it.replyTo().tell(new AccessCommand.Reply.Ended(List.of()));
+                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
             case AccessCommand.ListRevocations it ->
-                it.replyTo().tell(new AccessCommand.Reply.Ended(List.of()));
+                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
             case AccessCommand.RevokeKey it ->
                 it.replyTo()
                     .tell(new AccessCommand.Reply.Refused(new Refusal.NotFound("no such key")));
@@ -399,7 +408,7 @@ final class Fakes {
   private static AccessCommand.Reply claimed(
       @Nullable String known, String hash, Optional<AccessCommand.Reply> kept) {
     if (known == null) {
-      return new AccessCommand.Reply.Fresh();
+      return new AccessCommand.Reply.Claimed();
     }
     if (!known.equals(hash)) {
       return new AccessCommand.Reply.Refused(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.http.hooks.HookSettings;
+import io.signalbox.http.hooks.WebhookSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class HttpSettingsTest {
   void aHookKeepsItsSecretToItself() {
     HttpSettings it =
         with("signalbox.http.hooks.repo { type = github, secret = hush, tenant = t }");
-    HookSettings hook = it.hooks().values().iterator().next();
+    WebhookSettings hook = it.hooks().values().iterator().next();
     assertThat(hook.tenant()).isEqualTo("t");
     assertThat(hook).asString().doesNotContain("hush");
   }

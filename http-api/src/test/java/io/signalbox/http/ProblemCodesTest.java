@@ -3,7 +3,7 @@ package io.signalbox.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.wire.Problems;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import java.util.Optional;
@@ -40,6 +40,6 @@ class ProblemCodesTest {
   }
 
   private static JsonNode render(Refusal refusal) {
-    return Problems.of(refusal).answer("/").body().orElseThrow();
+    return ProblemMapper.toProblem(refusal).toResponse("/").body().orElseThrow();
   }
 }

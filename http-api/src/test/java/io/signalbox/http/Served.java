@@ -80,12 +80,12 @@ final class Served {
     sharding.init(Entity.of(GateCommand.KEY, _ -> FakeGate.create(WORLD)));
     sharding.init(Entity.of(SessionCommand.KEY, it -> Fakes.session(it.getEntityId())));
     ServerBinding binding =
-        HttpRoom.start(KIT.system(), SETTINGS, doors()).toCompletableFuture().join();
+        HttpModule.start(KIT.system(), SETTINGS, doors()).toCompletableFuture().join();
     return URI.create("http://127.0.0.1:" + binding.localAddress().getPort());
   }
 
-  static Doors doors() {
-    return new Doors(
+  static HttpDependencies doors() {
+    return new HttpDependencies(
         KIT.spawn(Fakes.catalog(WORLD)),
         KIT.spawn(Fakes.events(WORLD)),
         KIT.spawn(Fakes.views(WORLD)),

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 class StartingTest {
   @Test
   void beforeTheOtherRoomsAreThereAndOnceTheNodeLeavesOnlyHealthAnswers() {
-    CompletableFuture<Doors> doors = new CompletableFuture<>();
-    HttpRoom.Listening there =
-        HttpRoom.start(
+    CompletableFuture<HttpDependencies> doors = new CompletableFuture<>();
+    HttpModule.Listening there =
+        HttpModule.start(
                 Served.KIT.system(),
                 Served.SETTINGS,
                 () -> "",
@@ -39,7 +39,7 @@ class StartingTest {
     assertThat(get(base, "/health/started").status()).isEqualTo(200);
     assertThat(get(base, "/v1/runs").status()).isEqualTo(200);
 
-    there.room().turnAway();
+    there.module().stopServing();
     assertThat(get(base, "/health/ready").status()).isEqualTo(503);
     assertThat(get(base, "/health/live").status()).isEqualTo(200);
     assertThat(get(base, "/v1/runs").header("Retry-After")).isNotEmpty();

@@ -35,9 +35,9 @@ class StrangersTest {
   }
 
   private static org.apache.pekko.http.javadsl.ServerBinding busy() {
-    Doors doors = Served.doors();
-    Doors slow =
-        new Doors(
+    HttpDependencies doors = Served.doors();
+    HttpDependencies slow =
+        new HttpDependencies(
             doors.catalog(),
             doors.events(),
             doors.views(),
@@ -46,14 +46,14 @@ class StrangersTest {
             doors.links(),
             doors.audit(),
             doors.blobs(),
-            doors.commons(),
-            doors.tools(),
+            doors.sharedServices(),
+            doors.toolHealth(),
             doors.detectors(),
             doors.models(),
             doors.prometheus(),
             doors.health(),
             () -> Duration.ofSeconds(10));
-    return HttpRoom.start(Served.KIT.system(), BUSY, slow).toCompletableFuture().join();
+    return HttpModule.start(Served.KIT.system(), BUSY, slow).toCompletableFuture().join();
   }
 
   /** Several that come at once. */

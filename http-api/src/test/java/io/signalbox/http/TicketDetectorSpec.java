@@ -1,9 +1,9 @@
 package io.signalbox.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.guard.Action;
-import io.signalbox.protocol.guard.DetectorSpec;
-import io.signalbox.protocol.guard.Stage;
+import io.signalbox.protocol.guardrail.DetectorSpec;
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailStage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,12 +29,12 @@ record TicketDetectorSpec() implements DetectorSpec {
   }
 
   @Override
-  public List<Stage> defaultStages() {
-    return List.of(Stage.OUTPUT);
+  public List<GuardrailStage> defaultStages() {
+    return List.of(GuardrailStage.OUTPUT);
   }
 
   @Override
-  public Optional<Action> defaultAction() {
-    return Optional.of(Action.FLAG);
+  public Optional<GuardrailAction> defaultAction() {
+    return Optional.of(GuardrailAction.FLAG);
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.catalog.Resource;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.run.RunCommand;
@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class World {
   static final Instant T = Instant.parse("2026-01-31T12:00:00Z");
 
-  final Map<String, Resource> catalog = new ConcurrentHashMap<>();
+  final Map<String, CatalogResource> catalog = new ConcurrentHashMap<>();
   final Map<RunId, RunView> runs = new ConcurrentHashMap<>();
   final Map<RunId, StartRun> orders = new ConcurrentHashMap<>();
   final Map<RunId, List<HistoryEvent>> histories = new ConcurrentHashMap<>();
@@ -46,9 +46,9 @@ final class World {
         resource("workflow", namespace, name, version, Json.object().put("x", 1), "x: 1\n"));
   }
 
-  static Resource resource(
+  static CatalogResource resource(
       String kind, String namespace, String name, String version, JsonNode body, String source) {
-    return new Resource(kind, namespace, name, version, "sha256:0", body, source, T);
+    return new CatalogResource(kind, namespace, name, version, "sha256:0", body, source, T);
   }
 
   void happened(RunId run, String type) {

@@ -38,22 +38,24 @@ public final class JsonModule extends SimpleModule {
     ObjectMapper mapper = context.getOwner();
     mapper.setDefaultPropertyInclusion(
         JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
-    mapper.setNodeFactory(Decimals.EXACT);
+    mapper.setNodeFactory(ExactDecimalNodes.EXACT);
     mapper.setConfig(
         mapper
             .getDeserializationConfig()
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES));
-    context.addBeanDeserializerModifier(new Readers());
+    context.addBeanDeserializerModifier(new DeserializerOverrides());
   }
 
-  private static final class Readers extends BeanDeserializerModifier {
+  private static final class DeserializerOverrides extends BeanDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
     @Override
     public JsonDeserializer<?> modifyDeserializer(
-        DeserializationConfig config, BeanDescription description, JsonDeserializer<?> general) {
-      return description.getBeanClass() == Instant.class ? new QuickInstants(general) : general;
+        DeserializationConfig config, BeanDescription description, JsonDeserializer<?> delegate) {
+      return description.getBeanClass() == Instant.class
+          ? new FastInstantDeserializer(delegate)
+          : delegate;
     }
 
     @Override
@@ -62,16 +64,16 @@ public final class JsonModule extends SimpleModule {
         ReferenceType type,
         BeanDescription description,
         JsonDeserializer<?> deserializer) {
-      boolean tree =
+      boolean isOptionalNode =
           type.hasRawClass(Optional.class) && type.getReferencedType().hasRawClass(JsonNode.class);
-      return tree ? new OptionalTree() : deserializer;
+      return isOptionalNode ? new OptionalNodeDeserializer() : deserializer;
     }
   }
 
-  private static final class OptionalTree extends StdDeserializer<Optional<JsonNode>> {
+  private static final class OptionalNodeDeserializer extends StdDeserializer<Optional<JsonNode>> {
     private static final long serialVersionUID = 1L;
 
-    OptionalTree() {
+    OptionalNodeDeserializer() {
       super(Optional.class);
     }
 

@@ -45,13 +45,14 @@ public sealed interface Refusal extends Sent {
   }
 
   /** The request conflicts with the current state, optionally at specific locations (409). */
-  record Conflict(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
+  record Conflict(String detail, List<ValidationError> faults, Optional<String> code)
+      implements Refusal {
     @JsonCreator
     public Conflict {
       faults = List.copyOf(faults);
     }
 
-    public Conflict(String detail, List<Fault> faults) {
+    public Conflict(String detail, List<ValidationError> faults) {
       this(detail, faults, ErrorCode.CONFLICT.asField());
     }
 
@@ -71,13 +72,14 @@ public sealed interface Refusal extends Sent {
   }
 
   /** The request is well-formed but invalid. All validation errors are listed (422). */
-  record Invalid(String detail, List<Fault> faults, Optional<String> code) implements Refusal {
+  record Invalid(String detail, List<ValidationError> faults, Optional<String> code)
+      implements Refusal {
     @JsonCreator
     public Invalid {
       faults = List.copyOf(faults);
     }
 
-    public Invalid(String detail, List<Fault> faults) {
+    public Invalid(String detail, List<ValidationError> faults) {
       this(detail, faults, ErrorCode.INVALID_REQUEST.asField());
     }
   }

@@ -19,8 +19,8 @@ public record SessionId(String tenant, String agent, String session) {
   }
 
   /** Returns the name of a conversation that is private to one person. */
-  public static String privately(String name, String who) {
-    return name + "~" + who;
+  public static String privateName(String name, String principal) {
+    return name + "~" + principal;
   }
 
   /** Returns whether the session is private, in which case workflows cannot send messages to it. */

@@ -77,7 +77,7 @@ class ErrorCodeCompatibilityTest {
         new Outcome.Failed("runtime", 500, "x", Optional.empty()).withCode(ErrorCode.EGRESS_DENIED);
     Outcome unknown =
         new Outcome.Unknown("x", Optional.of(failure), false).withCode(ErrorCode.NODE_LOST);
-    assertThat(unknown.inWords(text -> text)).isEqualTo(unknown);
+    assertThat(unknown.mapMessages(text -> text)).isEqualTo(unknown);
   }
 
   @ParameterizedTest

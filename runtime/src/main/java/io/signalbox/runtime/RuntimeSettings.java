@@ -1,42 +1,42 @@
 package io.signalbox.runtime;
 
 import com.typesafe.config.Config;
-import io.signalbox.runtime.access.SessionSettings;
+import io.signalbox.runtime.access.ConsoleSessionSettings;
 import io.signalbox.runtime.audit.AuditSettings;
 import io.signalbox.runtime.blob.BlobSettings;
-import io.signalbox.runtime.definition.CatalogLocations;
 import io.signalbox.runtime.definition.DefinitionLimits;
-import io.signalbox.runtime.definition.ResourceFolders;
+import io.signalbox.runtime.definition.FunctionCatalogs;
+import io.signalbox.runtime.definition.SchemaDirectories;
 import io.signalbox.runtime.event.EventSettings;
 import io.signalbox.runtime.expression.ExpressionLimits;
 import io.signalbox.runtime.lifecycle.LifecycleSettings;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.notify.NotifySettings;
+import io.signalbox.runtime.oidc.TokenSettings;
 import io.signalbox.runtime.quota.QuotaSettings;
 import io.signalbox.runtime.retention.RetentionSettings;
-import io.signalbox.runtime.run.BeyondBounds;
-import io.signalbox.runtime.run.Interpreter;
-import io.signalbox.runtime.run.Limits;
-import io.signalbox.runtime.run.entity.MemoryShares;
-import io.signalbox.runtime.run.entity.RunParts;
+import io.signalbox.runtime.run.entity.RunDependencies;
+import io.signalbox.runtime.run.entity.RunMemoryShares;
+import io.signalbox.runtime.run.interpreter.DslExtensionLimits;
+import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.interpreter.RunLimits;
 import io.signalbox.runtime.schedule.ScheduleSettings;
-import io.signalbox.runtime.tokens.TokenSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
 
 /** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(
-    RunParts.Settings runs,
-    Interpreter.Bounds bounds,
-    MemoryShares memory,
+    RunDependencies.Settings runs,
+    RunInterpreter.Bounds bounds,
+    RunMemoryShares memory,
     ViewSettings views,
     EventSettings events,
     Duration refresh,
     DefinitionLimits definitions,
-    ResourceFolders schemas,
+    SchemaDirectories schemas,
     ExpressionLimits expressions,
     BlobSettings blobs,
-    CatalogLocations catalogs,
+    FunctionCatalogs catalogs,
     ScheduleSettings schedules,
     LifecycleSettings lifecycle,
     NotifySettings notifications,
@@ -44,14 +44,14 @@ public record RuntimeSettings(
     QuotaSettings quota,
     AuditSettings audit,
     TokenSettings tokens,
-    SessionSettings sessions,
+    ConsoleSessionSettings sessions,
     MemorySettings memories) {
 
   /** Reads {@code signalbox.runtime}. */
   public static RuntimeSettings from(Config runtime) {
     Config runs = runtime.getConfig("runs");
     return new RuntimeSettings(
-        new RunParts.Settings(
+        new RunDependencies.Settings(
             runs.getInt("snapshot-every"),
             runs.getDuration("idle"),
             runs.getDuration("keep-awake"),
@@ -61,7 +61,7 @@ public record RuntimeSettings(
             runs.getInt("fork-turns"),
             runs.getDuration("min-backoff"),
             runs.getDuration("max-backoff")),
-        new Interpreter.Bounds(
+        new RunInterpreter.Bounds(
             runs.getInt("facts-per-turn"),
             runs.getDuration("http-timeout"),
             runs.getInt("attempts"),
@@ -70,7 +70,7 @@ public record RuntimeSettings(
             runs.getInt("events-queued"),
             runs.getInt("nesting"),
             runs.getDuration("process-timeout"),
-            new Limits(
+            new RunLimits(
                 runs.getInt("loop-items"),
                 runs.getBytes("turn-bytes"),
                 runs.getBytes("held-bytes"),
@@ -78,15 +78,15 @@ public record RuntimeSettings(
                 runtime.getDuration("approvals.claim"),
                 runtime.getInt("approvals.delegations")),
             beyond(runs.getConfig("beyond"))),
-        MemoryShares.from(runs.getConfig("memory")),
+        RunMemoryShares.from(runs.getConfig("memory")),
         ViewSettings.from(runtime.getConfig("views")),
         EventSettings.from(runtime.getConfig("events")),
         runtime.getDuration("catalog-refresh"),
         DefinitionLimits.from(runtime.getConfig("definitions")),
-        ResourceFolders.from(runtime.getConfig("definitions.schemas")),
+        SchemaDirectories.from(runtime.getConfig("definitions.schemas")),
         ExpressionLimits.from(runtime.getConfig("expressions")),
         BlobSettings.from(runtime.getConfig("blobs")),
-        CatalogLocations.from(runtime.getConfig("catalogs")),
+        FunctionCatalogs.from(runtime.getConfig("catalogs")),
         ScheduleSettings.from(runtime.getConfig("schedules")),
         LifecycleSettings.from(runtime.getConfig("lifecycle-events")),
         NotifySettings.from(runtime.getConfig("notifications")),
@@ -94,12 +94,12 @@ public record RuntimeSettings(
         QuotaSettings.from(runtime.getConfig("quota")),
         AuditSettings.from(runtime.getConfig("audit")),
         TokenSettings.from(runtime.getConfig("tokens")),
-        SessionSettings.from(runtime.getConfig("sessions")),
+        ConsoleSessionSettings.from(runtime.getConfig("sessions")),
         MemorySettings.from(runtime.getConfig("memories")));
   }
 
-  private static BeyondBounds beyond(Config beyond) {
-    return new BeyondBounds(
+  private static DslExtensionLimits beyond(Config beyond) {
+    return new DslExtensionLimits(
         beyond.getInt("map-items"),
         beyond.getInt("map-concurrency"),
         beyond.getInt("most-concurrency"),

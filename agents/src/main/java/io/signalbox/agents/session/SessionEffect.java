@@ -8,15 +8,15 @@ import io.signalbox.protocol.run.Outcome;
  * An action that a session performs after its events are stored. Every effect is safe to repeat.
  */
 sealed interface SessionEffect {
-  record AskModel(String key, int call) implements SessionEffect {}
+  record CallModel(String key, int call) implements SessionEffect {}
 
   record RequestTool(RunId run, String key, ModelAnswer.Call call) implements SessionEffect {}
 
-  record Answer(RunId run, String key, int attempt, Outcome outcome) implements SessionEffect {}
+  record SendReply(RunId run, String key, int attempt, Outcome outcome) implements SessionEffect {}
 
   /** Cancels a model call whose result is no longer needed. */
-  record GiveUp(String key) implements SessionEffect {}
+  record CancelModelCall(String key) implements SessionEffect {}
 
   /** Stores the reply in its conversation and in memory. */
-  record Keep(String key) implements SessionEffect {}
+  record StoreReply(String key) implements SessionEffect {}
 }

@@ -1,26 +1,26 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.hands.RunDoor;
-import io.signalbox.agents.model.Utterance;
+import io.signalbox.agents.model.provider.StreamedOutput;
+import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.agent.Brief;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.blob.Checking;
-import io.signalbox.protocol.blob.Claim;
-import io.signalbox.protocol.guard.Stage;
-import io.signalbox.protocol.journal.EntitySeal;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.quota.Limited;
+import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,40 +52,41 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * The event-sourced entity of one agent session. It journals the decisions of {@link SessionLoop}
- * and then calls the model, requests tools from the run, or replies to the sender. Work that was in
- * flight when it stopped is repeated when it starts.
+ * The event-sourced entity of one agent session. It journals the decisions of {@link
+ * SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
+ * Work that was in flight when it stopped is repeated when it starts.
  *
  * <p>Longer than 300 lines because every command of a session is handled here.
  */
 public final class SessionEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
-        SessionCommand, JournalRow<SessionTurn>, SessionState> {
-  private static final SessionSnapshots SNAPSHOTS = new SessionSnapshots();
-  private static final SessionCommand LOOK = new SessionCommand.Wake(Long.MAX_VALUE);
+        SessionCommand, JournalRow<SessionEventBatch>, SessionState> {
+  private static final SessionSnapshotSerializer SNAPSHOTS = new SessionSnapshotSerializer();
+  private static final SessionCommand WAKE = new SessionCommand.Wake(Long.MAX_VALUE);
 
   private final ActorContext<SessionCommand> context;
   private final TimerScheduler<SessionCommand> timers;
   private final SessionId id;
   private final SessionSettings settings;
-  private final SessionLoop loop;
-  private final ModelDesk desk;
-  private final RunDoor runs;
-  private final GuardedTalk talk;
-  private final SessionParts parts;
+  private final SessionDecider loop;
+  private final SessionModelService modelService;
+  private final RunCommandSender runs;
+  private final SessionGuardrails sessionGuardrails;
+  private final SessionDependencies dependencies;
   private final ActorRef<ShardCommand> shard;
-  private final EntitySeal seal;
-  private Optional<Asking> asking = Optional.empty();
-  private Optional<String> heldBy = Optional.empty();
-  private String life = "";
-  private Utterance utterance = new Utterance();
+  private final EntityEncryption cipher;
+  private Optional<PendingModelCall> pendingCall = Optional.empty();
+  private Optional<String> limitingRule = Optional.empty();
+  private String incarnationId = "";
+  private StreamedOutput streamedOutput = new StreamedOutput();
 
   /** Whether the journal contains a model call that an earlier incarnation started. */
-  private boolean inherited;
+  private boolean hasInheritedCall;
 
   /** The model call that this incarnation has in flight or is waiting to retry. */
-  private record Asking(String key, int call, int tries, CompletableFuture<ModelAnswer> answer) {
-    boolean is(String otherKey, int otherCall) {
+  private record PendingModelCall(
+      String key, int call, int attempt, CompletableFuture<ModelAnswer> answer) {
+    boolean matches(String otherKey, int otherCall) {
       return key.equals(otherKey) && call == otherCall;
     }
   }
@@ -96,7 +97,8 @@ public final class SessionEntity
   private record AskAgain(String key, int call, int tries) implements SessionCommand {}
 
   /** The input guardrails have checked a message. {@code heard} is empty if the check failed. */
-  private record Looked(SessionCommand.Converse asked, Optional<GuardedTalk.Heard> heard)
+  private record Looked(
+      SessionCommand.Converse asked, Optional<SessionGuardrails.CheckedMessage> heard)
       implements SessionCommand {}
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
@@ -115,17 +117,18 @@ public final class SessionEntity
 
   /** Creates the behaviour of the session with this id. */
   public static Behavior<SessionCommand> create(
-      SessionId id, SessionParts parts, ActorRef<ShardCommand> shard) {
+      SessionId id, SessionDependencies dependencies, ActorRef<ShardCommand> shard) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new SessionEntity(context, timers, id, parts, shard)));
+            Behaviors.withTimers(
+                timers -> new SessionEntity(context, timers, id, dependencies, shard)));
   }
 
   private SessionEntity(
       ActorContext<SessionCommand> context,
       TimerScheduler<SessionCommand> timers,
       SessionId id,
-      SessionParts parts,
+      SessionDependencies dependencies,
       ActorRef<ShardCommand> shard) {
     super(
         PersistenceId.ofUniqueId("session|" + id.text()),
@@ -133,15 +136,17 @@ public final class SessionEntity
     this.context = context;
     this.timers = timers;
     this.id = id;
-    this.parts = parts;
-    this.settings = parts.settings();
-    this.loop = new SessionLoop(settings.maxQueue());
-    this.desk = new ModelDesk(parts.model(), parts.accounts(), settings);
-    this.runs = parts.runs();
-    this.talk = new GuardedTalk(parts.watch(), parts.blobs());
+    this.dependencies = dependencies;
+    this.settings = dependencies.settings();
+    this.loop = new SessionDecider(settings.maxQueue());
+    this.modelService =
+        new SessionModelService(dependencies.model(), dependencies.accounts(), settings);
+    this.runs = dependencies.runs();
+    this.sessionGuardrails = new SessionGuardrails(dependencies.guardrails(), dependencies.blobs());
 
     this.shard = shard;
-    this.seal = new EntitySeal(Adapter.toClassic(context.getSystem()), persistenceId().id());
+    this.cipher =
+        new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
   }
 
   @Override
@@ -150,29 +155,33 @@ public final class SessionEntity
   }
 
   @Override
-  public CommandHandlerWithReply<SessionCommand, JournalRow<SessionTurn>, SessionState>
+  public CommandHandlerWithReply<SessionCommand, JournalRow<SessionEventBatch>, SessionState>
       commandHandler() {
     return this::handle;
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> handle(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> handle(
       SessionState state, SessionCommand command) {
     Instant now = Instant.now();
     return switch (command) {
       case SessionCommand.Converse it
           when state.earlier().isEmpty()
               && !state.erased()
-              && it.brief().flatMap(Brief::seed).isPresent() ->
-          replay(it.brief().flatMap(Brief::seed).orElseThrow(), past -> new Seeded(it, past));
-      case Seeded it -> seeded(state, it, now);
-      case SessionCommand.Continue it -> replay(it.from(), past -> new Replayed(it, past));
-      case Replayed it -> replayed(state, it, now);
-      case SessionCommand.GetMailbox it -> Effect().reply(it.replyTo(), Mailboxes.of(state));
+              && it.brief().flatMap(MessageContext::seed).isPresent() ->
+          loadCheckpoint(
+              it.brief().flatMap(MessageContext::seed).orElseThrow(),
+              checkpoint -> new Seeded(it, checkpoint));
+      case Seeded it -> onSeedLoaded(state, it, now);
+      case SessionCommand.Continue it ->
+          loadCheckpoint(it.from(), checkpoint -> new Replayed(it, checkpoint));
+      case Replayed it -> onCheckpointLoaded(state, it, now);
+      case SessionCommand.GetMailbox it ->
+          Effect().reply(it.replyTo(), MailboxOperations.of(state));
       case SessionCommand.Steer it ->
-          heed(
+          applyOperatorCommand(
               state,
-              Mailboxes.objection(state, it.act()),
-              () -> Mailboxes.steer(state, it.act(), now),
+              MailboxOperations.findRefusal(state, it.act()),
+              () -> MailboxOperations.applyAction(state, it.act(), now),
               it.replyTo(),
               now);
       case SessionCommand.Listen it ->
@@ -181,167 +190,182 @@ public final class SessionEntity
                   it.replyTo(),
                   new SessionCommand.Live(
                       lastSequenceNumber(context),
-                      asking.map(_ -> utterance.words()).orElse(""),
-                      asking.map(_ -> utterance.thoughts()).orElse("")));
-      case Kept it -> kept(state, it, now);
-      case SessionCommand.Converse it when unheard(state, it) -> look(it);
-      case Looked it -> looked(state, it, now);
-      case SessionCommand.Converse it -> store(state, loop.converse(state, it, now), now);
-      case SessionCommand.ModelReplied it -> store(state, loop.modelReplied(state, it, now), now);
-      case SessionCommand.ToolSettled it -> store(state, loop.toolSettled(state, it, now), now);
-      case SessionCommand.Abandon it -> store(state, loop.abandon(state, it, now), now);
+                      pendingCall.map(_ -> streamedOutput.text()).orElse(""),
+                      pendingCall.map(_ -> streamedOutput.reasoning()).orElse("")));
+      case Kept it -> onReplyStored(state, it, now);
+      case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
+      case Looked it -> onInputChecked(state, it, now);
+      case SessionCommand.Converse it -> persistDecision(state, loop.converse(state, it, now), now);
+      case SessionCommand.ModelReplied it ->
+          persistDecision(state, loop.modelReplied(state, it, now), now);
+      case SessionCommand.ToolSettled it ->
+          persistDecision(state, loop.toolSettled(state, it, now), now);
+      case SessionCommand.Abandon it -> persistDecision(state, loop.abandon(state, it, now), now);
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
-      case Said it -> said(state, it, now);
-      case AskAgain it -> askAgain(state, it);
-      case Idle _ -> idle();
+      case Said it -> onModelCallCompleted(state, it, now);
+      case AskAgain it -> retryModelCall(state, it);
+      case Idle _ -> onIdle();
       default -> Effect().unhandled().thenNoReply();
     };
   }
 
   /** A message that the session already knows was checked when it first arrived. */
-  private static boolean unheard(SessionState state, SessionCommand.Converse message) {
-    return GuardedTalk.watched(message)
+  private static boolean needsInputCheck(SessionState state, SessionCommand.Converse message) {
+    return SessionGuardrails.hasInputGuardrails(message)
         && state.answered(message.key()).isEmpty()
         && state.open(message.key()).isEmpty();
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> look(SessionCommand.Converse it) {
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
+      SessionCommand.Converse it) {
     context.pipeToSelf(
-        talk.hear(it),
-        (heard, failure) -> {
+        sessionGuardrails.checkInputAsync(it),
+        (checked, failure) -> {
           if (failure != null) {
             context
                 .getSystem()
                 .log()
                 .error("The guardrails failed while checking message {}.", it.key(), failure);
           }
-          return new Looked(it, Optional.ofNullable(heard));
+          return new Looked(it, Optional.ofNullable(checked));
         });
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> looked(
-      SessionState state, Looked looked, Instant now) {
-    if (looked.heard().isEmpty()) {
-      var broken =
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
+      SessionState state, Looked inputChecked, Instant now) {
+    if (inputChecked.heard().isEmpty()) {
+      var failure =
           new Outcome.Failed(
               "runtime",
               500,
               "The guardrails could not check the message. See the gateway's log for the cause.",
               Optional.empty());
       runs.tell(
-          looked.asked().run(),
-          new RunCommand.Performed(looked.asked().key(), looked.asked().attempt(), broken));
+          inputChecked.asked().run(),
+          new RunCommand.Performed(
+              inputChecked.asked().key(), inputChecked.asked().attempt(), failure));
       return Effect().noReply();
     }
-    looked.heard().get().told().ifPresent(told -> runs.tell(looked.asked().run(), told));
-    return looked
+    inputChecked
+        .heard()
+        .get()
+        .told()
+        .ifPresent(runCommand -> runs.tell(inputChecked.asked().run(), runCommand));
+    return inputChecked
         .heard()
         .get()
         .message()
-        .map(message -> store(state, loop.converse(state, message, now), now))
+        .map(message -> persistDecision(state, loop.converse(state, message, now), now))
         .orElseGet(() -> Effect().noReply());
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> store(
-      SessionState state, SessionLoop.Decision decision, Instant now) {
-    return stored(state, decision, now).thenNoReply();
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistDecision(
+      SessionState state, SessionDecider.Decision decision, Instant now) {
+    return decisionEffect(state, decision, now).thenNoReply();
   }
 
-  private EffectBuilder<JournalRow<SessionTurn>, SessionState> stored(
-      SessionState state, SessionLoop.Decision decision, Instant now) {
-    if (decision.facts().isEmpty()) {
-      decision.effects().forEach(effect -> carryOut(state, effect));
+  private EffectBuilder<JournalRow<SessionEventBatch>, SessionState> decisionEffect(
+      SessionState state, SessionDecider.Decision decision, Instant now) {
+    if (decision.events().isEmpty()) {
+      decision.effects().forEach(effect -> executeEffect(state, effect));
       return Effect().none();
     }
     SessionState after = state;
-    for (var fact : decision.facts()) {
-      after = after.after(fact, now);
+    for (var event : decision.events()) {
+      after = after.after(event, now);
     }
-    var claims = Checking.claims(decision.facts()).stream().map(Claim::digest).sorted().toList();
+    var blobReferences =
+        BlobExternalizer.findReferences(decision.events()).stream()
+            .map(BlobReference::digest)
+            .sorted()
+            .toList();
     var row =
-        seal.close(
-            new SessionTurn(
+        cipher.encrypt(
+            new SessionEventBatch(
                 now,
                 state.digest(),
-                decision.facts(),
+                decision.events(),
                 after.active().isPresent(),
-                claims.isEmpty() ? Optional.empty() : Optional.of(claims),
-                after.halted()),
+                blobReferences.isEmpty() ? Optional.empty() : Optional.of(blobReferences),
+                after.haltReason()),
             state.digest().isEmpty());
     return Effect()
         .persist(row)
-        .thenRun(stored -> decision.effects().forEach(effect -> carryOut(stored, effect)));
+        .thenRun(stored -> decision.effects().forEach(effect -> executeEffect(stored, effect)));
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> heed(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> applyOperatorCommand(
       SessionState state,
-      Optional<Refusal> no,
-      Supplier<SessionLoop.Decision> decision,
+      Optional<Refusal> refusal,
+      Supplier<SessionDecider.Decision> decision,
       ActorRef<SessionCommand.Heeded> replyTo,
       Instant now) {
-    return stored(state, no.isPresent() ? SessionLoop.Decision.NOTHING : decision.get(), now)
-        .thenReply(replyTo, _ -> new SessionCommand.Heeded(no));
+    return decisionEffect(
+            state, refusal.isPresent() ? SessionDecider.Decision.NOTHING : decision.get(), now)
+        .thenReply(replyTo, _ -> new SessionCommand.Heeded(refusal));
   }
 
   /**
    * Loads a checkpoint from the journal. If the journal cannot be read, the sender repeats its
    * request.
    */
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> replay(
-      Brief.Point point, Function<Optional<JsonNode>, SessionCommand> then) {
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> loadCheckpoint(
+      MessageContext.MessageRef point, Function<Optional<JsonNode>, SessionCommand> toCommand) {
     context.pipeToSelf(
-        Patiently.run(() -> Past.at(parts.commons().journals(), point)),
-        (past, failure) -> failure == null ? then.apply(past) : LOOK);
+        Blocking.runOnVirtualThread(
+            () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
+        (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> seeded(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onSeedLoaded(
       SessionState state, Seeded it, Instant now) {
-    Brief.Point from = it.message().brief().flatMap(Brief::seed).orElseThrow();
-    var fact =
-        new SessionFact.Continued(
+    MessageContext.MessageRef from =
+        it.message().brief().flatMap(MessageContext::seed).orElseThrow();
+    var event =
+        new SessionEvent.Continued(
             from.session(),
             from.key(),
             "run:" + it.message().run().id(),
             it.past().orElseGet(Json::object));
-    return stored(
+    return decisionEffect(
             state,
             state.earlier().isPresent()
-                ? SessionLoop.Decision.NOTHING
-                : SessionLoop.goOn(state, now, fact),
+                ? SessionDecider.Decision.NOTHING
+                : SessionDecider.advance(state, now, event),
             now)
         .thenReply(context.getSelf(), _ -> it.message());
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> replayed(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
       SessionState state, Replayed it, Instant now) {
-    Brief.Point from = it.order().from();
-    return heed(
+    MessageContext.MessageRef from = it.order().from();
+    return applyOperatorCommand(
         state,
         it.past().isEmpty()
             ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
-            : Mailboxes.objection(state, from.session()),
+            : MailboxOperations.findRefusal(state, from.session()),
         () ->
-            SessionLoop.goOn(
+            SessionDecider.advance(
                 state,
                 now,
-                new SessionFact.Continued(
+                new SessionEvent.Continued(
                     from.session(), from.key(), it.order().by(), it.past().orElseThrow())),
         it.order().replyTo(),
         now);
   }
 
   /** A reply that could not be stored is retried at the next wake-up, until its run abandons it. */
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> kept(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onReplyStored(
       SessionState state, Kept it, Instant now) {
-    return store(
+    return persistDecision(
         state,
         it.outcome()
-            .map(outcome -> SessionLoop.kept(state, it.key(), outcome, now))
-            .orElse(SessionLoop.Decision.NOTHING),
+            .map(outcome -> SessionDecider.replyStored(state, it.key(), outcome, now))
+            .orElse(SessionDecider.Decision.NOTHING),
         now);
   }
 
@@ -349,16 +373,16 @@ public final class SessionEntity
    * Requests a tool call. The run evaluates its policies against everything that the agent has
    * read.
    */
-  private void request(SessionState state, SessionEffect.RequestTool it) {
-    Exchange exchange = state.open(it.key()).orElseThrow();
-    var heard =
-        Listening.needed(exchange)
-            ? Patiently.run(() -> parts.listening().to(exchange))
-            : CompletableFuture.completedFuture(Overheard.NOTHING);
+  private void requestTool(SessionState state, SessionEffect.RequestTool it) {
+    AgentExchange exchange = state.open(it.key()).orElseThrow();
+    var checked =
+        ConversationContextLoader.isNeeded(exchange)
+            ? Blocking.runOnVirtualThread(() -> dependencies.contextLoader().load(exchange))
+            : CompletableFuture.completedFuture(ConversationContext.EMPTY);
     // If the context cannot be loaded, the tool is requested again at the next wake-up.
     var _ =
-        heard.thenAccept(
-            more ->
+        checked.thenAccept(
+            conversationContext ->
                 runs.tell(
                     it.run(),
                     new RunCommand.RequestTool(
@@ -368,19 +392,22 @@ public final class SessionEntity
                         it.call().tool(),
                         it.call().arguments(),
                         Optional.of(
-                                Stream.concat(state.recalled().stream(), more.recalled()).toList())
+                                Stream.concat(
+                                        state.recalled().stream(), conversationContext.recalled())
+                                    .toList())
                             .filter(all -> !all.isEmpty()))));
   }
 
-  private void carryOut(SessionState state, SessionEffect effect) {
+  private void executeEffect(SessionState state, SessionEffect effect) {
     switch (effect) {
-      case SessionEffect.AskModel ask
-          when asking.filter(it -> it.is(ask.key(), ask.call())).isPresent() -> {}
-      case SessionEffect.AskModel ask -> askModel(state, ask.key(), ask.call(), 1);
-      case SessionEffect.RequestTool it -> request(state, it);
-      case SessionEffect.Keep(String key) ->
+      case SessionEffect.CallModel ask
+          when pendingCall.filter(it -> it.matches(ask.key(), ask.call())).isPresent() -> {}
+      case SessionEffect.CallModel ask -> startModelCall(state, ask.key(), ask.call(), 1);
+      case SessionEffect.RequestTool it -> requestTool(state, it);
+      case SessionEffect.StoreReply(String key) ->
           context.pipeToSelf(
-              Patiently.run(() -> parts.keeping().keep(id, state.open(key).orElseThrow())),
+              Blocking.runOnVirtualThread(
+                  () -> dependencies.replyRecorder().store(id, state.open(key).orElseThrow())),
               (outcome, failure) -> {
                 if (failure != null) {
                   context
@@ -390,22 +417,26 @@ public final class SessionEntity
                 }
                 return new Kept(key, Optional.ofNullable(outcome));
               });
-      case SessionEffect.Answer it -> runs.tell(it.run(), GuardedTalk.answer(it));
-      case SessionEffect.GiveUp gone -> giveUp(gone.key());
+      case SessionEffect.SendReply it -> runs.tell(it.run(), SessionGuardrails.toPerformed(it));
+      case SessionEffect.CancelModelCall ended -> cancelModelCall(ended.key());
     }
   }
 
-  private void askModel(SessionState state, String key, int call, int tries) {
+  private void startModelCall(SessionState state, String key, int call, int attempt) {
     state
         .active()
         .ifPresent(
             exchange -> {
-              CompletableFuture<ModelAnswer> answer = consult(state, exchange, tries);
-              asking = Optional.of(new Asking(key, call, tries, answer));
+              CompletableFuture<ModelAnswer> answer = callModel(state, exchange, attempt);
+              pendingCall = Optional.of(new PendingModelCall(key, call, attempt, answer));
               context.pipeToSelf(
                   answer,
-                  (said, failure) ->
-                      new Said(key, call, tries, failure == null ? said : desk.failure(failure)));
+                  (completed, failure) ->
+                      new Said(
+                          key,
+                          call,
+                          attempt,
+                          failure == null ? completed : modelService.toFailure(failure)));
             });
   }
 
@@ -413,118 +444,130 @@ public final class SessionEntity
    * Calls the model. Values that are stored as blobs are loaded first, so that the prompt is
    * complete.
    */
-  private CompletableFuture<ModelAnswer> consult(SessionState state, Exchange exchange, int tries) {
-    String bill = "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), tries, life);
-    inherited = false;
-    utterance = new Utterance();
+  private CompletableFuture<ModelAnswer> callModel(
+      SessionState state, AgentExchange exchange, int attempt) {
+    String billKey =
+        "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
+    hasInheritedCall = false;
+    streamedOutput = new StreamedOutput();
     // Output is not streamed if a guardrail must check it first.
-    Optional<Utterance> live =
-        Optional.of(utterance)
+    Optional<StreamedOutput> live =
+        Optional.of(streamedOutput)
             .filter(
                 _ ->
                     exchange.received().agent().abilities().stream()
                         && exchange
                             .received()
                             .guards()
-                            .filter(it -> it.watch(Stage.OUTPUT))
+                            .filter(it -> it.inspects(GuardrailStage.OUTPUT))
                             .isEmpty());
-    return talk.listening(
+    return sessionGuardrails.checkOutputAsync(
         exchange,
-        desk.ask(
-            bill,
+        modelService.callAsync(
+            billKey,
             exchange.received(),
             () ->
-                Prompt.of(
+                PromptBuilder.build(
                     state,
-                    Patiently.get(parts.blobs().checkOut(id.tenant(), exchange)).spelt(),
-                    Listening.needed(exchange)
-                        ? parts.listening().guarded(exchange, parts.listening().to(exchange))
-                        : Overheard.NOTHING,
+                    Blocking.await(dependencies.blobs().resolve(id.tenant(), exchange))
+                        .withResolvedMessage(),
+                    ConversationContextLoader.isNeeded(exchange)
+                        ? dependencies
+                            .contextLoader()
+                            .applyGuardrails(exchange, dependencies.contextLoader().load(exchange))
+                        : ConversationContext.EMPTY,
                     live)));
   }
 
-  private void giveUp(String key) {
-    asking
+  private void cancelModelCall(String key) {
+    pendingCall
         .filter(it -> it.key().equals(key))
         .ifPresent(
             it -> {
               timers.cancel(key);
               it.answer().cancel(false);
-              asking = Optional.empty();
+              pendingCall = Optional.empty();
             });
   }
 
   /** Ignores the answers of calls that were cancelled or that an earlier incarnation made. */
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> said(
-      SessionState state, Said said, Instant now) {
-    if (asking
-        .filter(it -> it.is(said.key(), said.call()) && it.tries() == said.tries())
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onModelCallCompleted(
+      SessionState state, Said completed, Instant now) {
+    if (pendingCall
+        .filter(
+            it ->
+                it.matches(completed.key(), completed.call()) && it.attempt() == completed.tries())
         .isEmpty()) {
       return Effect().noReply();
     }
-    heldBy = Optional.empty();
-    Optional<Duration> held = ModelDesk.held(said.answer());
-    if (held.isPresent()) {
-      heldBy = ((ModelAnswer.Failed) said.answer()).limited().map(Limited::rule);
+    limitingRule = Optional.empty();
+    Optional<Duration> limitDelay = SessionModelService.limitDelay(completed.answer());
+    if (limitDelay.isPresent()) {
+      limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
       timers.startSingleTimer(
-          said.key(), new AskAgain(said.key(), said.call(), said.tries()), held.get());
+          completed.key(),
+          new AskAgain(completed.key(), completed.call(), completed.tries()),
+          limitDelay.get());
       return Effect().noReply();
     }
-    if (desk.triesAgain(said.answer(), said.tries())) {
+    if (modelService.shouldRetry(completed.answer(), completed.tries())) {
       context
           .getLog()
           .info(
               "Model call {} of message {} failed and will be retried: {}",
-              said.call(),
-              said.key(),
-              said.answer());
+              completed.call(),
+              completed.key(),
+              completed.answer());
       timers.startSingleTimer(
-          said.key(),
-          new AskAgain(said.key(), said.call(), said.tries() + 1),
-          desk.pause(said.answer(), said.tries()));
+          completed.key(),
+          new AskAgain(completed.key(), completed.call(), completed.tries() + 1),
+          modelService.retryDelay(completed.answer(), completed.tries()));
       return Effect().noReply();
     }
-    asking = Optional.empty();
+    pendingCall = Optional.empty();
     state
         .active()
         .ifPresent(
             it ->
-                GuardedTalk.noticed(said.key(), said.answer())
-                    .ifPresent(told -> runs.tell(it.received().run(), told)));
-    var reply = new SessionCommand.ModelReplied(said.key(), said.call(), said.answer());
-    return store(state, loop.modelReplied(state, reply, now), now);
+                SessionGuardrails.findingsCommand(completed.key(), completed.answer())
+                    .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
+    var reply =
+        new SessionCommand.ModelReplied(completed.key(), completed.call(), completed.answer());
+    return persistDecision(state, loop.modelReplied(state, reply, now), now);
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> askAgain(
-      SessionState state, AskAgain again) {
-    if (asking.filter(it -> it.is(again.key(), again.call())).isPresent()) {
-      askModel(state, again.key(), again.call(), again.tries());
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> retryModelCall(
+      SessionState state, AskAgain retry) {
+    if (pendingCall.filter(it -> it.matches(retry.key(), retry.call())).isPresent()) {
+      startModelCall(state, retry.key(), retry.call(), retry.tries());
     }
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> wake(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> wake(
       SessionState state, SessionCommand.Wake wake, Instant now) {
-    if (inherited && asking.isEmpty()) {
-      inherited = false;
-      return store(state, SessionLoop.recovered(state, now), now);
+    if (hasInheritedCall && pendingCall.isEmpty()) {
+      hasInheritedCall = false;
+      return persistDecision(state, SessionDecider.recovered(state, now), now);
     }
     if (lastSequenceNumber(context) <= wake.seenAt()) {
-      Effects.inFlight(state).forEach(effect -> carryOut(state, effect));
+      SessionEffectPlanner.inFlight(state).forEach(effect -> executeEffect(state, effect));
     }
     return Effect().noReply();
   }
 
   /** Storing the erasure row deletes the encryption key, and the session is then passivated. */
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> erase(
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> erase(
       SessionState state, SessionCommand.Erase it, Instant now) {
-    Optional<String> no = SessionLoop.objection(state);
-    if (no.isPresent() || state.erased()) {
-      return Effect().reply(it.replyTo(), new SessionCommand.Erased(no));
+    Optional<String> refusal = SessionDecider.findRefusal(state);
+    if (refusal.isPresent() || state.erased()) {
+      return Effect().reply(it.replyTo(), new SessionCommand.Erased(refusal));
     }
-    SessionFact gone = new SessionFact.SessionErased(it.by(), it.reason());
+    SessionEvent ended = new SessionEvent.SessionErased(it.by(), it.reason());
     return Effect()
-        .persist(seal.close(new SessionTurn(now, state.digest(), List.of(gone), false), false))
+        .persist(
+            cipher.encrypt(
+                new SessionEventBatch(now, state.digest(), List.of(ended), false), false))
         .thenRun(_ -> shard.tell(new Passivate<>(context.getSelf())))
         .thenReply(it.replyTo(), _ -> new SessionCommand.Erased(Optional.empty()));
   }
@@ -533,8 +576,8 @@ public final class SessionEntity
    * Passivates the session unless a model call is in flight. Waiting for a tool needs no memory,
    * because the run's answer wakes the session.
    */
-  private ReplyEffect<JournalRow<SessionTurn>, SessionState> idle() {
-    if (asking.isEmpty()) {
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onIdle() {
+    if (pendingCall.isEmpty()) {
       shard.tell(new Passivate<>(context.getSelf()));
     }
     return Effect().noReply();
@@ -545,14 +588,14 @@ public final class SessionEntity
         id.agent(),
         id.session(),
         state.busy() ? "busy" : "idle",
-        Transcript.shown(state.transcript()),
+        SessionTranscript.limitForTransfer(state.transcript()),
         state.usage(),
-        heldBy.filter(_ -> asking.isPresent()));
+        limitingRule.filter(_ -> pendingCall.isPresent()));
   }
 
   @Override
-  public EventHandler<SessionState, JournalRow<SessionTurn>> eventHandler() {
-    return (state, row) -> state.after(seal.open(row, SessionTurn.class));
+  public EventHandler<SessionState, JournalRow<SessionEventBatch>> eventHandler() {
+    return (state, row) -> state.after(cipher.decrypt(row, SessionEventBatch.class));
   }
 
   @Override
@@ -560,12 +603,12 @@ public final class SessionEntity
     return new SnapshotAdapter<>() {
       @Override
       public Object toJournal(SessionState state) {
-        return seal.close(state, SNAPSHOTS);
+        return cipher.encrypt(state, SNAPSHOTS);
       }
 
       @Override
       public SessionState fromJournal(Object from) {
-        return (SessionState) seal.open(from, SNAPSHOTS);
+        return (SessionState) cipher.decrypt(from, SNAPSHOTS);
       }
     };
   }
@@ -573,20 +616,20 @@ public final class SessionEntity
   @Override
   public SignalHandler<SessionState> signalHandler() {
     return newSignalHandlerBuilder()
-        .onSignal(RecoveryCompleted.instance(), this::recovered)
-        .onSignal(PostStop.instance(), _ -> asking.ifPresent(it -> it.answer().cancel(false)))
+        .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .onSignal(PostStop.instance(), _ -> pendingCall.ifPresent(it -> it.answer().cancel(false)))
         .build();
   }
 
-  private void recovered(SessionState state) {
+  private void onRecovered(SessionState state) {
     context.setReceiveTimeout(settings.passivateAfter(), Idle.IDLE);
     timers.cancelAll();
-    life = UUID.randomUUID().toString();
-    asking.ifPresent(it -> it.answer().cancel(false));
-    asking = Optional.empty();
-    inherited = state.active().isPresent();
-    if (inherited) {
-      context.getSelf().tell(LOOK);
+    incarnationId = UUID.randomUUID().toString();
+    pendingCall.ifPresent(it -> it.answer().cancel(false));
+    pendingCall = Optional.empty();
+    hasInheritedCall = state.active().isPresent();
+    if (hasInheritedCall) {
+      context.getSelf().tell(WAKE);
     }
   }
 

@@ -3,18 +3,18 @@ package io.signalbox.agents.session;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.agent.Abilities;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.agent.Origin;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.Recalled;
+import io.signalbox.protocol.run.RecalledMessage;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.tool.OwnTools;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,17 +42,17 @@ import java.util.stream.Stream;
 record SessionState(
     SessionId id,
     String digest,
-    List<Exchange> open,
+    List<AgentExchange> open,
     List<Answered> answered,
     List<Remembered> memory,
     List<SessionView.Entry> transcript,
     Usage usage,
     boolean erased,
     Optional<List<String>> home,
-    Optional<Earlier> earlier,
+    Optional<CompactedHistory> earlier,
     boolean paused) {
-  static final int MOST_ANSWERED = 256;
-  static final int MOST_REMEMBERED = 20;
+  static final int MAX_ANSWERED = 256;
+  static final int MAX_REMEMBERED = 20;
 
   SessionState {
     open = List.copyOf(open);
@@ -66,46 +66,46 @@ record SessionState(
 
   /** An earlier message and the agent's final reply to it. */
   record Remembered(String message, String reply, Optional<String> vouched) {
-    private static final int LONGEST = 1500;
+    private static final int MAX_LENGTH = 1500;
 
     /**
      * Returns this exchange in the form that the run uses to evaluate the agent's tool requests.
      */
-    Recalled recalled() {
-      return new Recalled(
-          Words.cut(vouched.orElse(message), LONGEST),
-          vouched.isPresent() ? Words.cut(message, LONGEST) : "",
-          Words.cut(reply, LONGEST),
+    RecalledMessage recalled() {
+      return new RecalledMessage(
+          SessionText.truncate(vouched.orElse(message), MAX_LENGTH),
+          vouched.isPresent() ? SessionText.truncate(message, MAX_LENGTH) : "",
+          SessionText.truncate(reply, MAX_LENGTH),
           false);
     }
   }
 
   /** Returns the history that the agent is shown with each message. */
-  List<Recalled> recalled() {
-    Stream<Recalled> older =
-        Stream.of(before().text())
+  List<RecalledMessage> recalled() {
+    Stream<RecalledMessage> older =
+        Stream.of(history().text())
             .filter(it -> !it.isEmpty())
-            .map(it -> new Recalled("", Words.cut(it, 4_000), "", false));
+            .map(it -> new RecalledMessage("", SessionText.truncate(it, 4_000), "", false));
     return Stream.concat(
             older,
             memory.stream()
-                .skip(Math.max(0, memory.size() - MOST_REMEMBERED))
+                .skip(Math.max(0, memory.size() - MAX_REMEMBERED))
                 .map(Remembered::recalled))
         .toList();
   }
 
-  Earlier before() {
-    return earlier.orElse(Earlier.NOTHING);
+  CompactedHistory history() {
+    return earlier.orElse(CompactedHistory.EMPTY);
   }
 
   /** Returns the exchanges that the next summary replaces. */
-  List<Remembered> older() {
+  List<Remembered> exchangesToSummarize() {
     return memory.subList(0, (memory.size() + 1) / 2);
   }
 
   /** Returns the reason why the mailbox needs an operator's attention, if there is one. */
-  Optional<String> halted() {
-    return open.stream().anyMatch(Exchange::undelivered)
+  Optional<String> haltReason() {
+    return open.stream().anyMatch(AgentExchange::undelivered)
         ? Optional.of("undelivered")
         : Optional.of("paused").filter(_ -> paused);
   }
@@ -125,19 +125,19 @@ record SessionState(
         false);
   }
 
-  Optional<Exchange> active() {
+  Optional<AgentExchange> active() {
     return open.stream()
-        .filter(Exchange::working)
+        .filter(AgentExchange::working)
         .findFirst()
-        .or(() -> open.stream().filter(Exchange::stepped).findFirst())
-        .or(() -> next().findFirst());
+        .or(() -> open.stream().filter(AgentExchange::resumedByOperator).findFirst())
+        .or(() -> startable().findFirst());
   }
 
   /**
    * Returns the messages that may be started. None overtakes an undelivered message from the same
    * sender.
    */
-  Stream<Exchange> next() {
+  Stream<AgentExchange> startable() {
     return open.stream()
         .filter(
             it ->
@@ -148,7 +148,7 @@ record SessionState(
                             other -> other.undelivered() && other.sender().equals(it.sender())));
   }
 
-  Optional<Exchange> open(String key) {
+  Optional<AgentExchange> open(String key) {
     return open.stream().filter(exchange -> exchange.key().equals(key)).findFirst();
   }
 
@@ -160,10 +160,10 @@ record SessionState(
     return !open.isEmpty();
   }
 
-  SessionState after(JournalRow<SessionTurn> row) {
+  SessionState after(JournalRow<SessionEventBatch> row) {
     SessionState state = this;
-    for (SessionFact fact : row.turn().facts()) {
-      state = state.after(fact, row.turn().at());
+    for (SessionEvent event : row.batch().facts()) {
+      state = state.after(event, row.batch().at());
     }
     return new SessionState(
         id,
@@ -180,59 +180,63 @@ record SessionState(
   }
 
   /** Applies one event. An event about a message that is not open changes nothing. */
-  SessionState after(SessionFact fact, Instant at) {
-    SessionState noted =
-        open(fact.key())
-            .map(exchange -> withTranscript(Transcript.after(transcript, exchange, fact, at)))
+  SessionState after(SessionEvent event, Instant at) {
+    SessionState withEntry =
+        open(event.key())
+            .map(
+                exchange ->
+                    withTranscript(SessionTranscript.after(transcript, exchange, event, at)))
             .orElse(this);
-    return switch (fact) {
-      case SessionFact.MessageReceived received ->
-          withTranscript(Transcript.after(transcript, Exchange.of(received), fact, at))
-              .withOpen(Stream.concat(open.stream(), Stream.of(Exchange.of(received))))
-              .livingIn(received.origin());
-      case SessionFact.ModelAsked asked ->
-          noted
-              .replacing(
+    return switch (event) {
+      case SessionEvent.MessageReceived received ->
+          withTranscript(SessionTranscript.after(transcript, AgentExchange.of(received), event, at))
+              .withOpen(Stream.concat(open.stream(), Stream.of(AgentExchange.of(received))))
+              .withOwnerNamespaces(received.origin());
+      case SessionEvent.ModelAsked asked ->
+          withEntry
+              .withExchange(
                   asked.key(),
                   exchange ->
                       (asked.again() || asked.purpose().isPresent()
                               ? exchange.with(asked)
                               : exchange)
-                          .asking(asked.call()))
-              .drawing(asked.drawn());
-      case SessionFact.ModelReplied replied ->
-          noted
-              .replacing(replied.key(), exchange -> exchange.with(replied))
-              .drawing(replied.drawn())
-              .summing(replied);
-      case SessionFact.ToolSettled settled ->
-          noted.replacing(settled.key(), exchange -> exchange.with(settled)).pinning(settled);
-      case SessionFact.Concluded _, SessionFact.Undelivered _ ->
-          noted.replacing(fact.key(), exchange -> exchange.with(fact));
-      case SessionFact.Steered it -> noted.steered(it);
-      case SessionFact.Continued it -> {
-        Past past = Past.of(it.past());
+                          .withModelCall(asked.call()))
+              .plusUsage(asked.consumedUsage());
+      case SessionEvent.ModelReplied replied ->
+          withEntry
+              .withExchange(replied.key(), exchange -> exchange.with(replied))
+              .plusUsage(replied.consumedUsage())
+              .withSummary(replied);
+      case SessionEvent.ToolSettled settled ->
+          withEntry
+              .withExchange(settled.key(), exchange -> exchange.with(settled))
+              .withPinned(settled);
+      case SessionEvent.Concluded _, SessionEvent.Undelivered _ ->
+          withEntry.withExchange(event.key(), exchange -> exchange.with(event));
+      case SessionEvent.Steered it -> withEntry.withOperatorAction(it);
+      case SessionEvent.Continued it -> {
+        SessionCheckpoint checkpoint = SessionCheckpoint.of(it.past());
         yield new SessionState(
             id,
             digest,
             open,
             answered,
-            past.memory(),
-            past.transcript(),
+            checkpoint.memory(),
+            checkpoint.transcript(),
             usage,
             erased,
-            home.or(past::home),
-            Optional.of(past.earlier()),
+            home.or(checkpoint::home),
+            Optional.of(checkpoint.earlier()),
             paused);
       }
-      case SessionFact.Replied replied -> noted.ending(replied.key(), replied.outcome());
-      case SessionFact.Abandoned abandoned ->
-          noted.ending(
+      case SessionEvent.Replied replied -> withEntry.withEnded(replied.key(), replied.outcome());
+      case SessionEvent.Abandoned abandoned ->
+          withEntry.withEnded(
               abandoned.key(),
               new Outcome.Failed(
                       "runtime", 409, "The run abandoned this message.", Optional.empty())
                   .withCode(ErrorCode.RUN_CANCELLED));
-      case SessionFact.SessionErased _ ->
+      case SessionEvent.SessionErased _ ->
           new SessionState(
               id,
               digest,
@@ -248,32 +252,33 @@ record SessionState(
     };
   }
 
-  private SessionState ending(String key, Outcome outcome) {
-    Optional<Exchange> ended = open(key);
+  private SessionState withEnded(String key, Outcome outcome) {
+    Optional<AgentExchange> ended = open(key);
     if (ended.isEmpty()) {
       return this;
     }
-    Exchange exchange = ended.get();
+    AgentExchange exchange = ended.get();
     var answer =
         new Answered(key, exchange.received().run(), exchange.received().attempt(), outcome);
     return new SessionState(
             id,
             digest,
             open.stream().filter(other -> !other.key().equals(key)).toList(),
-            newest(answered, answer, MOST_ANSWERED),
+            appendBounded(answered, answer, MAX_ANSWERED),
             memory,
             transcript,
             usage,
             erased,
             home,
-            Optional.of(before().turned()),
+            Optional.of(history().withNextTurn()),
             paused)
-        .remembering(exchange, outcome);
+        .withRemembered(exchange, outcome);
   }
 
-  private SessionState remembering(Exchange exchange, Outcome outcome) {
-    if (exchange.aloud()
-        || !(outcome instanceof Outcome.Succeeded || outcome.equals(Steps.INTERRUPTED))) {
+  private SessionState withRemembered(AgentExchange exchange, Outcome outcome) {
+    if (exchange.inConversation()
+        || !(outcome instanceof Outcome.Succeeded
+            || outcome.equals(SessionStepPlanner.INTERRUPTED))) {
       return this;
     }
     var received = exchange.received();
@@ -285,43 +290,51 @@ record SessionState(
                 : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message(),
             outcome instanceof Outcome.Succeeded done
                 ? done.result().path("message").asText()
-                : Words.cut(
-                    "[interrupted after this]\n" + exchange.findings(), Transcript.LONGEST_ENTRY),
+                : SessionText.truncate(
+                    "[interrupted after this]\n" + exchange.toolResultsText(),
+                    SessionTranscript.MAX_ENTRY_LENGTH),
             received.vouched()));
-    Earlier rest = before();
+    CompactedHistory compacted = history();
     while (all.size()
-        > received.agent().abilities().window().orElse(Abilities.Window.USUAL).exchanges()) {
+        > received
+            .agent()
+            .abilities()
+            .window()
+            .orElse(AgentCapabilities.Window.DEFAULT)
+            .exchanges()) {
       Remembered oldest = all.removeFirst();
-      rest = rest.with(oldest.message(), oldest.reply());
+      compacted = compacted.withExchange(oldest.message(), oldest.reply());
     }
-    return knowing(all, rest);
+    return withHistory(all, compacted);
   }
 
-  private SessionState summing(SessionFact.ModelReplied replied) {
+  private SessionState withSummary(SessionEvent.ModelReplied replied) {
     return replied.answer() instanceof ModelAnswer.Text text
             && !text.content().isBlank()
             && !text.declined()
             && open(replied.key())
                 .flatMap(it -> it.purpose(replied.call()))
-                .filter(Steps.SUMMARY::equals)
+                .filter(SessionStepPlanner.SUMMARY::equals)
                 .isPresent()
-        ? knowing(memory.subList(older().size(), memory.size()), before().summed(text.content()))
+        ? withHistory(
+            memory.subList(exchangesToSummarize().size(), memory.size()),
+            history().withSummary(text.content()))
         : this;
   }
 
-  private SessionState pinning(SessionFact.ToolSettled settled) {
+  private SessionState withPinned(SessionEvent.ToolSettled settled) {
     return open(settled.key())
         .filter(
             it ->
                 settled.outcome() instanceof Outcome.Succeeded
-                    && it.offered(OwnTools.PIN).isPresent())
+                    && it.offeredTool(InternalTools.PIN).isPresent())
         .map(it -> it.settled().getLast().call())
-        .filter(it -> it.tool().equals(OwnTools.PIN))
-        .map(it -> knowing(memory, before().pinning(it.arguments().path("fact").asText())))
+        .filter(it -> it.tool().equals(InternalTools.PIN))
+        .map(it -> withHistory(memory, history().withPinned(it.arguments().path("fact").asText())))
         .orElse(this);
   }
 
-  private SessionState knowing(List<Remembered> recent, Earlier rest) {
+  private SessionState withHistory(List<Remembered> recent, CompactedHistory compacted) {
     return new SessionState(
         id,
         digest,
@@ -332,11 +345,11 @@ record SessionState(
         usage,
         erased,
         home,
-        Optional.of(rest),
+        Optional.of(compacted),
         paused);
   }
 
-  private SessionState steered(SessionFact.Steered it) {
+  private SessionState withOperatorAction(SessionEvent.Steered it) {
     return switch (it.act()) {
       case PAUSE, RESUME ->
           new SessionState(
@@ -351,26 +364,26 @@ record SessionState(
               home,
               earlier,
               it.act() == Mailbox.Act.PAUSE);
-      case STEP -> replacing(it.key(), exchange -> exchange.with(it));
+      case STEP -> withExchange(it.key(), exchange -> exchange.with(it));
       case EDIT ->
-          replacing(
+          withExchange(
               it.key(),
               exchange ->
-                  new Exchange(
-                      exchange.received().saying(it.message().orElse("")),
+                  new AgentExchange(
+                      exchange.received().withMessage(it.message().orElse("")),
                       exchange.asked(),
                       exchange.steps()));
       case DROP -> this; // The reply event that follows ends the exchange.
     };
   }
 
-  private SessionState replacing(String key, UnaryOperator<Exchange> change) {
+  private SessionState withExchange(String key, UnaryOperator<AgentExchange> change) {
     return withOpen(
         open.stream()
             .map(exchange -> exchange.key().equals(key) ? change.apply(exchange) : exchange));
   }
 
-  private SessionState withOpen(Stream<Exchange> changed) {
+  private SessionState withOpen(Stream<AgentExchange> changed) {
     return new SessionState(
         id,
         digest,
@@ -385,19 +398,20 @@ record SessionState(
         paused);
   }
 
-  private SessionState withTranscript(List<SessionView.Entry> longer) {
+  private SessionState withTranscript(List<SessionView.Entry> updated) {
     return new SessionState(
-        id, digest, open, answered, memory, longer, usage, erased, home, earlier, paused);
+        id, digest, open, answered, memory, updated, usage, erased, home, earlier, paused);
   }
 
   /** Returns whether a run of this origin may read the session. */
-  boolean isOpenTo(Optional<Origin> origin) {
-    Optional<List<String>> theirs = namespaces(origin);
-    return theirs.isEmpty()
-        || (!id.isPrivate() && (home.isEmpty() || !Collections.disjoint(home.get(), theirs.get())));
+  boolean isOpenTo(Optional<MessageOrigin> origin) {
+    Optional<List<String>> callerNamespaces = namespaces(origin);
+    return callerNamespaces.isEmpty()
+        || (!id.isPrivate()
+            && (home.isEmpty() || !Collections.disjoint(home.get(), callerNamespaces.get())));
   }
 
-  private SessionState livingIn(Optional<Origin> origin) {
+  private SessionState withOwnerNamespaces(Optional<MessageOrigin> origin) {
     return new SessionState(
         id,
         digest,
@@ -413,11 +427,11 @@ record SessionState(
   }
 
   /** Returns empty for direct HTTP callers, whose access was already checked by the HTTP API. */
-  private static Optional<List<String>> namespaces(Optional<Origin> origin) {
-    return origin.map(Origin::namespaces).filter(it -> !it.contains(Origin.DIRECT));
+  private static Optional<List<String>> namespaces(Optional<MessageOrigin> origin) {
+    return origin.map(MessageOrigin::namespaces).filter(it -> !it.contains(MessageOrigin.DIRECT));
   }
 
-  private SessionState drawing(Usage more) {
+  private SessionState plusUsage(Usage additional) {
     return new SessionState(
         id,
         digest,
@@ -425,15 +439,15 @@ record SessionState(
         answered,
         memory,
         transcript,
-        usage.plus(more),
+        usage.plus(additional),
         erased,
         home,
         earlier,
         paused);
   }
 
-  static <T> List<T> newest(List<T> list, T item, int most) {
-    Stream<T> kept = list.stream().skip(Math.max(0, list.size() + 1 - most));
+  static <T> List<T> appendBounded(List<T> list, T item, int maxSize) {
+    Stream<T> kept = list.stream().skip(Math.max(0, list.size() + 1 - maxSize));
     return Stream.concat(kept, Stream.of(item)).toList();
   }
 }

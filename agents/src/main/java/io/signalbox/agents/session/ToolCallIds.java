@@ -12,12 +12,13 @@ import java.util.stream.IntStream;
 final class ToolCallIds {
   private ToolCallIds() {}
 
-  static ModelAnswer given(ModelAnswer answer, int modelCall) {
+  static ModelAnswer assign(ModelAnswer answer, int modelCall) {
     return switch (answer) {
       case ModelAnswer.Text _, ModelAnswer.Failed _ -> answer;
       case ModelAnswer.ToolCalls none when none.calls().isEmpty() ->
           new ModelAnswer.Text(none.content(), none.metadata(), none.usage(), none.attached());
-      case ModelAnswer.ToolCalls wanted -> wanted.calling(renamed(wanted.calls(), modelCall));
+      case ModelAnswer.ToolCalls requested ->
+          requested.withCalls(renamed(requested.calls(), modelCall));
     };
   }
 

@@ -2,17 +2,17 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import java.util.List;
 
 /** Plays a session without an actor: what is decided is stored at once, in rows. */
 final class Play {
-  private final SessionLoop loop = new SessionLoop(2);
+  private final SessionDecider loop = new SessionDecider(2);
   private SessionState state = SessionState.empty(Samples.SESSION);
-  private SessionLoop.Decision last = SessionLoop.Decision.NOTHING;
+  private SessionDecider.Decision last = SessionDecider.Decision.NOTHING;
 
   Play converse(SessionCommand.Converse message) {
     return store(loop.converse(state, message, Samples.NOW));
@@ -32,13 +32,14 @@ final class Play {
     return store(loop.abandon(state, new SessionCommand.Abandon(key), Samples.NOW));
   }
 
-  private Play store(SessionLoop.Decision decision) {
+  private Play store(SessionDecider.Decision decision) {
     last = decision;
-    if (!decision.facts().isEmpty()) {
+    if (!decision.events().isEmpty()) {
       boolean busy = true;
       state =
           state.after(
-              JournalRow.of(new SessionTurn(Samples.NOW, state.digest(), decision.facts(), busy)));
+              JournalRow.of(
+                  new SessionEventBatch(Samples.NOW, state.digest(), decision.events(), busy)));
     }
     return this;
   }
@@ -47,12 +48,12 @@ final class Play {
     return state;
   }
 
-  List<SessionFact> facts() {
-    return last.facts();
+  List<SessionEvent> facts() {
+    return last.events();
   }
 
   List<String> factNames() {
-    return last.facts().stream().map(fact -> fact.getClass().getSimpleName()).toList();
+    return last.events().stream().map(fact -> fact.getClass().getSimpleName()).toList();
   }
 
   List<SessionEffect> effects() {
@@ -62,8 +63,8 @@ final class Play {
   /** The only outcome the run is told by the last decision. */
   Outcome told() {
     return last.effects().stream()
-        .filter(SessionEffect.Answer.class::isInstance)
-        .map(effect -> ((SessionEffect.Answer) effect).outcome())
+        .filter(SessionEffect.SendReply.class::isInstance)
+        .map(effect -> ((SessionEffect.SendReply) effect).outcome())
         .findFirst()
         .orElseThrow();
   }

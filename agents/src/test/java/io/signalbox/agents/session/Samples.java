@@ -6,14 +6,14 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.agent.Origin;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class Samples {
           "The diff of a pull request",
           json("{'type':'object','properties':{'number':{'type':'integer'}}}"),
           Optional.empty(),
-          Risk.READ,
+          ToolRisk.READ,
           OnUnknownOutcome.IDEMPOTENT,
           Duration.ofSeconds(10),
           List.of(),
@@ -89,7 +89,8 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.of(
-            new Origin(List.of(namespaces), "user:alice", Optional.empty(), Optional.empty())),
+            new MessageOrigin(
+                List.of(namespaces), "user:alice", Optional.empty(), Optional.empty())),
         Optional.empty());
   }
 

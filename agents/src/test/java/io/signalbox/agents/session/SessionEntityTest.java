@@ -7,11 +7,11 @@ import static io.signalbox.agents.session.Samples.done;
 import static io.signalbox.agents.session.Samples.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.model.Line;
+import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
@@ -70,7 +70,7 @@ class SessionEntityTest {
     assertThat(rows).hasSize(2);
     String previous = "";
     for (Object stored : rows) {
-      SessionTurn turn = (SessionTurn) ((JournalRow<?>) stored).turn();
+      SessionEventBatch turn = (SessionEventBatch) ((JournalRow<?>) stored).batch();
       assertThat(turn.previous()).isEqualTo(previous);
       previous = ((JournalRow<?>) stored).digest();
     }
@@ -172,7 +172,7 @@ class SessionEntityTest {
     session.runCommand(new SessionCommand.ToolSettled("k1", wanted.callId(), refused));
     stand.outcome();
     stand.asked.take();
-    var line = (Line.Tool) stand.asked.take().lines().getLast();
+    var line = (PromptMessage.Tool) stand.asked.take().messages().getLast();
     assertThat(line.failed()).isTrue();
     assertThat(line.text()).contains("not granted");
   }
@@ -208,7 +208,7 @@ class SessionEntityTest {
         stand.session(
             request -> {
               try {
-                return request.cues().path("message").asText().isEmpty()
+                return request.scriptInputs().path("message").asText().isEmpty()
                     ? Samples.text("never")
                     : new LinkedBlockingQueue<ModelAnswer>().take();
               } catch (InterruptedException e) {
@@ -218,8 +218,8 @@ class SessionEntityTest {
             Stand.SETTINGS);
     session.runCommand(converse("k1", agent()));
     var result = session.runCommand(new SessionCommand.Abandon("k1"));
-    assertThat(result.events().getFirst().turn().facts())
-        .containsExactly(new SessionFact.Abandoned("k1"));
+    assertThat(result.events().getFirst().batch().facts())
+        .containsExactly(new SessionEvent.Abandoned("k1"));
     assertThat(result.state().busy()).isFalse();
     run.expectNoMessage(Duration.ofMillis(50));
   }

@@ -43,11 +43,12 @@ class SessionStateTest {
     for (int i = 0; i < 300; i++) {
       play.converse(converse("k" + i, agent())).model("k" + i, 1, text("x".repeat(5_000)));
     }
-    assertThat(play.state().transcript()).hasSize(Transcript.MOST_ENTRIES);
+    assertThat(play.state().transcript()).hasSize(SessionTranscript.MAX_ENTRIES);
     assertThat(play.state().transcript().getLast().content()).contains("1000 characters left out");
-    assertThat(play.state().answered()).hasSize(SessionState.MOST_ANSWERED);
-    assertThat(play.state().memory()).hasSize(SessionState.MOST_REMEMBERED);
-    assertThat(Transcript.shown(play.state().transcript())).hasSizeBetween(20, 60);
+    assertThat(play.state().answered()).hasSize(SessionState.MAX_ANSWERED);
+    assertThat(play.state().memory()).hasSize(SessionState.MAX_REMEMBERED);
+    assertThat(SessionTranscript.limitForTransfer(play.state().transcript()))
+        .hasSizeBetween(20, 60);
   }
 
   @Test
@@ -55,7 +56,7 @@ class SessionStateTest {
     play.converse(converse("k1", agent()))
         .model("k1", 1, wants(call("a", "{}")))
         .converse(converse("k2", agent()));
-    var snapshots = new SessionSnapshots();
+    var snapshots = new SessionSnapshotSerializer();
     byte[] bytes = snapshots.toBinary(play.state());
     assertThat(snapshots.manifest(play.state())).isEqualTo("session-state");
     assertThat(snapshots.fromBinary(bytes, "session-state")).isEqualTo(play.state());

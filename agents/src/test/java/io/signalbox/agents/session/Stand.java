@@ -6,18 +6,20 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.BlobsInMemory;
 import io.signalbox.agents.NoCommons;
 import io.signalbox.agents.Watches;
-import io.signalbox.agents.hands.egress.EgressSettings;
-import io.signalbox.agents.hands.quota.Accounts;
-import io.signalbox.agents.hands.quota.CurbsDoor;
-import io.signalbox.agents.hands.quota.QuotaPatience;
-import io.signalbox.agents.model.Model;
-import io.signalbox.agents.model.ModelRequest;
-import io.signalbox.agents.model.Models;
-import io.signalbox.agents.model.ModelsSettings;
-import io.signalbox.agents.model.Prices;
-import io.signalbox.agents.route.Routing;
+import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.call.TokenEstimateSettings;
+import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.ModelsSettings;
+import io.signalbox.agents.model.routing.ModelFallbackRouter;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.agents.tool.quota.TenantLimitsSource;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -52,44 +54,45 @@ final class Stand implements AutoCloseable {
   final TestProbe<ShardCommand> shard = kit.createTestProbe(ShardCommand.class);
 
   /** What holds model calls back; nothing, unless a test says otherwise. */
-  ModelAccounts accounts =
-      new ModelAccounts(
-          CurbsDoor.none(),
-          new Accounts(
+  ModelAccounting accounts =
+      new ModelAccounting(
+          TenantLimitsSource.none(),
+          new QuotaAccounting(
               (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("not asked")),
-              new QuotaPatience(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
+              new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
               InstantSource.system()),
-          new Prices(Map.of()),
-          new EstimateSettings(2, 8),
+          new ModelPriceTable(Map.of()),
+          new TokenEstimateSettings(2, 8),
           Duration.ofSeconds(20),
-          new Routing(InstantSource.system()),
+          new ModelFallbackRouter(InstantSource.system()),
           InstantSource.system());
 
   /** What the model was asked. */
   final BlockingQueue<ModelRequest> asked = new LinkedBlockingQueue<>();
 
-  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionTurn>, SessionState> session(
-      Model model, SessionSettings settings) {
-    Model watched =
+  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionEventBatch>, SessionState> session(
+      ModelClient model, SessionSettings settings) {
+    ModelClient watched =
         request -> {
           asked.add(request);
-          return model.ask(request);
+          return model.generate(request);
         };
     return EventSourcedBehaviorTestKit.create(kit.system(), entity(watched, settings));
   }
 
   /** With the models of the standard configuration. */
-  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionTurn>, SessionState> session() {
+  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionEventBatch>, SessionState>
+      session() {
     var settings = ModelsSettings.from(ConfigFactory.load().getConfig("signalbox.agents.models"));
     return session(
-        Models.of(settings, new EgressSettings(List.of("*"), List.of(), false, Set.of())),
+        ModelDispatcher.of(settings, new EgressSettings(List.of("*"), List.of(), false, Set.of())),
         SETTINGS);
   }
 
-  Behavior<SessionCommand> entity(Model model, SessionSettings settings) {
+  Behavior<SessionCommand> entity(ModelClient model, SessionSettings settings) {
     return SessionEntity.create(
         SESSION,
-        new SessionParts(
+        new SessionDependencies(
             settings,
             model,
             accounts,

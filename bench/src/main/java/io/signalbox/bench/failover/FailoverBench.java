@@ -1,12 +1,12 @@
 package io.signalbox.bench.failover;
 
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.Nodes;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchCluster;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.boot.postgres.RetryPause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,13 +20,13 @@ import java.util.SplittableRandom;
  * paused repeatedly for up to a second, and none may be declared down. The exit code is 1 if a
  * guarantee is violated.
  */
-public final class FailoverBench implements Bench {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+public final class FailoverBench implements Benchmark {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REST = Duration.ofSeconds(2);
   private static final Duration SETTLE = Duration.ofSeconds(3);
   // what a killed node had sent already arrives within this time
-  private static final Duration LAST_WORDS = Duration.ofMillis(100);
-  private static final int LONGEST_PAUSE_MILLIS = 1000;
+  private static final Duration IN_TRANSIT_GRACE = Duration.ofMillis(100);
+  private static final int MAX_PAUSE_MILLIS = 1000;
 
   @Override
   public Set<String> options() {
@@ -39,88 +39,98 @@ public final class FailoverBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int runs = options.number("runs", 500);
     SplittableRandom random = new SplittableRandom(options.number("seed", 1));
-    try (Scratch scratch = Scratch.make();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
-        Beats beats = new Beats();
-        Nodes nodes =
-            Nodes.start(
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
+        StepRecorder recorder = new StepRecorder();
+        BenchCluster nodes =
+            BenchCluster.start(
                 scratch.folder().resolve("data"),
-                postgres.fresh("failover"),
+                postgres.createDatabase("failover"),
                 List.of("-Xms512m", "-Xmn256m"),
                 3)) {
-      Herd herd =
-          Herd.start(
-              nodes.running().getFirst().server(),
-              beats,
+      ActiveRuns activeRuns =
+          ActiveRuns.start(
+              nodes.running().getFirst().startServer(),
+              recorder,
               runs,
               options.flag("pauses") ? REST.multipliedBy(3) : REST);
-      Outcome outcome =
+      FailoverResult outcome =
           options.flag("pauses")
               ? pauses(nodes, random, options.number("minutes", options.quick() ? 1 : 30))
               : kills(
-                  nodes, herd, beats, random, options.number("kills", options.quick() ? 4 : 20));
+                  nodes,
+                  activeRuns,
+                  recorder,
+                  random,
+                  options.number("kills", options.quick() ? 4 : 20));
       outcome =
-          outcome.after(herd.lost(nodes.running().getFirst().server()), beats.broken(), beats);
+          outcome.withViolations(
+              activeRuns.lost(nodes.running().getFirst().startServer()),
+              recorder.violations(),
+              recorder);
       System.out.print(options.json() ? outcome.json() + "\n" : outcome.text());
-      return outcome.kept() ? 0 : 1;
+      return outcome.passed() ? 0 : 1;
     }
   }
 
-  private static Outcome kills(
-      Nodes nodes, Herd herd, Beats beats, SplittableRandom random, int kills)
+  private static FailoverResult kills(
+      BenchCluster nodes,
+      ActiveRuns activeRuns,
+      StepRecorder recorder,
+      SplittableRandom random,
+      int kills)
       throws IOException, InterruptedException {
     List<Double> oldest = new ArrayList<>();
     List<Double> others = new ArrayList<>();
     for (int i = 0; i < kills; i++) {
-      Pause.of(SETTLE);
+      RetryPause.of(SETTLE);
       boolean first = i % 2 == 0;
-      Nodes.Node node = nodes.running().get(first ? 0 : 1 + random.nextInt(2));
+      BenchCluster.Node node = nodes.running().get(first ? 0 : 1 + random.nextInt(2));
       nodes.kill(node);
       long killed = System.nanoTime();
-      beats.mark(killed + LAST_WORDS.toNanos());
-      boolean all = herd.allGoOn(PATIENCE);
-      double seconds = all ? (beats.lastWentOn() - killed) / 1e9 : PATIENCE.toSeconds();
+      recorder.mark(killed + IN_TRANSIT_GRACE.toNanos());
+      boolean all = activeRuns.awaitAllResumed(TIMEOUT);
+      double seconds = all ? (recorder.lastResumeTime() - killed) / 1e9 : TIMEOUT.toSeconds();
       (first ? oldest : others).add(seconds);
-      Progress.say(
+      ProgressLog.print(
           "kill %d, node %d%s: %.1f s%s"
               .formatted(
                   i + 1,
                   node.index(),
                   first ? " (the oldest)" : "",
                   seconds,
-                  all ? "" : ", only " + beats.wentOn() + " runs went on"));
-      nodes.again(node.index());
+                  all ? "" : ", only " + recorder.resumedRuns() + " runs went on"));
+      nodes.restart(node.index());
     }
-    return Outcome.ofKills(oldest, others);
+    return FailoverResult.ofKills(oldest, others);
   }
 
-  private static Outcome pauses(Nodes nodes, SplittableRandom random, int minutes)
+  private static FailoverResult pauses(BenchCluster nodes, SplittableRandom random, int minutes)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
     int pauses = 0;
     int falseDowns = 0;
     while (System.nanoTime() < end) {
-      for (Nodes.Node node : nodes.running()) {
-        if (!node.server().alive()) {
+      for (BenchCluster.Node node : nodes.running()) {
+        if (!node.startServer().isAlive()) {
           falseDowns++;
-          Progress.say("node " + node.index() + " was taken for dead after pause " + pauses);
+          ProgressLog.print("node " + node.index() + " was taken for dead after pause " + pauses);
           nodes.kill(node);
-          nodes.again(node.index());
+          nodes.restart(node.index());
         }
       }
-      Nodes.Node node = nodes.running().get(random.nextInt(nodes.running().size()));
+      BenchCluster.Node node = nodes.running().get(random.nextInt(nodes.running().size()));
       // as long as allowed every other time
-      int millis =
-          pauses % 2 == 0 ? LONGEST_PAUSE_MILLIS : 50 + random.nextInt(LONGEST_PAUSE_MILLIS - 50);
-      node.server().signal("STOP");
-      Pause.of(Duration.ofMillis(millis));
-      node.server().signal("CONT");
+      int millis = pauses % 2 == 0 ? MAX_PAUSE_MILLIS : 50 + random.nextInt(MAX_PAUSE_MILLIS - 50);
+      node.startServer().signal("STOP");
+      RetryPause.of(Duration.ofMillis(millis));
+      node.startServer().signal("CONT");
       pauses++;
-      Pause.of(Duration.ofMillis(random.nextInt(2000)));
+      RetryPause.of(Duration.ofMillis(random.nextInt(2000)));
     }
-    return Outcome.ofPauses(minutes, pauses, falseDowns);
+    return FailoverResult.ofPauses(minutes, pauses, falseDowns);
   }
 }

@@ -2,13 +2,13 @@ package io.signalbox.bench.fairness;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
-import io.signalbox.bench.kit.Server;
-import io.signalbox.bench.kit.Steady;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.FixedRateLoad;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.Set;
  * tenant starts five-step runs at a low, steady rate, while the other floods the server in bursts
  * of a few seconds. Each run is timed from the moment it was due.
  */
-public final class FairnessBench implements Bench {
+public final class FairnessBench implements Benchmark {
   private static final double[] QUANTILES = {0.5, 0.9, 0.99};
 
   @Override
@@ -30,34 +30,34 @@ public final class FairnessBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int callers = options.number("callers", 64);
     int rate = options.number("rate", 25);
     int windows = options.number("windows", options.quick() ? 6 : 20);
     int seconds = options.number("seconds", 5);
-    try (Scratch scratch = Scratch.make();
-        Tenants tenants = Tenants.open();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
-        Server server =
-            Server.start(
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        TenantTokenIssuer tenants = TenantTokenIssuer.open();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
+        GatewayProcess server =
+            GatewayProcess.start(
                 scratch.folder().resolve("ours"),
-                postgres.fresh("fairness"),
+                postgres.createDatabase("fairness"),
                 List.of(),
                 "--config",
                 tenants.configuration(scratch.folder()).toString())) {
-      Steady quiet = new Steady(server, tenants.key(server, "quiet"));
-      Flood flood = new Flood(server, tenants.key(server, "flood"), callers);
-      Progress.say("warming up");
+      FixedRateLoad quiet = new FixedRateLoad(server, tenants.key(server, "quiet"));
+      FloodLoad flood = new FloodLoad(server, tenants.key(server, "flood"), callers);
+      ProgressLog.print("warming up");
       // alone it may do what it likes, which makes the server warm soonest
       flood.run(() -> Thread.sleep(Duration.ofSeconds(options.quick() ? 20 : 40)));
       flood.run(() -> quiet.run(options.quick() ? 5 : 10, rate));
-      List<List<Long>> calm = new ArrayList<>();
+      List<List<Long>> baseline = new ArrayList<>();
       List<List<Long>> flooded = new ArrayList<>();
       long before = flood.done();
       for (int i = 1; i <= windows; i++) {
-        Progress.say("window " + i + " of " + windows);
+        ProgressLog.print("window " + i + " of " + windows);
         quiet.run(1, rate);
-        calm.add(quiet.run(seconds, rate));
+        baseline.add(quiet.run(seconds, rate));
         flood.run(
             () -> {
               quiet.run(1, rate);
@@ -65,17 +65,17 @@ public final class FairnessBench implements Bench {
             });
       }
       double perSecond = (flood.done() - before) / (windows * (seconds + 1.0));
-      tell(options, callers, rate, perSecond, calm, flooded);
+      report(options, callers, rate, perSecond, baseline, flooded);
     }
     return 0;
   }
 
-  private static void tell(
-      Options options,
+  private static void report(
+      BenchmarkOptions options,
       int callers,
       int rate,
       double flood,
-      List<List<Long>> calm,
+      List<List<Long>> baseline,
       List<List<Long>> flooded) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.put("quietPerSecond", rate).put("floodCallers", callers);
@@ -91,11 +91,11 @@ public final class FairnessBench implements Bench {
     table.append(
         String.format("%-5s %10s %10s %8s %20s%n", "", "alone ms", "flood ms", "times", "95 %"));
     for (double quantile : QUANTILES) {
-      Times it = Times.at(quantile, calm, flooded, options.number("seed", 1));
+      LatencyRatio it = LatencyRatio.at(quantile, baseline, flooded, options.number("seed", 1));
       String name = "p" + Math.round(quantile * 100);
       result
           .putObject(name)
-          .put("aloneMs", it.calmMs())
+          .put("aloneMs", it.baselineMs())
           .put("floodMs", it.floodedMs())
           .put("times", it.ratio())
           .put("from", it.from())
@@ -105,7 +105,7 @@ public final class FairnessBench implements Bench {
               Locale.ROOT,
               "%-5s %10.1f %10.1f %8.2f %9.2f to %6.2f%n",
               name,
-              it.calmMs(),
+              it.baselineMs(),
               it.floodedMs(),
               it.ratio(),
               it.from(),

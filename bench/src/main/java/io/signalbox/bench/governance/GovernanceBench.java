@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Range;
 import com.sun.net.httpserver.HttpServer;
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.governance.Pace.Side;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
-import io.signalbox.bench.kit.Server;
-import io.signalbox.bench.kit.Wire;
-import io.signalbox.boot.postgres.Pause;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.governance.PacedCaller.Side;
+import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.boot.postgres.RetryPause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +33,7 @@ import java.util.concurrent.Executors;
  * same service alternately. One uses a narrow key with a role, policies, schemas, budgets,
  * guardrails and declared trust, and the other uses none of them.
  */
-public final class GovernanceBench implements Bench {
+public final class GovernanceBench implements Benchmark {
   private static final byte[] OK = "{\"ok\":true}".getBytes(StandardCharsets.UTF_8);
 
   /** Under load a compiler that shares two processors with it falls behind: it gets its breaks. */
@@ -47,70 +47,73 @@ public final class GovernanceBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int rate = options.number("rate", 350);
     int seconds = options.number("seconds", options.quick() ? 20 : 60);
     int warmUp = options.number("warmup", options.quick() ? 90 : 150);
     Optional<Path> record = options.text("record").map(Path::of).map(Path::toAbsolutePath);
-    Map<Side, Processors> processors;
-    List<Pace.Second> measured;
+    Map<Side, CpuTimes> cpuTimes;
+    List<PacedCaller.Second> measured;
     List<Range<Instant>> governed;
-    HttpServer outside = outside();
-    try (Scratch scratch = Scratch.make();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
-        Server server =
-            Server.start(
+    HttpServer service = startService();
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
+        GatewayProcess server =
+            GatewayProcess.start(
                 scratch.folder().resolve("ours"),
-                postgres.fresh("governance"),
-                Server.recording(record, Waits.SETTINGS))) {
-      String secret = Setting.make(server, "http://127.0.0.1:" + outside.getAddress().getPort());
+                postgres.createDatabase("governance"),
+                GatewayProcess.flightRecorderFlags(record, LatencyAttribution.SETTINGS))) {
+      String secret =
+          GovernanceFixture.create(server, "http://127.0.0.1:" + service.getAddress().getPort());
       String narrow = "Authorization: Bearer " + secret + "\r\n";
-      try (Pace pace =
-          new Pace(
+      try (PacedCaller caller =
+          new PacedCaller(
               64,
               side ->
-                  side == Side.GOVERNED ? Wire.open(server.address(), narrow) : server.connect())) {
-        warm(pace, server, warmUp);
-        Progress.say("processor time of each side");
-        processors = Processors.measure(pace, server, postgres, Math.max(2, seconds / 8), rate / 2);
-        Progress.say("both in turn");
-        measured = pace.steady(seconds, rate, List.of(Side.values()));
-        governed = pace.governed();
+                  side == Side.GOVERNED
+                      ? BenchHttpConnection.open(server.address(), narrow)
+                      : server.connect())) {
+        warmUp(caller, server, warmUp);
+        ProgressLog.print("processor time of each side");
+        cpuTimes = CpuTimes.measure(caller, server, postgres, Math.max(2, seconds / 8), rate / 2);
+        ProgressLog.print("both in turn");
+        measured = caller.steady(seconds, rate, List.of(Side.values()));
+        governed = caller.governed();
       }
     } finally {
-      outside.stop(0);
+      service.stop(0);
     }
     // a recording is written when its server ends
-    Map<String, Waits.Share> waits =
-        record.isPresent() ? Waits.read(record.get()).during(governed) : Map.of();
-    tell(options, rate, processors, measured, waits);
+    Map<String, LatencyAttribution.Share> waits =
+        record.isPresent() ? LatencyAttribution.read(record.get()).during(governed) : Map.of();
+    report(options, rate, cpuTimes, measured, waits);
     return 0;
   }
 
-  private static void warm(Pace pace, Server server, int seconds)
+  private static void warmUp(PacedCaller caller, GatewayProcess server, int seconds)
       throws IOException, InterruptedException {
-    pace.steady(3, 20, List.of(Side.values())); // a cold server is not hurried
+    caller.steady(3, 20, List.of(Side.values())); // a cold server is not hurried
     long end = System.nanoTime() + seconds * 1_000_000_000L;
     while (System.nanoTime() < end) {
-      Duration before = server.processorTime();
-      double perSecond = pace.busy(8, LOAD);
-      double took = server.processorTime().minus(before).toNanos() / 1e6;
-      Progress.say(
+      Duration before = server.cpuTime();
+      double perSecond = caller.busy(8, LOAD);
+      double took = server.cpuTime().minus(before).toNanos() / 1e6;
+      ProgressLog.print(
           String.format(
               Locale.ROOT,
               "warming up: %.0f calls/s, %.2f ms of the server's processor time each",
               perSecond,
               took / (perSecond * LOAD.toSeconds())));
-      Pause.of(REST);
+      RetryPause.of(REST);
     }
   }
 
-  private static void tell(
-      Options options,
+  private static void report(
+      BenchmarkOptions options,
       int rate,
-      Map<Side, Processors> processors,
-      List<Pace.Second> seconds,
-      Map<String, Waits.Share> waits) {
+      Map<Side, CpuTimes> cpuTimes,
+      List<PacedCaller.Second> seconds,
+      Map<String, LatencyAttribution.Share> waits) {
     long seed = options.number("seed", 1);
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.put("perSecond", rate).put("seconds", seconds.size());
@@ -121,7 +124,7 @@ public final class GovernanceBench implements Bench {
             "%-22s %12s %12s %12s %24s%n",
             "ms a call", "governed", "free", "added", "95 % interval"));
     for (double quantile : new double[] {0.5, 0.9, 0.99}) {
-      Added it = Added.at(quantile, seconds, seed);
+      AddedLatency it = AddedLatency.at(quantile, seconds, seed);
       String name = "p" + Math.round(quantile * 100);
       result
           .putObject(name)
@@ -133,8 +136,8 @@ public final class GovernanceBench implements Bench {
       table.append(line(name, it.governedMs(), it.freeMs()));
       table.append(String.format(Locale.ROOT, " %12.2f to %8.2f%n", it.fromMs(), it.toMs()));
     }
-    Processors governed = Objects.requireNonNull(processors.get(Side.GOVERNED));
-    Processors free = Objects.requireNonNull(processors.get(Side.FREE));
+    CpuTimes governed = Objects.requireNonNull(cpuTimes.get(Side.GOVERNED));
+    CpuTimes free = Objects.requireNonNull(cpuTimes.get(Side.FREE));
     ObjectNode took = result.putObject("processorMs");
     took.putObject("server").put("governed", governed.serverMs()).put("free", free.serverMs());
     took.putObject("database")
@@ -172,7 +175,7 @@ public final class GovernanceBench implements Bench {
         Locale.ROOT, "%-22s %12.2f %12.2f %12.2f", name, governed, free, governed - free);
   }
 
-  private static HttpServer outside() throws IOException {
+  private static HttpServer startService() throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 256);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());

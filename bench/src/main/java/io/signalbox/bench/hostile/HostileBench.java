@@ -2,14 +2,14 @@ package io.signalbox.bench.hostile;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.Latencies;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
-import io.signalbox.bench.kit.Server;
-import io.signalbox.bench.kit.Steady;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.FixedRateLoad;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.LatencyRecorder;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,8 +23,8 @@ import java.util.Set;
  * must complete, and their p99 may at most double. The p99 of 200 runs is only the third slowest,
  * so the median of several rounds counts.
  */
-public final class HostileBench implements Bench {
-  private static final double MOST = 2;
+public final class HostileBench implements Benchmark {
+  private static final double MAX_RATIO = 2;
 
   /** Of hostile runs: one each, so that the compiler has seen all before anything is measured. */
   private static final int KINDS = 5;
@@ -32,9 +32,9 @@ public final class HostileBench implements Bench {
   /** What cancelled runs leave to do must not slow the next round's runs alone. */
   private static final int SETTLE_SECONDS = 8;
 
-  private record Round(Latencies alone, Latencies beside, long pages, int ended) {
-    double times() {
-      return beside.millis(0.99) / alone.millis(0.99);
+  private record Round(LatencyRecorder alone, LatencyRecorder beside, long pages, int ended) {
+    double ratio() {
+      return beside.quantileMillis(0.99) / alone.quantileMillis(0.99);
     }
   }
 
@@ -44,63 +44,63 @@ public final class HostileBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int rate = options.number("rate", 5);
     int seconds = Math.max(1, options.number("runs", options.quick() ? 50 : 200) / rate);
     int count = options.number("hostile", 20);
-    try (Scratch scratch = Scratch.make();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"));
-        Server server =
-            Server.start(
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
+        GatewayProcess server =
+            GatewayProcess.start(
                 scratch.folder().resolve("ours"),
-                postgres.fresh("hostile"),
+                postgres.createDatabase("hostile"),
                 List.of("-XX:+UseG1GC", "-Xms256m", "-Xmx700m"))) {
-      Steady ordinary = new Steady(server, server.key());
-      Progress.say("warming up");
+      FixedRateLoad ordinary = new FixedRateLoad(server, server.key());
+      ProgressLog.print("warming up");
       ordinary.run(options.quick() ? 10 : 30, 4 * rate);
-      Hostile before = new Hostile(server, "before");
+      ResourceHeavyRuns before = new ResourceHeavyRuns(server, "before");
       before.begin(KINDS);
       ordinary.run(options.quick() ? 10 : 30, rate);
       before.cancel();
       List<Round> rounds = new ArrayList<>();
       for (int i = 1; i <= options.number("rounds", options.quick() ? 1 : 5); i++) {
-        Latencies alone = latencies(ordinary.run(seconds, rate));
-        Hostile hostile = new Hostile(server, "beside" + i);
+        LatencyRecorder alone = latencies(ordinary.run(seconds, rate));
+        ResourceHeavyRuns hostile = new ResourceHeavyRuns(server, "beside" + i);
         hostile.begin(count);
-        Latencies beside = latencies(ordinary.run(seconds, rate));
-        Round round = new Round(alone, beside, hostile.rest(), hostile.ended());
+        LatencyRecorder beside = latencies(ordinary.run(seconds, rate));
+        Round round = new Round(alone, beside, hostile.stopReading(), hostile.ended());
         rounds.add(round);
-        Progress.say(
+        ProgressLog.print(
             String.format(
                 Locale.ROOT,
                 "round %d: p99 %.1f ms alone, %.1f ms beside them, %.2f times",
                 i,
-                alone.millis(0.99),
-                beside.millis(0.99),
-                round.times()));
+                alone.quantileMillis(0.99),
+                beside.quantileMillis(0.99),
+                round.ratio()));
         hostile.cancel();
         ordinary.run(SETTLE_SECONDS, rate);
       }
-      rounds.sort(Comparator.comparingDouble(Round::times));
-      return tell(options, rounds.get(rounds.size() / 2), count);
+      rounds.sort(Comparator.comparingDouble(Round::ratio));
+      return report(options, rounds.get(rounds.size() / 2), count);
     }
   }
 
-  private static Latencies latencies(List<Long> nanos) {
-    Latencies all = new Latencies();
+  private static LatencyRecorder latencies(List<Long> nanos) {
+    LatencyRecorder all = new LatencyRecorder();
     nanos.forEach(all::add);
     return all;
   }
 
-  private static int tell(Options options, Round round, int count) {
-    Latencies alone = round.alone();
-    Latencies beside = round.beside();
-    double ratio = round.times();
-    boolean holds = ratio <= MOST;
+  private static int report(BenchmarkOptions options, Round round, int count) {
+    LatencyRecorder alone = round.alone();
+    LatencyRecorder beside = round.beside();
+    double ratio = round.ratio();
+    boolean holds = ratio <= MAX_RATIO;
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.put("runs", beside.count()).put("hostile", count).put("hostileEnded", round.ended());
-    result.put("pagesRead", round.pages()).put("aloneP99Ms", alone.millis(0.99));
-    result.put("besideP99Ms", beside.millis(0.99)).put("times", ratio).put("holds", holds);
+    result.put("pagesRead", round.pages()).put("aloneP99Ms", alone.quantileMillis(0.99));
+    result.put("besideP99Ms", beside.quantileMillis(0.99)).put("times", ratio).put("holds", holds);
     System.out.print(
         options.json()
             ? result + "\n"
@@ -113,10 +113,10 @@ public final class HostileBench implements Bench {
                 count,
                 round.ended(),
                 round.pages(),
-                alone.millis(0.5),
-                alone.millis(0.99),
-                beside.millis(0.5),
-                beside.millis(0.99),
+                alone.quantileMillis(0.5),
+                alone.quantileMillis(0.99),
+                beside.quantileMillis(0.5),
+                beside.quantileMillis(0.99),
                 ratio,
                 holds ? "at most doubled" : "MORE THAN DOUBLED"));
     return holds ? 0 : 1;

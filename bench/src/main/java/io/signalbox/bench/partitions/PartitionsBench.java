@@ -1,10 +1,10 @@
 package io.signalbox.bench.partitions;
 
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
-import io.signalbox.bench.kit.WrongUsage;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkUsageException;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,31 +21,31 @@ import java.util.Set;
  * twice except after an unknown outcome. The exit code is 1 if a guarantee is violated. It needs
  * root to create its network.
  */
-public final class PartitionsBench implements Bench {
+public final class PartitionsBench implements Benchmark {
   @Override
   public Set<String> options() {
     return Set.of("minutes", "seconds", "seed", "callers", "keep");
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
-    able();
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
+    requireRoot();
     long seed = seed(options);
     int minutes = options.number("minutes", options.quick() ? 3 : 30);
     int seconds = options.number("seconds", minutes * 60);
     int callers = options.number("callers", options.quick() ? 8 : 16);
-    Progress.say("seed " + seed);
+    ProgressLog.print("seed " + seed);
     if (options.text("keep").isPresent()) {
       Path folder = Path.of(options.text("keep").get()).toAbsolutePath();
       Files.createDirectories(folder);
-      return play(folder, seed, seconds, callers, options.json());
+      return runInNamespaces(folder, seed, seconds, callers, options.json());
     }
-    try (Scratch scratch = Scratch.make()) {
-      return play(scratch.folder(), seed, seconds, callers, options.json());
+    try (ScratchDirectory scratch = ScratchDirectory.create()) {
+      return runInNamespaces(scratch.folder(), seed, seconds, callers, options.json());
     }
   }
 
-  private static void able() throws IOException {
+  private static void requireRoot() throws IOException {
     if ((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") != 0) {
       throw new IOException(
           "The partitions benchmark needs a network of its own, which only root can create.");
@@ -53,7 +53,7 @@ public final class PartitionsBench implements Bench {
   }
 
   /** Runs the test in its own namespaces, so that nothing remains when this process ends. */
-  private static int play(Path folder, long seed, int seconds, int callers, boolean json)
+  private static int runInNamespaces(Path folder, long seed, int seconds, int callers, boolean json)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
     command.addAll(
@@ -67,7 +67,7 @@ public final class PartitionsBench implements Bench {
             "-Xmx2g",
             "-cp",
             System.getProperty("java.class.path", ""),
-            Play.class.getName(),
+            PartitionTestRunner.class.getName(),
             folder.toString(),
             Long.toString(seed),
             Integer.toString(seconds),
@@ -85,11 +85,11 @@ public final class PartitionsBench implements Bench {
     }
   }
 
-  private static long seed(Options options) {
+  private static long seed(BenchmarkOptions options) {
     try {
       return options.text("seed").map(Long::parseLong).orElseGet(System::nanoTime);
     } catch (NumberFormatException e) {
-      throw new WrongUsage("--seed takes a number");
+      throw new BenchmarkUsageException("--seed takes a number");
     }
   }
 }

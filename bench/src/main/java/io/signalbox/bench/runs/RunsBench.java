@@ -2,10 +2,10 @@ package io.signalbox.bench.runs;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Scratch;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,15 +21,15 @@ import java.util.Set;
  * it measures the database's commit rate and two other engines in the same session and on the same
  * database.
  */
-public final class RunsBench implements Bench {
+public final class RunsBench implements Benchmark {
   static final int STEPS = 5;
 
   /**
    * The durations and concurrency levels. Each engine first runs one unmeasured level at the
    * highest concurrency, so that all compilers get the same warm-up time.
    */
-  record Plan(List<Integer> levels, Duration warmUp, Duration measure) {
-    Plan {
+  record MeasurementPlan(List<Integer> levels, Duration warmUp, Duration measure) {
+    MeasurementPlan {
       levels = List.copyOf(levels);
     }
 
@@ -48,9 +48,9 @@ public final class RunsBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
-    Plan plan =
-        new Plan(
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
+    MeasurementPlan plan =
+        new MeasurementPlan(
             Arrays.stream(options.text("levels").orElse("1,32,256").split(","))
                 .map(Integer::valueOf)
                 .toList(),
@@ -60,36 +60,41 @@ public final class RunsBench implements Bench {
         Set.of(options.text("only").orElse("limit,ours,dbos-java,restate").split(","));
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     Optional<Path> record = options.text("record").map(Path::of).map(Path::toAbsolutePath);
-    try (Scratch scratch = Scratch.make();
-        Postgres postgres =
-            Postgres.start(
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres =
+            BenchPostgres.start(
                 scratch.folder().resolve("postgres"),
-                record.isPresent() ? Counts.SETTINGS : Map.of())) {
+                record.isPresent() ? RunCostProfiler.SETTINGS : Map.of())) {
       result.putObject("ours");
       if (parts.contains("ours")) {
-        Ours.measure(scratch.folder(), postgres, plan, record, result);
+        GatewayRunsMeasurement.measure(scratch.folder(), postgres, plan, record, result);
       }
       ObjectNode peers = result.putObject("peers");
-      Peers.measure(scratch.folder(), postgres, plan, parts, peers);
+      PeerEngineMeasurement.measure(scratch.folder(), postgres, plan, parts, peers);
       limit(scratch.folder(), postgres, plan, parts, result);
     }
-    Ratios.add(result);
+    PeerRatios.add(result);
     if (options.json()) {
       System.out.println(result);
     } else {
-      System.out.print(Table.of(result));
+      System.out.print(RunsResultTable.of(result));
     }
     return 0;
   }
 
   private static void limit(
-      Path folder, Postgres postgres, Plan plan, Set<String> parts, ObjectNode result)
+      Path folder,
+      BenchPostgres postgres,
+      MeasurementPlan plan,
+      Set<String> parts,
+      ObjectNode result)
       throws IOException, InterruptedException {
     ObjectNode limit = result.putObject("limit");
     if (!parts.contains("limit")) {
       return;
     }
-    CommitLimit commits = new CommitLimit(postgres.fresh("commits"), plan.measure().dividedBy(2));
+    CommitRateProbe commits =
+        new CommitRateProbe(postgres.createDatabase("commits"), plan.measure().dividedBy(2));
     result.put("limitTool", commits.tool());
     for (int clients : plan.levels()) {
       limit.put(Integer.toString(clients), Math.round(commits.rowsPerSecond(folder, clients)));

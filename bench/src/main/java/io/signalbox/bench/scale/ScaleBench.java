@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.bench.Bench;
-import io.signalbox.bench.kit.FiveSteps;
-import io.signalbox.bench.kit.Load;
-import io.signalbox.bench.kit.Options;
-import io.signalbox.bench.kit.Postgres;
-import io.signalbox.bench.kit.Progress;
-import io.signalbox.bench.kit.Scratch;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.ClosedLoopLoad;
+import io.signalbox.bench.kit.FiveStepWorkflow;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,10 +25,10 @@ import java.util.Set;
  * number of waiting runs. The nodes share the processors with the database and the callers, so more
  * nodes cannot do more work here. The results show the overhead of clustering.
  */
-public final class ScaleBench implements Bench {
+public final class ScaleBench implements Benchmark {
   private static final Duration BACKLOG = Duration.ofSeconds(10);
 
-  private final List<Model.Measured> measured = new ArrayList<>();
+  private final List<ClusterCostModel.Measured> measured = new ArrayList<>();
 
   @Override
   public Set<String> options() {
@@ -36,27 +36,29 @@ public final class ScaleBench implements Bench {
   }
 
   @Override
-  public int run(Options options) throws IOException, InterruptedException {
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
-    try (Scratch scratch = Scratch.make();
-        Postgres postgres = Postgres.start(scratch.folder().resolve("postgres"))) {
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
       for (int nodes : numbers(options.text("nodes").orElse("1,2,3"))) {
         Path data = scratch.folder().resolve("nodes-" + nodes);
         Duration time = Duration.ofSeconds(options.number("seconds", options.quick() ? 10 : 30));
-        tell(options, result.withArray("nodes").add(nodes(data, postgres, nodes, time)), 1);
+        printLatest(
+            options, result.withArray("nodes").add(measureCluster(data, postgres, nodes, time)), 1);
       }
-      Model.of(measured)
+      ClusterCostModel.of(measured)
           .ifPresent(
               model -> {
-                model.tell(measured, result.putArray("model"));
-                tell(options, result.withArray("model"), measured.size() + 1);
+                model.addRows(measured, result.putArray("model"));
+                printLatest(options, result.withArray("model"), measured.size() + 1);
               });
-      tell(options, result.withArray("readers").add(readers(scratch, postgres)), 1);
+      printLatest(options, result.withArray("readers").add(measureReaders(scratch, postgres)), 1);
       String counts = options.text("waiting").orElse(options.quick() ? "20000" : "100000,1000000");
-      for (int many : numbers(counts)) {
-        Path data = scratch.folder().resolve("waiting-" + many);
-        Waiting waiting = new Waiting(postgres.fresh("waiting_" + many), data);
-        tell(options, result.withArray("waiting").add(waiting.measure(many)), 1);
+      for (int runCount : numbers(counts)) {
+        Path data = scratch.folder().resolve("waiting-" + runCount);
+        WaitingRunsMeasurement waiting =
+            new WaitingRunsMeasurement(postgres.createDatabase("waiting_" + runCount), data);
+        printLatest(options, result.withArray("waiting").add(waiting.measure(runCount)), 1);
       }
     }
     if (options.json()) {
@@ -66,82 +68,84 @@ public final class ScaleBench implements Bench {
   }
 
   /** Prints the latest results immediately, because measurements are minutes apart. */
-  private static void tell(Options options, ArrayNode figures, int last) {
+  private static void printLatest(BenchmarkOptions options, ArrayNode figures, int last) {
     if (!options.json()) {
       for (int i = figures.size() - last; i < figures.size(); i++) {
-        row(figures.get(i));
+        printRow(figures.get(i));
       }
     }
   }
 
-  private ObjectNode nodes(Path data, Postgres postgres, int size, Duration time)
+  private ObjectNode measureCluster(Path data, BenchPostgres postgres, int size, Duration time)
       throws IOException, InterruptedException {
-    Progress.say(size + (size == 1 ? " node" : " nodes"));
-    Postgres.Base base = postgres.fresh("scale_" + size);
-    Gateways.Loaded loaded;
+    ProgressLog.print(size + (size == 1 ? " node" : " nodes"));
+    BenchPostgres.DatabaseHandle database = postgres.createDatabase("scale_" + size);
+    GatewayGroup.LoadResult loaded;
     double rows;
     double readPerSecond;
-    try (Gateways cluster = Gateways.cluster(data, postgres, base, size).warm(time)) {
-      Reading reading = new Reading(base);
-      long written = reading.written();
+    try (GatewayGroup cluster = GatewayGroup.cluster(data, postgres, database, size).warmUp(time)) {
+      JournalReadRateProbe readProbe = new JournalReadRateProbe(database);
+      long written = readProbe.rowCount();
       loaded = cluster.load(time);
-      rows = (double) (reading.written() - written) / loaded.figures().done();
-      reading.perSecondAfter(() -> cluster.load(BACKLOG)); // This pass warms up the parser.
-      readPerSecond = reading.perSecondAfter(() -> cluster.load(BACKLOG));
+      rows = (double) (readProbe.rowCount() - written) / loaded.figures().completed();
+      readProbe.perSecondAfter(() -> cluster.load(BACKLOG)); // This pass warms up the parser.
+      readPerSecond = readProbe.perSecondAfter(() -> cluster.load(BACKLOG));
     }
-    Load.Figures figures = loaded.figures();
-    Work perRun = loaded.perRun();
-    Work apart = size == 1 ? perRun : apart(data, postgres, size, time);
-    measured.add(new Model.Measured(size, perRun, apart, rows, readPerSecond));
+    ClosedLoopLoad.Measurement figures = loaded.figures();
+    ProcessorTime perRun = loaded.perRun();
+    ProcessorTime independent = size == 1 ? perRun : measureIndependent(data, postgres, size, time);
+    measured.add(new ClusterCostModel.Measured(size, perRun, independent, rows, readPerSecond));
     return JsonNodeFactory.instance
         .objectNode()
         .put("nodes", size)
         .put("runsPerSecond", Math.round(figures.perSecond()))
-        .put("stepsPerSecond", Math.round(figures.perSecond() * FiveSteps.STEPS))
-        .put("p50Ms", Math.round(figures.latencies().millis(0.5)))
-        .put("p99Ms", Math.round(figures.latencies().millis(0.99)))
+        .put("stepsPerSecond", Math.round(figures.perSecond() * FiveStepWorkflow.STEPS))
+        .put("p50Ms", Math.round(figures.latencies().quantileMillis(0.5)))
+        .put("p99Ms", Math.round(figures.latencies().quantileMillis(0.99)))
         .put("nodesUsPerRun", Math.round(perRun.nodesMs() * 1000))
         .put("databaseUsPerRun", Math.round(perRun.databaseMs() * 1000))
         .put("callersUsPerRun", Math.round(perRun.callersMs() * 1000))
-        .put("apartNodesUsPerRun", Math.round(apart.nodesMs() * 1000))
-        .put("apartDatabaseUsPerRun", Math.round(apart.databaseMs() * 1000))
+        .put("apartNodesUsPerRun", Math.round(independent.nodesMs() * 1000))
+        .put("apartDatabaseUsPerRun", Math.round(independent.databaseMs() * 1000))
         .put("readerRowsPerSecond", Math.round(readPerSecond));
   }
 
   /** Measures the phases of a single reader while it catches up, after two warm-up passes. */
-  private static ObjectNode readers(Scratch scratch, Postgres postgres)
+  private static ObjectNode measureReaders(ScratchDirectory scratch, BenchPostgres postgres)
       throws IOException, InterruptedException {
-    Progress.say("the parts of reading the journal");
-    Postgres.Base base = postgres.fresh("readers");
-    try (Gateways one =
-        Gateways.ofOneReader(scratch.folder().resolve("readers"), postgres, base).warm(BACKLOG)) {
-      Reading reading = new Reading(base);
+    ProgressLog.print("the parts of reading the journal");
+    BenchPostgres.DatabaseHandle database = postgres.createDatabase("readers");
+    try (GatewayGroup one =
+        GatewayGroup.ofOneReader(scratch.folder().resolve("readers"), postgres, database)
+            .warmUp(BACKLOG)) {
+      JournalReadRateProbe readProbe = new JournalReadRateProbe(database);
       for (int i = 0; i < 2; i++) {
-        reading.perSecondAfter(() -> one.load(BACKLOG));
+        readProbe.perSecondAfter(() -> one.load(BACKLOG));
       }
-      Readers before = Readers.of(one.metrics());
-      long runs = reading.runs();
-      long rows = reading.written();
-      double perSecond = reading.perSecondAfter(() -> one.load(BACKLOG));
-      runs = reading.runs() - runs;
-      rows = reading.written() - rows;
-      return Readers.of(one.metrics())
+      JournalReaderCosts before = JournalReaderCosts.of(one.metrics());
+      long runs = readProbe.runCount();
+      long rows = readProbe.rowCount();
+      double perSecond = readProbe.perSecondAfter(() -> one.load(BACKLOG));
+      runs = readProbe.runCount() - runs;
+      rows = readProbe.rowCount() - rows;
+      return JournalReaderCosts.of(one.metrics())
           .since(before, runs)
-          .tell(JsonNodeFactory.instance.objectNode())
+          .addTo(JsonNodeFactory.instance.objectNode())
           .put("runsPerSecondFoundOf1", Math.round(perSecond * runs / rows));
     }
   }
 
   /** Measures the cost of a run when the same number of independent gateways share the machine. */
-  private static Work apart(Path data, Postgres postgres, int size, Duration time)
+  private static ProcessorTime measureIndependent(
+      Path data, BenchPostgres postgres, int size, Duration time)
       throws IOException, InterruptedException {
-    Progress.say(size + " gateways of one node each");
-    try (Gateways apart = Gateways.apart(data, postgres, size).warm(time)) {
-      return apart.load(time).perRun();
+    ProgressLog.print(size + " gateways of one node each");
+    try (GatewayGroup independent = GatewayGroup.independent(data, postgres, size).warmUp(time)) {
+      return independent.load(time).perRun();
     }
   }
 
-  private static void row(JsonNode figures) {
+  private static void printRow(JsonNode figures) {
     StringBuilder line = new StringBuilder();
     figures
         .properties()

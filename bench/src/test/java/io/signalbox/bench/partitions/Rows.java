@@ -1,15 +1,15 @@
 package io.signalbox.bench.partitions;
 
-import io.signalbox.bench.partitions.History.Entity;
-import io.signalbox.bench.partitions.History.Row;
-import io.signalbox.runtime.view.ChainCheck;
+import io.signalbox.bench.partitions.PartitionTestHistory.EntityJournal;
+import io.signalbox.bench.partitions.PartitionTestHistory.StoredRow;
+import io.signalbox.runtime.view.EntityChainCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes a journal by hand, each row with the hash of the one before it. */
 final class Rows {
-  private final List<Row> rows = new ArrayList<>();
+  private final List<StoredRow> rows = new ArrayList<>();
   private String previous = "";
 
   Rows row(String writer, String status, String... facts) {
@@ -17,13 +17,13 @@ final class Rows {
         "{\"previous\":\"%s\",\"status\":\"%s\",\"facts\":[%s]}"
             .formatted(previous, status, String.join(",", facts))
             .getBytes(StandardCharsets.UTF_8);
-    previous = ChainCheck.digest(bytes);
-    rows.add(new Row(rows.size() + 1, writer, bytes));
+    previous = EntityChainCheck.digest(bytes);
+    rows.add(new StoredRow(rows.size() + 1, writer, bytes));
     return this;
   }
 
-  Entity of(String run) {
-    return new Entity("run|default|" + run, rows);
+  EntityJournal of(String run) {
+    return new EntityJournal("run|default|" + run, rows);
   }
 
   static String started(String request) {

@@ -1,7 +1,7 @@
 package io.signalbox.boot.cluster;
 
 import io.signalbox.boot.config.TlsSettings;
-import io.signalbox.http.tls.LiveTls;
+import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,9 +16,9 @@ import scala.Option;
  * trusts, and the two certificates must share a name.
  */
 public final class NodeTls implements SSLEngineProvider {
-  private final LiveTls tls;
+  private final ReloadingTlsContext tls;
 
-  private NodeTls(LiveTls tls) {
+  private NodeTls(ReloadingTlsContext tls) {
     this.tls = tls;
   }
 
@@ -28,7 +28,7 @@ public final class NodeTls implements SSLEngineProvider {
         new TlsFiles(
             settings.certificate(), settings.key(), settings.authority(), Optional.empty());
     // The caller logs the reason for a rejection.
-    return new NodeTls(LiveTls.of(files, (_, _, _) -> {}, settings.reread()));
+    return new NodeTls(ReloadingTlsContext.of(files, (_, _, _) -> {}, settings.reread()));
   }
 
   @Override
@@ -54,19 +54,19 @@ public final class NodeTls implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyClientSession(String host, SSLSession session) {
-    return stranger(session);
+    return verifyPeerSubject(session);
   }
 
   @Override
   public Option<Throwable> verifyServerSession(String host, SSLSession session) {
-    return stranger(session);
+    return verifyPeerSubject(session);
   }
 
   /**
    * Checks the peer's name, because the authority may also issue certificates outside this cluster.
    * Addresses are not compared, because they change and one certificate serves all nodes.
    */
-  private Option<Throwable> stranger(SSLSession session) {
-    return new PeerSubjectVerifier(tls.own()).verifyClientSession("", session);
+  private Option<Throwable> verifyPeerSubject(SSLSession session) {
+    return new PeerSubjectVerifier(tls.certificate()).verifyClientSession("", session);
   }
 }

@@ -19,16 +19,16 @@ public record BootSettings(
     LogSettings log,
     Duration leaveNotice,
     Duration stopTimeout) {
-  private static final int SHORTEST_KEY = 20;
+  private static final int MIN_KEY_LENGTH = 20;
 
   public BootSettings {
-    Check.that(
-        adminKey.isEmpty() || adminKey.get().length() >= SHORTEST_KEY,
+    SettingCheck.require(
+        adminKey.isEmpty() || adminKey.get().length() >= MIN_KEY_LENGTH,
         "signalbox.admin-key",
-        "must have at least " + SHORTEST_KEY + " characters");
+        "must have at least " + MIN_KEY_LENGTH + " characters");
   }
 
-  public static BootSettings from(Config config) throws ConfigurationFault {
+  public static BootSettings from(Config config) throws InvalidConfigurationException {
     try {
       Config own = config.getConfig("signalbox");
       return new BootSettings(
@@ -40,7 +40,7 @@ public record BootSettings(
           own.getDuration("leave-notice"),
           own.getDuration("stop-timeout"));
     } catch (ConfigException e) {
-      throw new ConfigurationFault(String.valueOf(e.getMessage()));
+      throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
     }
   }
 

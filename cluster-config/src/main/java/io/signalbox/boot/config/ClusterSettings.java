@@ -21,25 +21,27 @@ public record ClusterSettings(
     DiscoverySettings discovery,
     Optional<String> namespace,
     Optional<TlsSettings> tls) {
-  private static final Pattern PLACE = Pattern.compile("[^:\\s]+:[0-9]{1,5}");
+  private static final Pattern HOST_PORT = Pattern.compile("[^:\\s]+:[0-9]{1,5}");
   private static final Set<String> ROLES = Set.of("runtime", "agents", "api");
-  private static final Set<String> SPLITS = Set.of("keep-majority", "lease-majority");
+  private static final Set<String> SPLIT_BRAIN_STRATEGIES =
+      Set.of("keep-majority", "lease-majority");
 
   public ClusterSettings {
     seeds = List.copyOf(seeds);
     roles = Set.copyOf(roles);
-    seeds.forEach(seed -> place("signalbox.cluster.seeds", seed));
-    Check.that(port >= 0 && port <= 65_535, "signalbox.cluster.port", "must be 0 to 65535");
+    seeds.forEach(seed -> requireHostPort("signalbox.cluster.seeds", seed));
+    SettingCheck.require(
+        port >= 0 && port <= 65_535, "signalbox.cluster.port", "must be 0 to 65535");
     boolean alone = seeds.isEmpty() && discovery.method() == DiscoverySettings.Method.NONE;
-    Check.that(
+    SettingCheck.require(
         alone || port > 0,
         "signalbox.cluster.port",
         "must be given where there are other nodes, so that they can reach this one");
-    Check.that(
+    SettingCheck.require(
         !roles.isEmpty() && ROLES.containsAll(roles),
         "signalbox.cluster.roles",
         "must be some of " + ROLES);
-    Check.that(
+    SettingCheck.require(
         alone
             || !seeds.isEmpty()
             || !discovery.secret().isEmpty()
@@ -49,15 +51,16 @@ public record ClusterSettings(
         "must be given where nodes find each other over a network");
   }
 
-  static void place(String path, String text) {
-    Check.that(PLACE.matcher(text).matches(), path, "'" + text + "' is not of the form HOST:PORT");
+  static void requireHostPort(String path, String text) {
+    SettingCheck.require(
+        HOST_PORT.matcher(text).matches(), path, "'" + text + "' is not of the form HOST:PORT");
   }
 
   static ClusterSettings from(Config config) {
-    Check.that(
-        SPLITS.contains(config.getString("split-brain")),
+    SettingCheck.require(
+        SPLIT_BRAIN_STRATEGIES.contains(config.getString("split-brain")),
         "signalbox.cluster.split-brain",
-        "must be one of " + SPLITS);
+        "must be one of " + SPLIT_BRAIN_STRATEGIES);
     return new ClusterSettings(
         config.getString("host"),
         config.getInt("port"),

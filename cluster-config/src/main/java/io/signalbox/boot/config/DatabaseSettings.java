@@ -17,14 +17,14 @@ public record DatabaseSettings(
     Duration connectionTimeout,
     Duration socketTimeout) {
   public DatabaseSettings {
-    Check.that(poolSize >= 2, "signalbox.database.pool-size", "must be at least 2");
-    Check.that(
+    SettingCheck.require(poolSize >= 2, "signalbox.database.pool-size", "must be at least 2");
+    SettingCheck.require(
         journalConnections >= 1, "signalbox.database.journal-connections", "must be at least 1");
-    Check.that(
+    SettingCheck.require(
         connectionTimeout.toMillis() >= 250,
         "signalbox.database.connection-timeout",
         "must be at least 250ms");
-    Check.that(
+    SettingCheck.require(
         socketTimeout.toSeconds() >= 1, "signalbox.database.socket-timeout", "must be at least 1s");
   }
 

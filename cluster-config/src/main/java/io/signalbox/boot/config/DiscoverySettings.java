@@ -22,16 +22,16 @@ public record DiscoverySettings(Method method, String secret, List<String> conta
   static final DiscoverySettings NONE = new DiscoverySettings(Method.NONE, "", List.of());
 
   private static final String PATH = "signalbox.cluster.discovery.";
-  private static final int SHORTEST_SECRET = 16;
+  private static final int MIN_SECRET_LENGTH = 16;
 
   public DiscoverySettings {
     contacts = List.copyOf(contacts);
-    contacts.forEach(contact -> ClusterSettings.place(PATH + "contacts", contact));
-    Check.that(
-        secret.isEmpty() || secret.length() >= SHORTEST_SECRET,
+    contacts.forEach(contact -> ClusterSettings.requireHostPort(PATH + "contacts", contact));
+    SettingCheck.require(
+        secret.isEmpty() || secret.length() >= MIN_SECRET_LENGTH,
         PATH + "secret",
-        "must have at least " + SHORTEST_SECRET + " characters");
-    Check.that(
+        "must have at least " + MIN_SECRET_LENGTH + " characters");
+    SettingCheck.require(
         method != Method.STATIC || !contacts.isEmpty(),
         PATH + "contacts",
         "must be given for the method static");
@@ -39,7 +39,7 @@ public record DiscoverySettings(Method method, String secret, List<String> conta
 
   static DiscoverySettings from(Config config) {
     String method = config.getString("method").toUpperCase(Locale.ROOT);
-    Check.that(
+    SettingCheck.require(
         List.of("NONE", "KUBERNETES", "DNS", "STATIC").contains(method),
         PATH + "method",
         "must be none, kubernetes, dns or static");

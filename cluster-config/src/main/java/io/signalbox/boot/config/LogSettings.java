@@ -8,9 +8,9 @@ public record LogSettings(String level, long fileSize, int files) {
   private static final Set<String> LEVELS = Set.of("ERROR", "WARNING", "INFO", "DEBUG");
 
   public LogSettings {
-    Check.that(LEVELS.contains(level), "signalbox.log.level", "must be one of " + LEVELS);
-    Check.that(fileSize >= 65_536, "signalbox.log.file-size", "must be at least 64 KiB");
-    Check.that(files >= 1 && files <= 20, "signalbox.log.files", "must be 1 to 20");
+    SettingCheck.require(LEVELS.contains(level), "signalbox.log.level", "must be one of " + LEVELS);
+    SettingCheck.require(fileSize >= 65_536, "signalbox.log.file-size", "must be at least 64 KiB");
+    SettingCheck.require(files >= 1 && files <= 20, "signalbox.log.files", "must be 1 to 20");
   }
 
   /** Reads {@code signalbox.log}. */

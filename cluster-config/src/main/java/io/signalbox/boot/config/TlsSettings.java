@@ -9,14 +9,15 @@ import java.util.Optional;
 /** The PEM files for mutual TLS between nodes, from {@code signalbox.cluster.tls}. */
 public record TlsSettings(Path certificate, Path key, Path authority, Duration reread) {
   public TlsSettings {
-    readable("certificate", certificate);
-    readable("key", key);
-    readable("authority", authority);
-    Check.that(reread.toMillis() >= 100, "signalbox.cluster.tls.reread", "must be at least 100ms");
+    requireReadable("certificate", certificate);
+    requireReadable("key", key);
+    requireReadable("authority", authority);
+    SettingCheck.require(
+        reread.toMillis() >= 100, "signalbox.cluster.tls.reread", "must be at least 100ms");
   }
 
-  private static void readable(String name, Path file) {
-    Check.that(
+  private static void requireReadable(String name, Path file) {
+    SettingCheck.require(
         Files.isReadable(file) && !Files.isDirectory(file),
         "signalbox.cluster.tls." + name,
         "'" + file + "' cannot be read; certificate, key and authority must all be set");

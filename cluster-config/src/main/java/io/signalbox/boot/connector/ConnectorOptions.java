@@ -2,9 +2,9 @@ package io.signalbox.boot.connector;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.hands.HandsSettings;
-import io.signalbox.boot.config.Configuration;
-import io.signalbox.boot.config.ConfigurationFault;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.LogSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,60 +38,60 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
           "--authorities", "authorities",
           "--proxy", "proxy");
 
-  static ConnectorOptions parse(List<String> words) throws ConfigurationFault {
-    Map<String, Object> set = new HashMap<>();
+  static ConnectorOptions parse(List<String> args) throws InvalidConfigurationException {
+    Map<String, Object> overrides = new HashMap<>();
     List<String> gateways = new ArrayList<>();
     List<String> tools = new ArrayList<>();
-    List<String> faults = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     Optional<Path> config = Optional.empty();
-    for (int i = 0; i < words.size(); i++) {
-      int equals = words.get(i).indexOf('=');
-      String option = equals < 0 ? words.get(i) : words.get(i).substring(0, equals);
+    for (int i = 0; i < args.size(); i++) {
+      int equals = args.get(i).indexOf('=');
+      String option = equals < 0 ? args.get(i) : args.get(i).substring(0, equals);
       boolean known =
           KEYS.containsKey(option) || List.of("--gateway", "--tools", "--config").contains(option);
       if (!known) {
-        faults.add(option + ": unknown option");
+        errors.add(option + ": unknown option");
         continue;
       }
-      if (equals < 0 && i + 1 == words.size()) {
-        faults.add(option + ": a value must follow");
+      if (equals < 0 && i + 1 == args.size()) {
+        errors.add(option + ": a value must follow");
         continue;
       }
-      String value = equals < 0 ? words.get(++i) : words.get(i).substring(equals + 1);
+      String value = equals < 0 ? args.get(++i) : args.get(i).substring(equals + 1);
       switch (option) {
         case "--gateway" -> gateways.add(value);
         case "--tools" -> tools.addAll(List.of(value.split(",", -1)));
         case "--config" -> config = Optional.of(Path.of(value));
-        default -> set.put("signalbox.connector." + KEYS.get(option), value);
+        default -> overrides.put("signalbox.connector." + KEYS.get(option), value);
       }
     }
-    if (!faults.isEmpty()) {
-      throw new ConfigurationFault(faults);
+    if (!errors.isEmpty()) {
+      throw new InvalidConfigurationException(errors);
     }
     if (!gateways.isEmpty()) {
-      set.put("signalbox.connector.gateways", gateways);
+      overrides.put("signalbox.connector.gateways", gateways);
     }
     if (!tools.isEmpty()) {
-      set.put("signalbox.connector.tools", tools);
+      overrides.put("signalbox.connector.tools", tools);
     }
-    return new ConnectorOptions(config, ConfigFactory.parseMap(set, "the command line"));
+    return new ConnectorOptions(config, ConfigFactory.parseMap(overrides, "the command line"));
   }
 
   /** Merges these options with all other configuration sources and reports all errors at once. */
-  Config load(Map<String, String> environment) throws ConfigurationFault {
-    return Configuration.load(
+  Config load(Map<String, String> environment) throws InvalidConfigurationException {
+    return ConfigLoader.load(
         config,
         _ -> settings,
         ConfigFactory.parseResources("connector.conf")
             .withFallback(ConfigFactory.parseResourcesAnySyntax("application")),
         environment,
-        all -> {
-          var _ = LogSettings.from(all.getConfig("signalbox.log"));
-          var _ = HandsSettings.from(all, Optional.empty());
+        fullConfig -> {
+          var _ = LogSettings.from(fullConfig.getConfig("signalbox.log"));
+          var _ = ToolSettings.from(fullConfig, Optional.empty());
           // This comes last because a missing setting ends the search for further errors.
-          Config own = all.getConfig("signalbox.connector");
-          var _ = AllowedTools.of(own.getStringList("tools"));
-          var _ = ConnectorSettings.from(own);
+          Config connectorConfig = fullConfig.getConfig("signalbox.connector");
+          var _ = ConnectorToolAllowlist.of(connectorConfig.getStringList("tools"));
+          var _ = ConnectorSettings.from(connectorConfig);
         });
   }
 }

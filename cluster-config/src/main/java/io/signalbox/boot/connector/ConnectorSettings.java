@@ -34,21 +34,23 @@ record ConnectorSettings(
     require(!tools.isEmpty(), "tools", "allows no tool; allow some with --tools NAME,...");
   }
 
-  static ConnectorSettings from(Config c) {
+  static ConnectorSettings from(Config config) {
     return new ConnectorSettings(
-        c.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList(),
-        tls(c),
-        c.getStringList("tools"),
-        c.getInt("places"),
-        Optional.of(c.getString("proxy")).filter(it -> !it.isBlank()).map(ConnectorSettings::proxy),
-        c.getDuration("renew"),
-        c.getDuration("retry-shortest"),
-        c.getDuration("retry-longest"));
+        config.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList(),
+        tls(config),
+        config.getStringList("tools"),
+        config.getInt("places"),
+        Optional.of(config.getString("proxy"))
+            .filter(it -> !it.isBlank())
+            .map(ConnectorSettings::proxy),
+        config.getDuration("renew"),
+        config.getDuration("retry-shortest"),
+        config.getDuration("retry-longest"));
   }
 
-  private static TlsFiles tls(Config c) {
+  private static TlsFiles tls(Config config) {
     try {
-      return TlsFiles.from(c);
+      return TlsFiles.from(config);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("signalbox.connector." + e.getMessage(), e);
     }
@@ -80,8 +82,8 @@ record ConnectorSettings(
     }
   }
 
-  private static void require(boolean holds, String key, String rule) {
-    if (!holds) {
+  private static void require(boolean condition, String key, String rule) {
+    if (!condition) {
       throw new IllegalArgumentException("signalbox.connector." + key + ": " + rule);
     }
   }

@@ -18,45 +18,44 @@ final class GatewayClock implements InstantSource {
   private record Reading(Instant gateway, long nanos, Instant wall) {}
 
   /** The local time of a request that the gateway answers with its own time. */
-  record Asked(long nanos, Instant wall) {}
+  record RequestTime(long nanos, Instant wall) {}
 
   GatewayClock(LongSupplier nanos, InstantSource wall) {
     this.nanos = nanos;
     this.wall = wall;
     Instant now =
-        wall
-            .instant(); // The local time applies until the gateway first answers, and no calls
-                        // arrive before that.
+        wall.instant(); // The local time applies until the gateway first answers, and no calls
+    // arrive before that.
     this.reading = new Reading(now, nanos.getAsLong(), now);
   }
 
-  Asked asked() {
-    return new Asked(nanos.getAsLong(), wall.instant());
+  RequestTime requestTime() {
+    return new RequestTime(nanos.getAsLong(), wall.instant());
   }
 
   /** Records a time that the gateway's clock showed at some point after the request was sent. */
-  void answered(Asked asked, Instant gateway) {
-    reading = new Reading(gateway, asked.nanos(), asked.wall());
+  void synchronize(RequestTime requestedAt, Instant gateway) {
+    reading = new Reading(gateway, requestedAt.nanos(), requestedAt.wall());
   }
 
   /** Returns the time since the latest request that the gateway has answered. */
-  Duration silence(Asked latest) {
-    return passed(latest.nanos(), latest.wall());
+  Duration elapsedSince(RequestTime latest) {
+    return elapsed(latest.nanos(), latest.wall());
   }
 
   @Override
   public Instant instant() {
     Reading latest = reading;
-    return latest.gateway().plus(passed(latest.nanos(), latest.wall()));
+    return latest.gateway().plus(elapsed(latest.nanos(), latest.wall()));
   }
 
   /**
    * The monotonic clock may stop while a machine sleeps, but its wall clock is corrected when it
    * wakes.
    */
-  private Duration passed(long sinceNanos, Instant sinceWall) {
-    Duration counted = Duration.ofNanos(nanos.getAsLong() - sinceNanos);
-    Duration shown = Duration.between(sinceWall, wall.instant());
-    return counted.compareTo(shown) > 0 ? counted : shown;
+  private Duration elapsed(long sinceNanos, Instant sinceWall) {
+    Duration monotonic = Duration.ofNanos(nanos.getAsLong() - sinceNanos);
+    Duration wallClock = Duration.between(sinceWall, wall.instant());
+    return monotonic.compareTo(wallClock) > 0 ? monotonic : wallClock;
   }
 }

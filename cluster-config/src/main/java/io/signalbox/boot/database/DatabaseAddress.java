@@ -1,7 +1,7 @@
 package io.signalbox.boot.database;
 
-import io.signalbox.boot.config.ConfigurationFault;
 import io.signalbox.boot.config.DatabaseSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -18,7 +18,7 @@ public record DatabaseAddress(String url, String user, String password) {
    * Session options that make the server detect a lost node in seconds instead of hours. The rows
    * that the node had locked are the first that other nodes need.
    */
-  private static final String LIMITS =
+  private static final String SESSION_OPTIONS =
       Stream.of(
               "tcp_keepalives_idle=10",
               "tcp_keepalives_interval=3",
@@ -30,7 +30,8 @@ public record DatabaseAddress(String url, String user, String password) {
           .collect(Collectors.joining("%20"));
 
   /** Parses {@code jdbc:postgresql://...} or {@code postgresql://user:password@...}. */
-  public static DatabaseAddress parse(DatabaseSettings settings) throws ConfigurationFault {
+  public static DatabaseAddress parse(DatabaseSettings settings)
+      throws InvalidConfigurationException {
     String url = settings.url().strip();
     if (url.startsWith(JDBC)) {
       return new DatabaseAddress(url, settings.user(), settings.password());
@@ -39,21 +40,22 @@ public record DatabaseAddress(String url, String user, String password) {
       try {
         return of(new URI(url), settings);
       } catch (URISyntaxException e) {
-        throw new ConfigurationFault(
+        throw new InvalidConfigurationException(
             "signalbox.database.url: not a URL (%-encode special characters in the password)");
       }
     }
-    throw new ConfigurationFault(
+    throw new InvalidConfigurationException(
         "signalbox.database.url: must begin with jdbc:postgresql:// or postgresql://");
   }
 
-  private static DatabaseAddress of(URI uri, DatabaseSettings settings) throws ConfigurationFault {
+  private static DatabaseAddress of(URI uri, DatabaseSettings settings)
+      throws InvalidConfigurationException {
     if (uri.getHost() == null) {
-      throw new ConfigurationFault("signalbox.database.url: names no host");
+      throw new InvalidConfigurationException("signalbox.database.url: names no host");
     }
     String[] login = Optional.ofNullable(uri.getRawUserInfo()).orElse("").split(":", 2);
-    String user = login[0].isEmpty() ? settings.user() : decoded(login[0]);
-    String password = login.length < 2 ? settings.password() : decoded(login[1]);
+    String user = login[0].isEmpty() ? settings.user() : decode(login[0]);
+    String password = login.length < 2 ? settings.password() : decode(login[1]);
     String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
     String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
     return new DatabaseAddress(
@@ -65,26 +67,26 @@ public record DatabaseAddress(String url, String user, String password) {
     if (url.contains(property + "=")) {
       return this;
     }
-    String sign = url.contains("?") ? "&" : "?";
-    return new DatabaseAddress(url + sign + property + "=" + value, user, password);
+    String separator = url.contains("?") ? "&" : "?";
+    return new DatabaseAddress(url + separator + property + "=" + value, user, password);
   }
 
   /**
    * Returns a copy that makes the server release the locks of a lost or hung node quickly. Options
    * in the URL take precedence.
    */
-  public DatabaseAddress limited() {
+  public DatabaseAddress withSessionTimeouts() {
     return url.contains("options=")
         ? new DatabaseAddress(
-            url.replaceFirst("options=", "options=" + LIMITS + "%20"), user, password)
-        : with("options", LIMITS);
+            url.replaceFirst("options=", "options=" + SESSION_OPTIONS + "%20"), user, password)
+        : with("options", SESSION_OPTIONS);
   }
 
   /**
-   * Returns a copy of a {@link #limited} address without socket and statement timeouts, wherever
-   * they were set.
+   * Returns a copy of a {@link #withSessionTimeouts} address without socket and statement timeouts,
+   * wherever they were set.
    */
-  public DatabaseAddress unhurried() {
+  public DatabaseAddress withoutStatementTimeout() {
     return new DatabaseAddress(
         url.replaceAll("socketTimeout=[0-9]+", "socketTimeout=0")
             .replaceAll("(options=[^&]*)", "$1%20-c%20statement_timeout=0"),
@@ -92,7 +94,7 @@ public record DatabaseAddress(String url, String user, String password) {
         password);
   }
 
-  private static String decoded(String text) {
+  private static String decode(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 

@@ -27,7 +27,7 @@ public final class EmbeddedPostgres {
   static final String DATABASE = "signalbox";
   private static final Logger log = LoggerFactory.getLogger(EmbeddedPostgres.class);
   private static final int ATTEMPTS = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private EmbeddedPostgres() {}
 
@@ -35,81 +35,84 @@ public final class EmbeddedPostgres {
    * Starts the data folder's database, or adopts it if it is already running. The database is
    * restarted if it dies.
    */
-  public static Running start(Path data) throws IOException {
+  public static RunningPostgres start(Path data) throws IOException {
     return start(data, Map.of());
   }
 
   /** Starts the database with additional server settings, such as {@code max_connections}. */
-  public static Running start(Path data, Map<String, String> settings) throws IOException {
-    Home home = Home.of(data, settings);
+  public static RunningPostgres start(Path data, Map<String, String> settings) throws IOException {
+    PostgresLayout layout = PostgresLayout.of(data, settings);
     try (FileChannel channel =
-            FileChannel.open(home.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock _ = channel.lock()) {
-      if (!Files.exists(home.cluster().resolve("PG_VERSION"))) {
-        initialise(home);
+      if (!Files.exists(layout.cluster().resolve("PG_VERSION"))) {
+        initialise(layout);
       }
-      return answering(home);
+      return startOrAdopt(layout);
     }
   }
 
   /** Returns the data folder's database if another process is running it. */
-  public static Optional<Found> find(Path data) throws IOException {
-    Home home = Home.of(data, Map.of());
-    Optional<Postmaster> living = Postmaster.of(home.cluster());
-    if (living.isEmpty() || !home.hasPassword()) {
+  public static Optional<ConnectionInfo> find(Path data) throws IOException {
+    PostgresLayout layout = PostgresLayout.of(data, Map.of());
+    Optional<Postmaster> existing = Postmaster.find(layout.cluster());
+    if (existing.isEmpty() || !layout.hasPassword()) {
       return Optional.empty();
     }
-    return Optional.of(new Found(url(living.get().port(), DATABASE), USER, home.password()));
+    return Optional.of(
+        new ConnectionInfo(url(existing.get().port(), DATABASE), USER, layout.password()));
   }
 
   /** The connection details of a database that another node on this machine supervises. */
-  public record Found(String url, String user, String password) {}
+  public record ConnectionInfo(String url, String user, String password) {}
 
   /**
    * Retries, because a server that was just killed may linger and an adopted one may still be
    * starting.
    */
-  private static Running answering(Home home) throws IOException {
+  private static RunningPostgres startOrAdopt(PostgresLayout layout) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Optional<Postmaster> living = Postmaster.of(home.cluster());
-        living.ifPresent(
+        Optional<Postmaster> existing = Postmaster.find(layout.cluster());
+        existing.ifPresent(
             found -> log.info("Adopting the running database with pid {}.", found.process().pid()));
-        Postmaster postmaster = living.isPresent() ? living.get() : launch(home, home.port());
-        createDatabase(postmaster.port(), home.password());
-        return new Running(home, postmaster, living.isPresent());
+        Postmaster postmaster =
+            existing.isPresent() ? existing.get() : launch(layout, layout.port());
+        createDatabase(postmaster.port(), layout.password());
+        return new RunningPostgres(layout, postmaster, existing.isPresent());
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw e;
         }
         log.warn("The embedded database does not start yet: {}", e.getMessage());
-        Pause.of(Duration.ofMillis(Math.min(2_000, 100L << attempt)));
+        RetryPause.of(Duration.ofMillis(Math.min(2_000, 100L << attempt)));
       }
     }
   }
 
-  private static void initialise(Home home) throws IOException {
-    long begin = System.nanoTime();
-    Path fresh = home.folder().resolve("data.new");
-    Folders.delete(fresh);
-    home.password();
-    home.account()
+  private static void initialise(PostgresLayout layout) throws IOException {
+    long startedAt = System.nanoTime();
+    Path staging = layout.folder().resolve("data.new");
+    DataFolders.delete(staging);
+    layout.password();
+    layout
+        .account()
         .run(
-            PATIENCE,
-            home.program("initdb"),
-            "--pgdata=" + fresh,
+            TIMEOUT,
+            layout.program("initdb"),
+            "--pgdata=" + staging,
             "--username=" + USER,
-            "--pwfile=" + home.passwordFile(),
+            "--pwfile=" + layout.passwordFile(),
             "--auth=scram-sha-256",
             "--encoding=UTF8",
             "--locale=C");
-    Files.move(fresh, home.cluster());
+    Files.move(staging, layout.cluster());
     log.info(
-        "Initialized the embedded database in {} ms.", (System.nanoTime() - begin) / 1_000_000);
+        "Initialized the embedded database in {} ms.", (System.nanoTime() - startedAt) / 1_000_000);
   }
 
   /** Starts the server and returns once it accepts connections. */
-  static Postmaster launch(Home home, int port) throws IOException {
+  static Postmaster launch(PostgresLayout layout, int port) throws IOException {
     String options =
         "-p "
             + port
@@ -117,24 +120,25 @@ public final class EmbeddedPostgres {
             + " -c jit=off -c logging_collector=on -c log_directory=log"
             + " -c log_filename=postgresql-%a.log -c log_truncate_on_rotation=on"
             + " -c log_rotation_age=1d -c log_rotation_size=0"
-            + home.settings().entrySet().stream()
-                .map(set -> " -c " + set.getKey() + "=" + set.getValue())
+            + layout.settings().entrySet().stream()
+                .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
                 .collect(Collectors.joining());
     try {
-      home.account()
+      layout
+          .account()
           .run(
-              PATIENCE.plusSeconds(5),
-              home.program("pg_ctl"),
+              TIMEOUT.plusSeconds(5),
+              layout.program("pg_ctl"),
               "start",
               "--wait",
-              "--timeout=" + PATIENCE.toSeconds(),
-              "--pgdata=" + home.cluster(),
-              "--log=" + home.log(),
+              "--timeout=" + TIMEOUT.toSeconds(),
+              "--pgdata=" + layout.cluster(),
+              "--log=" + layout.log(),
               "--options=" + options);
     } catch (IOException e) {
-      throw new IOException(LastWords.of(home).orElse(e.getMessage()), e);
+      throw new IOException(PostgresLogReader.lastFatalError(layout).orElse(e.getMessage()), e);
     }
-    return Postmaster.of(home.cluster())
+    return Postmaster.find(layout.cluster())
         .orElseThrow(() -> new IOException("The database stopped immediately after it started."));
   }
 

@@ -17,7 +17,7 @@ record Postmaster(ProcessHandle process, int port) {
    * Returns the running server of this cluster folder, if any. A reused process id is not mistaken
    * for it.
    */
-  static Optional<Postmaster> of(Path cluster) throws IOException {
+  static Optional<Postmaster> find(Path cluster) throws IOException {
     List<String> lines;
     try {
       lines = Files.readAllLines(cluster.resolve("postmaster.pid"));
@@ -32,11 +32,11 @@ record Postmaster(ProcessHandle process, int port) {
     int port = Integer.parseInt(lines.get(3).strip());
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
-        .filter(_ -> worksIn(pid, cluster))
+        .filter(_ -> hasWorkingDirectory(pid, cluster))
         .map(process -> new Postmaster(process, port));
   }
 
-  private static boolean worksIn(long pid, Path cluster) {
+  private static boolean hasWorkingDirectory(long pid, Path cluster) {
     try {
       return Path.of("/proc", Long.toString(pid), "cwd").toRealPath().equals(cluster.toRealPath());
     } catch (IOException e) {

@@ -80,12 +80,12 @@ final class OtlpJson {
   }
 
   private static ObjectNode scope(ObjectNode body, String resources, String scopes) {
-    ObjectNode of = body.putArray(resources).addObject();
+    ObjectNode parent = body.putArray(resources).addObject();
     attributes(
-        of.putObject("resource"),
+        parent.putObject("resource"),
         TagSet.of("service.name", Kamon.environment().service())
             .withTag("service.instance.id", Kamon.environment().incarnation()));
-    ObjectNode scope = of.putArray(scopes).addObject();
+    ObjectNode scope = parent.putArray(scopes).addObject();
     scope.putObject("scope").put("name", "signalbox");
     return scope;
   }
@@ -94,18 +94,18 @@ final class OtlpJson {
     return metrics.addObject().put("name", it.name()).put("description", it.description());
   }
 
-  private interface Put<T> {
-    void value(ObjectNode point, T value);
+  private interface PointWriter<T> {
+    void write(ObjectNode point, T value);
   }
 
   private static <T> void points(
-      ObjectNode of, MetricSnapshot<?, T> metric, PeriodSnapshot all, Put<T> put) {
-    ArrayNode points = of.putArray("dataPoints");
+      ObjectNode parent, MetricSnapshot<?, T> metric, PeriodSnapshot all, PointWriter<T> writer) {
+    ArrayNode points = parent.putArray("dataPoints");
     for (Instrument.Snapshot<T> it : CollectionConverters.asJava(metric.instruments())) {
       ObjectNode point = points.addObject();
       point.put("startTimeUnixNano", nanos(all.from())).put("timeUnixNano", nanos(all.to()));
       attributes(point, it.tags());
-      put.value(point, it.value());
+      writer.write(point, it.value());
     }
   }
 
@@ -127,8 +127,8 @@ final class OtlpJson {
     }
   }
 
-  private static void attributes(ObjectNode of, TagSet tags) {
-    ArrayNode all = of.putArray("attributes");
+  private static void attributes(ObjectNode parent, TagSet tags) {
+    ArrayNode all = parent.putArray("attributes");
     for (Tag tag : CollectionConverters.asJava(tags.all())) {
       ObjectNode value = all.addObject().put("key", tag.key()).putObject("value");
       switch (Tag.unwrapValue(tag)) {

@@ -19,8 +19,8 @@ public record OtlpSettings(URI endpoint, Map<String, String> headers) {
   }
 
   /** Returns the settings, or nothing if no endpoint is configured. */
-  public static Optional<OtlpSettings> from(Config c) {
-    String endpoint = c.getString("endpoint").strip();
+  public static Optional<OtlpSettings> from(Config config) {
+    String endpoint = config.getString("endpoint").strip();
     if (endpoint.isEmpty()) {
       return Optional.empty();
     }
@@ -30,7 +30,7 @@ public record OtlpSettings(URI endpoint, Map<String, String> headers) {
     }
     Map<String, String> headers = new LinkedHashMap<>();
     for (String pair :
-        Splitter.on(',').trimResults().omitEmptyStrings().split(c.getString("headers"))) {
+        Splitter.on(',').trimResults().omitEmptyStrings().split(config.getString("headers"))) {
       int equals = pair.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(

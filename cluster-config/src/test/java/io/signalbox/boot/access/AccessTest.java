@@ -10,7 +10,7 @@ import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.access.AccessActor;
-import io.signalbox.runtime.definition.Digests;
+import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Database;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -50,7 +50,7 @@ class AccessTest {
   void theLocalAdministratorsKeyNeedsNoDatabase() {
     assertThat(ask(actor, to -> new AccessCommand.Authenticate(ADMIN, to)))
         .isEqualTo(
-            new Reply.Known(
+            new Reply.Authenticated(
                 new Principal("default", "user:admin", Set.of("admin", "gateway-operator"), true)));
     assertThat(ask(actor, to -> new AccessCommand.Authenticate(ADMIN + "x", to)))
         .isInstanceOf(Reply.Unknown.class);
@@ -62,7 +62,7 @@ class AccessTest {
     assertThat(created.secret()).startsWith("sbk_").hasSizeGreaterThan(40);
     assertThat(authenticate(actor, created.secret()))
         .isEqualTo(
-            new Reply.Known(
+            new Reply.Authenticated(
                 new Principal("acme", "user:carol", Set.of("compliance", "dev"), false)));
     assertThat(((Reply.Keys) ask(actor, to -> new AccessCommand.ListKeys("acme", to))).items())
         .containsExactly(created.key());
@@ -74,7 +74,7 @@ class AccessTest {
                 .refusal())
         .isInstanceOf(Refusal.NotFound.class);
     ActorRef<AccessCommand> elsewhere = start(DATABASE.database(), "");
-    assertThat(authenticate(elsewhere, created.secret())).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(elsewhere, created.secret())).isInstanceOf(Reply.Authenticated.class);
     assertThat(ask(actor, to -> new AccessCommand.RevokeKey("acme", created.key().id(), to)))
         .isInstanceOf(Reply.Done.class);
     assertThat(authenticate(actor, created.secret())).isInstanceOf(Reply.Unknown.class);
@@ -108,7 +108,7 @@ class AccessTest {
       counting.tell(new AccessCommand.Authenticate(created.secret(), probe.ref()));
     }
     for (int i = 0; i < 200; i++) {
-      assertThat(probe.receiveMessage(PATIENCE)).isInstanceOf(Reply.Known.class);
+      assertThat(probe.receiveMessage(PATIENCE)).isInstanceOf(Reply.Authenticated.class);
     }
     assertThat(asked.get()).isLessThanOrEqualTo(2);
     pool.close();
@@ -118,7 +118,7 @@ class AccessTest {
   void aKeyThatHasExpiredIsUnknownAndOneCannotBeMadeSo() throws SQLException {
     Reply.Created created =
         create("brief", "user:bob", Optional.of(Instant.now().plusSeconds(3600)));
-    assertThat(authenticate(actor, created.secret())).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(actor, created.secret())).isInstanceOf(Reply.Authenticated.class);
     sql("update api_key set expires_at = now() - interval '1 second' where tenant = 'brief'");
     assertThat(authenticate(start(DATABASE.database(), ""), created.secret()))
         .isInstanceOf(Reply.Unknown.class);
@@ -133,12 +133,15 @@ class AccessTest {
 
   @Test
   void aRequestIsCarriedOutOnceAndItsAnswerKept() {
-    assertThat(claim("k1", "hash")).isInstanceOf(Reply.Fresh.class);
+    assertThat(claim("k1", "hash")).isInstanceOf(Reply.Claimed.class);
     assertThat(((Reply.Refused) claim("k1", "hash")).refusal())
         .isInstanceOf(Refusal.Conflict.class);
     assertThat(((Reply.Refused) claim("k1", "other")).refusal())
         .isInstanceOf(Refusal.Invalid.class);
-    ask(actor, to -> new AccessCommand.Keep("acme", "k1", 201, Json.object().put("id", "r1"), to));
+    ask(
+        actor,
+        to ->
+            new AccessCommand.StoreResponse("acme", "k1", 201, Json.object().put("id", "r1"), to));
     assertThat(claim("k1", "hash")).isEqualTo(new Reply.Replay(201, Json.object().put("id", "r1")));
     assertThat(((Reply.Refused) claim("k1", "other")).refusal())
         .isInstanceOf(Refusal.Invalid.class);
@@ -146,17 +149,17 @@ class AccessTest {
 
   @Test
   void aClaimGivenUpOrStaleMayBeMadeAgain() throws SQLException {
-    assertThat(claim("k2", "hash")).isInstanceOf(Reply.Fresh.class);
-    ask(actor, to -> new AccessCommand.Release("acme", "k2", to));
-    assertThat(claim("k2", "other")).isInstanceOf(Reply.Fresh.class);
+    assertThat(claim("k2", "hash")).isInstanceOf(Reply.Claimed.class);
+    ask(actor, to -> new AccessCommand.ReleaseIdempotencyKey("acme", "k2", to));
+    assertThat(claim("k2", "other")).isInstanceOf(Reply.Claimed.class);
     sql("update idempotency set lapses_at = now() - interval '1 second' where key = 'k2'");
     assertThat(((Reply.Refused) claim("k2", "hash")).refusal()).isInstanceOf(Refusal.Invalid.class);
-    assertThat(claim("k2", "other")).isInstanceOf(Reply.Fresh.class);
+    assertThat(claim("k2", "other")).isInstanceOf(Reply.Claimed.class);
     assertThat(((Reply.Refused) claim("k2", "other")).refusal())
         .isInstanceOf(Refusal.Conflict.class);
-    ask(actor, to -> new AccessCommand.Keep("acme", "k2", 200, Json.object(), to));
+    ask(actor, to -> new AccessCommand.StoreResponse("acme", "k2", 200, Json.object(), to));
     sql("update idempotency set claimed_at = now() - interval '25 hours' where key = 'k2'");
-    assertThat(claim("k2", "third")).isInstanceOf(Reply.Fresh.class);
+    assertThat(claim("k2", "third")).isInstanceOf(Reply.Claimed.class);
   }
 
   @Test
@@ -164,7 +167,7 @@ class AccessTest {
     ActorRef<AccessCommand> lost = start(DATABASE.database(), "a:1#1");
     ActorRef<AccessCommand> other = start(DATABASE.database(), "a:2#1");
     Function<ActorRef<Reply>, AccessCommand> claim =
-        to -> new AccessCommand.Claim("acme", "k4", "hash", MINUTE, to);
+        to -> new AccessCommand.ClaimIdempotencyKey("acme", "k4", "hash", MINUTE, to);
     try (Connection alive =
             DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password());
         Statement enter = alive.createStatement()) {
@@ -173,14 +176,15 @@ class AccessTest {
               + " values ('a:2', 'a:2#1', now() + interval '1 hour'),"
               + " ('a:1', 'a:1#1', now() - interval '1 hour')"
               + " returning pg_advisory_lock(7420, id)");
-      assertThat(ask(lost, claim)).isInstanceOf(Reply.Fresh.class);
+      assertThat(ask(lost, claim)).isInstanceOf(Reply.Claimed.class);
       assertThat(((Reply.Refused) ask(other, claim)).refusal())
           .isInstanceOf(Refusal.Conflict.class);
     }
     KIT.createTestProbe()
-        .awaitAssert(PATIENCE, () -> assertThat(ask(other, claim)).isInstanceOf(Reply.Fresh.class));
-    ask(lost, to -> new AccessCommand.Release("acme", "k4", to));
-    ask(lost, to -> new AccessCommand.Keep("acme", "k4", 200, Json.object(), to));
+        .awaitAssert(
+            PATIENCE, () -> assertThat(ask(other, claim)).isInstanceOf(Reply.Claimed.class));
+    ask(lost, to -> new AccessCommand.ReleaseIdempotencyKey("acme", "k4", to));
+    ask(lost, to -> new AccessCommand.StoreResponse("acme", "k4", 200, Json.object(), to));
     assertThat(((Reply.Refused) ask(other, claim)).refusal()).isInstanceOf(Refusal.Conflict.class);
   }
 
@@ -188,11 +192,11 @@ class AccessTest {
   void ofManyClaimsAtOnceOneIsFresh() {
     TestProbe<Reply> probe = KIT.createTestProbe();
     for (int i = 0; i < 50; i++) {
-      actor.tell(new AccessCommand.Claim("acme", "k3", "hash", MINUTE, probe.ref()));
+      actor.tell(new AccessCommand.ClaimIdempotencyKey("acme", "k3", "hash", MINUTE, probe.ref()));
     }
     int fresh = 0;
     for (int i = 0; i < 50; i++) {
-      fresh += probe.receiveMessage(PATIENCE) instanceof Reply.Fresh ? 1 : 0;
+      fresh += probe.receiveMessage(PATIENCE) instanceof Reply.Claimed ? 1 : 0;
     }
     assertThat(fresh).isEqualTo(1);
   }
@@ -202,7 +206,7 @@ class AccessTest {
         AccessActor.create(
             database,
             node,
-            Optional.of(Digests.sha256(ADMIN)),
+            Optional.of(DefinitionDigests.sha256(ADMIN)),
             new SecureRandom(),
             InstantSource.system()));
   }
@@ -217,7 +221,7 @@ class AccessTest {
   }
 
   private Reply claim(String key, String hash) {
-    return ask(actor, to -> new AccessCommand.Claim("acme", key, hash, MINUTE, to));
+    return ask(actor, to -> new AccessCommand.ClaimIdempotencyKey("acme", key, hash, MINUTE, to));
   }
 
   private static Reply authenticate(ActorRef<AccessCommand> actor, String secret) {
@@ -234,7 +238,7 @@ class AccessTest {
   private static void sql(String sql) throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             c -> {
               try (Statement statement = c.createStatement()) {
                 return statement.execute(sql);
@@ -245,7 +249,7 @@ class AccessTest {
   private static long count(String sql) throws SQLException {
     return DATABASE
         .database()
-        .now(
+        .callBlocking(
             c -> {
               try (Statement statement = c.createStatement();
                   ResultSet row = statement.executeQuery(sql)) {

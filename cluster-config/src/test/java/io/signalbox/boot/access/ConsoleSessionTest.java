@@ -7,7 +7,7 @@ import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.access.AccessActor;
-import io.signalbox.runtime.definition.Digests;
+import io.signalbox.runtime.definition.DefinitionDigests;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -44,11 +44,11 @@ class ConsoleSessionTest {
     Reply.Created key = key();
     String session = signIn(key.secret());
     assertThat(session).startsWith("sbs_").isNotEqualTo(signIn(key.secret()));
-    Principal who = ((Reply.Known) authenticate(there, session)).principal();
+    Principal who = ((Reply.Authenticated) authenticate(there, session)).principal();
     assertThat(who.id()).isEqualTo("user:carol");
     assertThat(who.tenant()).isEqualTo("acme");
     assertThat(who.roles()).containsExactly("officer");
-    Principal admin = ((Reply.Known) authenticate(there, signIn(ADMIN))).principal();
+    Principal admin = ((Reply.Authenticated) authenticate(there, signIn(ADMIN))).principal();
     assertThat(admin.localAdmin()).isTrue();
   }
 
@@ -59,7 +59,7 @@ class ConsoleSessionTest {
     String other = signIn(key.secret());
     ask(here, to -> new AccessCommand.SignOut(one, to));
     assertEnds(one);
-    assertThat(authenticate(there, other)).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(there, other)).isInstanceOf(Reply.Authenticated.class);
     ask(here, to -> new AccessCommand.RevokeKey("acme", key.key().id(), to));
     assertEnds(other);
     assertThat(ask(here, to -> new AccessCommand.SignIn(key.secret(), to)))
@@ -73,7 +73,7 @@ class ConsoleSessionTest {
     Duration overlap = Duration.ofHours(1);
     ask(here, to -> new AccessCommand.RotateKey("acme", key.key().id(), overlap, false, to));
     assertEnds(session);
-    assertThat(authenticate(here, key.secret())).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(here, key.secret())).isInstanceOf(Reply.Authenticated.class);
     assertThat(ask(here, to -> new AccessCommand.SignIn(key.secret(), to)))
         .isInstanceOf(Reply.Unknown.class);
   }
@@ -82,9 +82,9 @@ class ConsoleSessionTest {
   void whoDoesSomethingStaysSignedInAndNotForEver() throws SQLException {
     String session = signIn(key().secret());
     sql("update console_session set idle_at = now() + interval '10 seconds'", session);
-    assertThat(authenticate(here, session)).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(here, session)).isInstanceOf(Reply.Authenticated.class);
     sql("update console_session set idle_at = idle_at - interval '5 minutes'", session);
-    assertThat(authenticate(there, session)).isInstanceOf(Reply.Known.class);
+    assertThat(authenticate(there, session)).isInstanceOf(Reply.Authenticated.class);
     sql("update console_session set ends_at = now()", session);
     assertEnds(session);
     String idle = signIn(key().secret());
@@ -106,7 +106,7 @@ class ConsoleSessionTest {
         AccessActor.create(
             DATABASE.database(),
             "",
-            Optional.of(Digests.sha256(ADMIN)),
+            Optional.of(DefinitionDigests.sha256(ADMIN)),
             new SecureRandom(),
             InstantSource.system()));
   }
@@ -121,7 +121,7 @@ class ConsoleSessionTest {
   }
 
   private String signIn(String key) {
-    return ((Reply.Begun) ask(here, to -> new AccessCommand.SignIn(key, to))).session();
+    return ((Reply.SessionStarted) ask(here, to -> new AccessCommand.SignIn(key, to))).session();
   }
 
   private static Reply authenticate(ActorRef<AccessCommand> node, String secret) {
@@ -138,11 +138,11 @@ class ConsoleSessionTest {
   private static void sql(String update, String session) throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             c -> {
               try (Statement statement = c.createStatement()) {
                 return statement.executeUpdate(
-                    update + " where secret_hash = '" + Digests.sha256(session) + "'");
+                    update + " where secret_hash = '" + DefinitionDigests.sha256(session) + "'");
               }
             });
   }

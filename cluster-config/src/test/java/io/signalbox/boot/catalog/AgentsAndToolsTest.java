@@ -9,17 +9,17 @@ import static io.signalbox.boot.catalog.Desk.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Deleted;
 import io.signalbox.protocol.catalog.CatalogReply.Found;
-import io.signalbox.protocol.catalog.CatalogReply.Gone;
-import io.signalbox.protocol.catalog.CatalogReply.Kept;
 import io.signalbox.protocol.catalog.CatalogReply.Page;
-import io.signalbox.protocol.catalog.Resource;
+import io.signalbox.protocol.catalog.CatalogReply.Saved;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.storage.Database;
@@ -57,19 +57,19 @@ class AgentsAndToolsTest {
     assertThat(found.resource().body().path("description").asText()).isEqualTo("two");
     AgentDefinition agent = agent("reviewer", "scripted/review");
     assertThat(
-            ((Kept) desk.ask(to -> new CatalogCommand.PutAgent("t9", agent, Json.tree(agent), to)))
+            ((Saved) desk.ask(to -> new CatalogCommand.PutAgent("t9", agent, Json.tree(agent), to)))
                 .resource()
                 .kind())
         .isEqualTo("agent");
     Page tools =
         (Page) desk.ask(to -> new CatalogCommand.List("t9", "tool", 1, Optional.empty(), to));
-    assertThat(tools.items()).extracting(Resource::name).containsExactly("owners");
+    assertThat(tools.items()).extracting(CatalogResource::name).containsExactly("owners");
     Page rest =
         (Page) desk.ask(to -> new CatalogCommand.List("t9", "tool", 1, tools.nextCursor(), to));
-    assertThat(rest.items()).extracting(Resource::name).containsExactly("github.comment");
+    assertThat(rest.items()).extracting(CatalogResource::name).containsExactly("github.comment");
     assertThat(rest.nextCursor()).isEmpty();
     assertThat(desk.ask(to -> new CatalogCommand.Delete("t9", "tool", "owners", to)))
-        .isInstanceOf(Gone.class);
+        .isInstanceOf(Deleted.class);
     assertThat(desk.put("t9", tool("owners", "sql", "one")).resource().version()).isEqualTo("3");
   }
 
@@ -78,12 +78,12 @@ class AgentsAndToolsTest {
     ToolDefinition bad = tool("github.comment", "grpc", "x");
     CatalogReply reply = desk.ask(to -> new CatalogCommand.PutTool("t10", bad, Json.tree(bad), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
-        .extracting(Fault::pointer)
+        .extracting(ValidationError::pointer)
         .containsExactly("/name", "/kind");
     AgentDefinition agent = agent("a b", "gpt");
     reply = desk.ask(to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
-        .extracting(Fault::pointer)
+        .extracting(ValidationError::pointer)
         .containsExactly("/name", "/model");
   }
 
@@ -91,16 +91,16 @@ class AgentsAndToolsTest {
   void aRulebookIsCurrentAtOnceHereAndSoonElsewhere() throws Exception {
     Catalog elsewhere = Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN));
     KIT.spawn(elsewhere.actor());
-    assertThat(elsewhere.rulebooks().current("t11").tools()).containsOnlyKeys("github.comment");
-    assertThat(now(elsewhere.rulebooks().load("t11")).version()).isZero();
+    assertThat(elsewhere.tenantRules().current("t11").tools()).containsOnlyKeys("github.comment");
+    assertThat(now(elsewhere.tenantRules().load("t11")).version()).isZero();
     desk.put("t11", tool("owners", "sql", "one"));
-    assertThat(desk.catalog().rulebooks().current("t11").tools())
+    assertThat(desk.catalog().tenantRules().current("t11").tools())
         .containsOnlyKeys("github.comment", "owners");
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     probe.awaitAssert(
         Duration.ofSeconds(5),
         () -> {
-          assertThat(elsewhere.rulebooks().current("t11").tools()).containsKey("owners");
+          assertThat(elsewhere.tenantRules().current("t11").tools()).containsKey("owners");
           return true;
         });
   }

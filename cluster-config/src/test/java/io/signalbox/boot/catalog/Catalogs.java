@@ -3,8 +3,8 @@ package io.signalbox.boot.catalog;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.rehearsal.Rehearsal;
-import io.signalbox.runtime.run.Interpreter;
+import io.signalbox.runtime.dryrun.DryRunExecutor;
+import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
 
@@ -14,6 +14,9 @@ public final class Catalogs {
 
   public static Catalog open(Database database, List<ToolDefinition> builtins) {
     return Catalog.open(
-        database, builtins, new DefinitionReader(), Rehearsal.within(Interpreter.Bounds.STANDARD));
+        database,
+        builtins,
+        new DefinitionReader(),
+        DryRunExecutor.withBounds(RunInterpreter.Bounds.STANDARD));
   }
 }

@@ -5,12 +5,12 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.CatalogReply.Kept;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
-import io.signalbox.protocol.catalog.Resource;
+import io.signalbox.protocol.catalog.CatalogReply.Saved;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.Catalog;
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +39,8 @@ record Desk(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand> actor) {
     return probe.receiveMessage(PATIENCE);
   }
 
-  Resource deploy(String tenant, String text) {
-    return ((Kept) ask(to -> new CatalogCommand.DeployWorkflow(tenant, text, to))).resource();
+  CatalogResource deploy(String tenant, String text) {
+    return ((Saved) ask(to -> new CatalogCommand.DeployWorkflow(tenant, text, to))).resource();
   }
 
   CatalogReply get(String tenant, String name, Optional<String> version) {
@@ -51,8 +51,8 @@ record Desk(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand> actor) {
     return ask(to -> new CatalogCommand.DeleteWorkflow(tenant, "test", name, version, to));
   }
 
-  Kept put(String tenant, ToolDefinition tool) {
-    return (Kept) ask(to -> new CatalogCommand.PutTool(tenant, tool, Json.tree(tool), to));
+  Saved put(String tenant, ToolDefinition tool) {
+    return (Saved) ask(to -> new CatalogCommand.PutTool(tenant, tool, Json.tree(tool), to));
   }
 
   static Refusal refusal(CatalogReply reply) {
@@ -66,10 +66,10 @@ record Desk(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand> actor) {
 
   static String workflow(String name, String version, String task) {
     return """
-        document: {dsl: '1.0.3', namespace: test, name: %s, version: '%s'}
-        do:
-          - it: {%s}
-        """
+    document: {dsl: '1.0.3', namespace: test, name: %s, version: '%s'}
+    do:
+      - it: {%s}
+    """
         .formatted(name, version, task);
   }
 
@@ -80,7 +80,7 @@ record Desk(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand> actor) {
         description,
         Json.object(),
         Optional.empty(),
-        Risk.READ,
+        ToolRisk.READ,
         OnUnknownOutcome.ASK,
         Duration.ofSeconds(30),
         List.of(),

@@ -11,19 +11,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Grant;
-import io.signalbox.protocol.access.Rights;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Deleted;
 import io.signalbox.protocol.catalog.CatalogReply.Found;
-import io.signalbox.protocol.catalog.CatalogReply.Gone;
-import io.signalbox.protocol.catalog.CatalogReply.Kept;
 import io.signalbox.protocol.catalog.CatalogReply.Page;
-import io.signalbox.protocol.catalog.Resource;
-import io.signalbox.protocol.definition.Definition;
+import io.signalbox.protocol.catalog.CatalogReply.Saved;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.runtime.catalog.Catalog;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -56,11 +56,11 @@ class WorkflowCatalogTest {
   @Test
   void aDeployedWorkflowIsKeptOnceAndFoundAgain() throws Exception {
     String text = workflow("greet", "1.0.0", "set: {hello: world}");
-    Kept first = (Kept) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    Saved first = (Saved) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
     assertThat(first.created()).isTrue();
     assertThat(first.resource().source()).isEqualTo(text);
-    Kept again = (Kept) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
-    assertThat(again).isEqualTo(new Kept(first.resource(), false, Optional.of("1.0.0")));
+    Saved again = (Saved) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    assertThat(again).isEqualTo(new Saved(first.resource(), false, Optional.of("1.0.0")));
 
     assertThat(desk.get("t1", "greet", Optional.empty()))
         .isInstanceOfSatisfying(
@@ -73,7 +73,7 @@ class WorkflowCatalogTest {
     assertThat(refusal(desk.get("t2", "greet", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
 
-    Definition definition =
+    WorkflowDefinition definition =
         now(desk.catalog().definitions().byDigest("t1", first.resource().digest()));
     assertThat(definition.steps()).containsOnlyKeys("/do/0/it");
     assertThatThrownBy(() -> now(desk.catalog().definitions().byDigest("t2", definition.digest())))
@@ -83,29 +83,29 @@ class WorkflowCatalogTest {
   @Test
   void aCheckFindsWhatADeploymentWouldBeRefusedForAndKeepsNothing() {
     String good = workflow("draft", "1.0.0", "set: {hello: world}");
-    assertThat(faults(good, Rights.ALL)).isEmpty();
+    assertThat(faults(good, Permissions.ALL)).isEmpty();
     assertThat(refusal(desk.get("t9", "draft", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
-    assertThat(faults(workflow("draft", "1.0.0", "set: {hello: '${ $nobody }'}"), Rights.ALL))
+    assertThat(faults(workflow("draft", "1.0.0", "set: {hello: '${ $nobody }'}"), Permissions.ALL))
         .singleElement()
         .satisfies(it -> assertThat(it.pointer()).startsWith("/do/0/it"));
-    assertThat(faults("do: [", Rights.ALL)).isNotEmpty();
-    Rights elsewhere = new Rights(List.of(Set.of(new Grant("elsewhere", "*"))));
+    assertThat(faults("do: [", Permissions.ALL)).isNotEmpty();
+    Permissions elsewhere = new Permissions(List.of(Set.of(new Grant("elsewhere", "*"))));
     assertThat(faults(good, elsewhere))
         .singleElement()
         .satisfies(it -> assertThat(it.pointer()).isEqualTo("/document/namespace"));
   }
 
-  private List<Fault> faults(String text, Rights rights) {
-    return ((CatalogReply.Checked)
-            desk.ask(to -> new CatalogCommand.CheckWorkflow("t9", text, rights, to)))
+  private List<ValidationError> faults(String text, Permissions rights) {
+    return ((CatalogReply.Validated)
+            desk.ask(to -> new CatalogCommand.ValidateWorkflow("t9", text, rights, to)))
         .faults();
   }
 
   @Test
   void anExpressionIsTriedAsARunWouldEvaluateIt() {
     assertThat(tried(".total * 2 > $limit", Map.of("limit", IntNode.valueOf(9))))
-        .isEqualTo(new CatalogReply.Tried(Optional.of(BooleanNode.TRUE), Optional.empty()));
+        .isEqualTo(new CatalogReply.Evaluated(Optional.of(BooleanNode.TRUE), Optional.empty()));
     assertThat(tried("${ $input.total | now }", Map.of()).value().orElseThrow().asLong())
         .isEqualTo(7);
     assertThat(tried(".total | error", Map.of()).error()).isPresent();
@@ -113,12 +113,13 @@ class WorkflowCatalogTest {
     assertThat(tried("def f: f; f", Map.of()).error()).isPresent();
   }
 
-  private CatalogReply.Tried tried(String expression, Map<String, JsonNode> variables) {
+  private CatalogReply.Evaluated tried(String expression, Map<String, JsonNode> variables) {
     JsonNode input = Json.object().put("total", 5);
     Instant now = Instant.ofEpochSecond(7);
-    return (CatalogReply.Tried)
+    return (CatalogReply.Evaluated)
         desk.ask(
-            to -> new CatalogCommand.TryExpression("t9", expression, input, variables, now, to));
+            to ->
+                new CatalogCommand.EvaluateExpression("t9", expression, input, variables, now, to));
   }
 
   @Test
@@ -144,7 +145,7 @@ class WorkflowCatalogTest {
     }
     long created = 0;
     for (int i = 0; i < 40; i++) {
-      created += ((Kept) probe.receiveMessage(PATIENCE)).created() ? 1 : 0;
+      created += ((Saved) probe.receiveMessage(PATIENCE)).created() ? 1 : 0;
     }
     assertThat(created).isEqualTo(1);
   }
@@ -157,7 +158,7 @@ class WorkflowCatalogTest {
                 new CatalogCommand.DeployWorkflow(
                     "t5", workflow("bad", "1.0.0", "set: {a: '${ . + }', b: '${ $no }'}"), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
-        .extracting(Fault::pointer)
+        .extracting(ValidationError::pointer)
         .containsExactly("/do/0/it/set/a", "/do/0/it/set/b");
   }
 
@@ -185,7 +186,7 @@ class WorkflowCatalogTest {
         workflow("mine", "1.0.0", "set: {a: 1}").replace("namespace: test", "namespace: signalbox");
     CatalogReply reply = desk.ask(to -> new CatalogCommand.DeployWorkflow("t6", mine, to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
-        .extracting(Fault::pointer)
+        .extracting(ValidationError::pointer)
         .containsExactly("/document/namespace");
   }
 
@@ -210,7 +211,7 @@ class WorkflowCatalogTest {
                           "t7", Optional.empty(), Optional.empty(), 2, at, to));
       assertThat(page.items()).hasSizeLessThanOrEqualTo(2);
       page.items().forEach(it -> assertThat(it.version()).isEqualTo("1.1.0"));
-      page.items().stream().map(Resource::name).forEach(listed::add);
+      page.items().stream().map(CatalogResource::name).forEach(listed::add);
       cursor = page.nextCursor();
     } while (cursor.isPresent());
     assertThat(listed).isEqualTo(deployed);
@@ -220,7 +221,9 @@ class WorkflowCatalogTest {
                 to ->
                     new CatalogCommand.ListWorkflows(
                         "t7", Optional.of("test"), Optional.of("w3"), 50, Optional.empty(), to));
-    assertThat(versions.items()).extracting(Resource::version).containsExactly("1.1.0", "1.0.0");
+    assertThat(versions.items())
+        .extracting(CatalogResource::version)
+        .containsExactly("1.1.0", "1.0.0");
     assertThat(
             refusal(
                 desk.ask(
@@ -232,7 +235,7 @@ class WorkflowCatalogTest {
 
   @Test
   void aWorkflowIsDeletedUnlessARunOfItGoesOn() throws Exception {
-    Resource kept = desk.deploy("t8", workflow("greet", "1.0.0", "set: {a: 1}"));
+    CatalogResource kept = desk.deploy("t8", workflow("greet", "1.0.0", "set: {a: 1}"));
     sql(
         "insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,"
             + " started_at, waiting_for, hidden, search, open) values ('t8', 'r', 'test', 'greet',"
@@ -240,7 +243,7 @@ class WorkflowCatalogTest {
                 .formatted(kept.digest()));
     assertThat(refusal(desk.delete("t8", "greet", "1.0.0"))).isInstanceOf(Refusal.Conflict.class);
     sql("update run_view set status = 'completed' where tenant = 't8'");
-    assertThat(desk.delete("t8", "greet", "1.0.0")).isInstanceOf(Gone.class);
+    assertThat(desk.delete("t8", "greet", "1.0.0")).isInstanceOf(Deleted.class);
     assertThat(refusal(desk.delete("t8", "greet", "1.0.0"))).isInstanceOf(Refusal.NotFound.class);
     assertThat(refusal(desk.get("t8", "greet", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
@@ -269,7 +272,7 @@ class WorkflowCatalogTest {
   private static void sql(String... statements) throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             c -> {
               try (Statement statement = c.createStatement()) {
                 for (String sql : statements) {

@@ -3,7 +3,7 @@ package io.signalbox.boot.connector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.signalbox.boot.config.ConfigurationFault;
+import io.signalbox.boot.config.InvalidConfigurationException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,8 +17,8 @@ class ConnectorOptionsTest {
       throws Exception {
     ConnectorOptions options =
         ConnectorOptions.parse(Stream.concat(FILES.stream(), more.stream()).toList());
-    ConfigurationFault fault =
-        assertThatExceptionOfType(ConfigurationFault.class)
+    InvalidConfigurationException fault =
+        assertThatExceptionOfType(InvalidConfigurationException.class)
             .isThrownBy(() -> options.load(environment))
             .actual();
     return String.valueOf(fault.getMessage()).lines().toList();

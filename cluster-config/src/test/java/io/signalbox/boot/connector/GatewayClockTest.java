@@ -20,31 +20,31 @@ class GatewayClockTest {
 
   @Test
   void theOwnClockMayBeWrongByYears() {
-    clock.answered(clock.asked(), GATEWAY);
+    clock.synchronize(clock.requestTime(), GATEWAY);
     pass(5);
     assertThat(clock.instant()).isEqualTo(GATEWAY.plusSeconds(5));
   }
 
   @Test
   void theWayOfTheAnswerCountsAsPassed() {
-    var asked = clock.asked();
+    var asked = clock.requestTime();
     pass(3);
-    clock.answered(asked, GATEWAY);
+    clock.synchronize(asked, GATEWAY);
     assertThat(clock.instant()).isEqualTo(GATEWAY.plusSeconds(3));
   }
 
   @Test
   void timeThatAMachineSleptThroughCounts() {
-    var asked = clock.asked();
-    clock.answered(asked, GATEWAY);
+    var asked = clock.requestTime();
+    clock.synchronize(asked, GATEWAY);
     wall = wall.plusSeconds(600);
     assertThat(clock.instant()).isEqualTo(GATEWAY.plusSeconds(600));
-    assertThat(clock.silence(asked)).isEqualTo(Duration.ofMinutes(10));
+    assertThat(clock.elapsedSince(asked)).isEqualTo(Duration.ofMinutes(10));
   }
 
   @Test
   void aClockThatIsSetBackDoesNotGiveTimeBack() {
-    clock.answered(clock.asked(), GATEWAY);
+    clock.synchronize(clock.requestTime(), GATEWAY);
     pass(10);
     wall = wall.minusSeconds(3600);
     assertThat(clock.instant()).isEqualTo(GATEWAY.plusSeconds(10));

@@ -3,8 +3,8 @@ package io.signalbox.boot.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.boot.config.ConfigurationFault;
 import io.signalbox.boot.config.DatabaseSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class DatabaseAddressTest {
   @Test
   void anotherDatabaseIsRefusedWithoutShowingItsPassword() {
     assertThatThrownBy(() -> parse("mysql://ada:hidden@db/x"))
-        .isInstanceOf(ConfigurationFault.class)
+        .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageContaining("signalbox.database.url")
         .hasMessageNotContaining("hidden");
   }
@@ -47,12 +47,15 @@ class DatabaseAddressTest {
 
   @Test
   void waitsForAnswersAsLongAsTheyTakeWhereThatIsWanted() throws Exception {
-    assertThat(parse("jdbc:postgresql://db/x?socketTimeout=60&options=-ca=1&b=2").unhurried().url())
+    assertThat(
+            parse("jdbc:postgresql://db/x?socketTimeout=60&options=-ca=1&b=2")
+                .withoutStatementTimeout()
+                .url())
         .isEqualTo(
             "jdbc:postgresql://db/x?socketTimeout=0&options=-ca=1%20-c%20statement_timeout=0&b=2");
   }
 
-  private static DatabaseAddress parse(String url) throws ConfigurationFault {
+  private static DatabaseAddress parse(String url) throws InvalidConfigurationException {
     return DatabaseAddress.parse(
         new DatabaseSettings(
             url, "user", "secret", 10, 5, Duration.ofSeconds(5), Duration.ofSeconds(5)));

@@ -17,9 +17,9 @@ class LostWriterTest {
   private final Database database = DATABASE.database();
 
   private int write(long row) throws SQLException {
-    return database.now(
+    return database.callBlocking(
         connection -> {
-          try (PreparedStatement s = connection.prepareStatement(GroupedJournal.insert(true))) {
+          try (PreparedStatement s = connection.prepareStatement(BatchingJournalDao.insert(true))) {
             int at = 1;
             s.setArray(at++, connection.createArrayOf("text", new String[] {"run|t|r"}));
             s.setArray(at++, connection.createArrayOf("int8", new Long[] {row}));
@@ -35,7 +35,7 @@ class LostWriterTest {
   }
 
   private void execute(String sql) throws SQLException {
-    database.now(
+    database.callBlocking(
         connection -> {
           try (var statement = connection.createStatement()) {
             return statement.execute(sql);
@@ -48,12 +48,12 @@ class LostWriterTest {
     for (long row = 1; row <= 3; row++) {
       assertThat(write(row)).isEqualTo(1);
     }
-    assertThatThrownBy(() -> write(2)).matches(GroupedJournal::refused);
+    assertThatThrownBy(() -> write(2)).matches(BatchingJournalDao::isRejection);
     execute(
         "create table old partition of event_archive for values from ('2024-01-01') to"
             + " ('2024-04-01')");
     execute("update event_journal set live = null, ended = '2024-02-01' where sequence_number < 3");
-    assertThatThrownBy(() -> write(2)).matches(GroupedJournal::refused);
+    assertThatThrownBy(() -> write(2)).matches(BatchingJournalDao::isRejection);
     assertThat(write(4)).isEqualTo(1);
   }
 }

@@ -32,15 +32,15 @@ class EmbeddedPostgresTest {
 
   @AfterEach
   void clean() throws IOException {
-    Folders.delete(data);
+    DataFolders.delete(data);
   }
 
   @Test
   void startsStopsAndKeepsWhatWasWritten() throws Exception {
-    try (Running first = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres first = EmbeddedPostgres.start(data)) {
       ask(first, "create table kept as select 42 as answer");
     }
-    try (Running second = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres second = EmbeddedPostgres.start(data)) {
       assertThat(ask(second, "select answer from kept")).isEqualTo("42");
       assertThat(ask(second, "show fsync")).isEqualTo("on");
       assertThat(ask(second, "show listen_addresses")).isEqualTo("127.0.0.1");
@@ -50,9 +50,9 @@ class EmbeddedPostgresTest {
 
   @Test
   void adoptsAServerThatItsGatewayLeftBehind() throws Exception {
-    Running first = EmbeddedPostgres.start(data);
+    RunningPostgres first = EmbeddedPostgres.start(data);
     first.release();
-    try (Running second = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres second = EmbeddedPostgres.start(data)) {
       assertThat(second.pid()).isEqualTo(first.pid());
       assertThat(second.url()).isEqualTo(first.url());
       assertThat(ask(second, "select 1")).isEqualTo("1");
@@ -61,13 +61,13 @@ class EmbeddedPostgresTest {
 
   @Test
   void startsAServerAgainThatWasKilled() throws Exception {
-    try (Running running = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
       ask(running, "create table kept as select 42 as answer");
       long killed = running.pid();
       ProcessHandle.of(killed).orElseThrow().destroyForcibly();
       Instant deadline = Instant.now().plus(Duration.ofSeconds(30));
       while (running.pid() == killed && Instant.now().isBefore(deadline)) {
-        Pause.of(Duration.ofMillis(50));
+        RetryPause.of(Duration.ofMillis(50));
       }
       assertThat(running.pid()).isNotEqualTo(killed);
       assertThat(ask(running, "select answer from kept")).isEqualTo("42");
@@ -76,10 +76,10 @@ class EmbeddedPostgresTest {
 
   @Test
   void startsOnTheFolderOfAServerThatWasKilledAMomentAgo() throws Exception {
-    Running first = EmbeddedPostgres.start(data);
+    RunningPostgres first = EmbeddedPostgres.start(data);
     first.release();
     ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
-    try (Running second = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres second = EmbeddedPostgres.start(data)) {
       assertThat(ask(second, "select 1")).isEqualTo("1");
     }
   }
@@ -91,19 +91,19 @@ class EmbeddedPostgresTest {
             data.resolve("closed"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Path elsewhere;
-    try (Running running = EmbeddedPostgres.start(closed.resolve("data"))) {
+    try (RunningPostgres running = EmbeddedPostgres.start(closed.resolve("data"))) {
       assertThat(ask(running, "select 1")).isEqualTo("1");
       elsewhere = running.folder();
       boolean asRoot = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0;
       assertThat(elsewhere.startsWith("/var/lib/signalbox")).isEqualTo(asRoot);
     }
-    Folders.delete(elsewhere.resolve("..").normalize());
+    DataFolders.delete(elsewhere.resolve("..").normalize());
   }
 
   @Test
   void tellsWhyTheServerDoesNotStart() throws Exception {
     EmbeddedPostgres.start(data).close();
-    Home home = Home.of(data, Map.of("hba_file", "/nowhere/access.conf"));
+    PostgresLayout home = PostgresLayout.of(data, Map.of("hba_file", "/nowhere/access.conf"));
     assertThatThrownBy(() -> EmbeddedPostgres.launch(home, home.port()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("could not load /nowhere/access.conf")
@@ -112,7 +112,7 @@ class EmbeddedPostgresTest {
 
   @Test
   void wantsThePasswordAndKeepsItFromOthers() throws Exception {
-    try (Running running = EmbeddedPostgres.start(data)) {
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
       assertThatThrownBy(
               () -> DriverManager.getConnection(running.url(), running.user(), "guess").close())
           .isInstanceOf(SQLException.class)
@@ -123,7 +123,7 @@ class EmbeddedPostgresTest {
     }
   }
 
-  private static String ask(Running running, String sql) throws SQLException {
+  private static String ask(RunningPostgres running, String sql) throws SQLException {
     try (Connection connection =
             DriverManager.getConnection(running.url(), running.user(), running.password());
         Statement statement = connection.createStatement()) {

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -45,7 +45,7 @@ final class Journal {
     }
   }
 
-  static void write(Connection connection, String run, long sequence, Turn turn)
+  static void write(Connection connection, String run, long sequence, RunEventBatch turn)
       throws SQLException {
     write(connection, "run|" + run, sequence, "turn", turn);
   }
@@ -59,22 +59,23 @@ final class Journal {
     }
   }
 
-  static Turn turn(long firstSeq, RunStatus status, Fact... facts) {
-    return new Turn(
+  static RunEventBatch turn(long firstSeq, RunStatus status, RunEvent... facts) {
+    return new RunEventBatch(
         firstSeq, BEGIN.plusSeconds(firstSeq), "", List.of(facts), status, Optional.empty());
   }
 
-  static Turn due(Turn turn, Instant due) {
-    return new Turn(
+  static RunEventBatch due(RunEventBatch turn, Instant due) {
+    return new RunEventBatch(
         turn.firstSeq(), turn.at(), turn.previous(), turn.facts(), turn.status(), Optional.of(due));
   }
 
-  static Turn at(Turn turn, Instant at) {
-    return new Turn(turn.firstSeq(), at, turn.previous(), turn.facts(), turn.status(), turn.due());
+  static RunEventBatch at(RunEventBatch turn, Instant at) {
+    return new RunEventBatch(
+        turn.firstSeq(), at, turn.previous(), turn.facts(), turn.status(), turn.due());
   }
 
-  static Fact started(String workflow, Map<String, String> labels, boolean hidden) {
-    return new Fact.RunStarted(
+  static RunEvent started(String workflow, Map<String, String> labels, boolean hidden) {
+    return new RunEvent.RunStarted(
         new WorkflowRef("shop", workflow, "1.0.0"),
         "digest",
         Json.object(),
@@ -86,17 +87,17 @@ final class Journal {
         Optional.empty());
   }
 
-  static Turn begin() {
+  static RunEventBatch begin() {
     return turn(1, RunStatus.RUNNING, started("order", Map.of(), false));
   }
 
-  static Fact task(long id, String pointer) {
-    return new Fact.TaskStarted(
-        id, 1, pointer, Fact.Shape.LEAF, Optional.empty(), Optional.empty(), Optional.empty());
+  static RunEvent task(long id, String pointer) {
+    return new RunEvent.TaskStarted(
+        id, 1, pointer, RunEvent.Shape.LEAF, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  static Fact asked(long id, String pointer, String approval) {
-    return new Fact.ApprovalRequested(
+  static RunEvent asked(long id, String pointer, String approval) {
+    return new RunEvent.ApprovalRequested(
         id,
         pointer,
         approval,
@@ -114,13 +115,13 @@ final class Journal {
         List.of());
   }
 
-  static Fact completed() {
-    return new Fact.RunCompleted(Json.object());
+  static RunEvent completed() {
+    return new RunEvent.RunCompleted(Json.object());
   }
 
   /** A message to the agent ada. */
-  static Fact message(long id, String key) {
-    return new Fact.CallDispatched(
+  static RunEvent message(long id, String key) {
+    return new RunEvent.CallDispatched(
         id,
         "/do/0/ask",
         key,
@@ -138,8 +139,8 @@ final class Journal {
   /** A session in which a model is asked once for each message. */
   static void talk(Connection connection, String id, String... keys) throws SQLException {
     for (int i = 0; i < keys.length; i++) {
-      SessionTurn turn =
-          new SessionTurn(BEGIN, "", List.of(new SessionFact.ModelAsked(keys[i], 1)), true);
+      SessionEventBatch turn =
+          new SessionEventBatch(BEGIN, "", List.of(new SessionEvent.ModelAsked(keys[i], 1)), true);
       write(connection, id, i + 1, "session-turn", turn);
     }
   }

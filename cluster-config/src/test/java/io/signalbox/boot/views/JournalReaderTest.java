@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -114,10 +114,10 @@ class JournalReaderTest {
     try (Connection connection = open()) {
       for (int sequence = 1; sequence <= turns; sequence++) {
         for (int run = 0; run < runs; run++) {
-          Fact fact =
+          RunEvent fact =
               sequence % 2 == 0
-                  ? new Fact.RunSuspended("user:ada", java.util.Optional.empty())
-                  : new Fact.RunResumed("user:ada");
+                  ? new RunEvent.RunSuspended("user:ada", java.util.Optional.empty())
+                  : new RunEvent.RunResumed("user:ada");
           Journal.write(
               connection,
               "t|" + name + "-" + run,
@@ -141,12 +141,12 @@ class JournalReaderTest {
     views.reader();
     try (Connection connection = open()) {
       Journal.write(connection, "t|a", 1, begin());
-      Journal.write(connection, "t|a", 3, turn(3, RunStatus.RUNNING, new Fact.RunResumed("x")));
+      Journal.write(connection, "t|a", 3, turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x")));
       connection.commit();
     }
     eventually(
         () ->
-            assertThat(views.ask(ViewQuery.Lag::new))
+            assertThat(views.ask(ViewQuery.GetLag::new))
                 .isInstanceOfSatisfying(
                     Reply.Refused.class,
                     refused ->
@@ -205,7 +205,7 @@ class JournalReaderTest {
         "select pg_terminate_backend(pid) from pg_stat_activity where datname = '" + name + "'");
     eventually(
         () ->
-            assertThat(views.ask(ViewQuery.Lag::new))
+            assertThat(views.ask(ViewQuery.GetLag::new))
                 .isInstanceOfSatisfying(
                     Reply.Refused.class,
                     refused ->

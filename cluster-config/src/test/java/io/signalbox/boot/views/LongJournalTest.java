@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.wake.Ping;
-import io.signalbox.runtime.wake.Waker;
+import io.signalbox.runtime.wake.WakePing;
+import io.signalbox.runtime.wake.WakeService;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -72,9 +72,10 @@ class LongJournalTest {
     long before = read("event_journal_live");
     try (HikariDataSource pool = pool();
         Views views = new Views(database(pool))) {
-      TestProbe<Ping> pings = views.kit().createTestProbe();
+      TestProbe<WakePing> pings = views.kit().createTestProbe();
       var _ = views.reader();
-      var _ = views.kit().spawn(Waker.create(database(pool), Views.SETTINGS, pings.ref()::tell));
+      var _ =
+          views.kit().spawn(WakeService.create(database(pool), Views.SETTINGS, pings.ref()::tell));
       for (int i = 0; i < 3; i++) {
         write("run|t|new" + i);
         assertThat(pings.receiveMessage(Duration.ofSeconds(20)).entityId()).startsWith("t|new");
@@ -110,11 +111,11 @@ class LongJournalTest {
     write(run, 1, Journal.due(Journal.begin(), Instant.now()));
   }
 
-  private static void write(String run, long number, Turn turn) throws SQLException {
+  private static void write(String run, long number, RunEventBatch turn) throws SQLException {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   Journal.write(connection, run, number, "turn", turn);
                   return 1;
@@ -137,10 +138,10 @@ class LongJournalTest {
   private static long read(String table) throws SQLException {
     return Long.parseLong(
         ask("""
-                select seq_tup_read
-                  + (select sum(idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid)
-                from pg_stat_user_tables t where relname = '%s'
-                """
+        select seq_tup_read
+          + (select sum(idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid)
+        from pg_stat_user_tables t where relname = '%s'
+        """
                 .formatted(table))
             .getFirst());
   }

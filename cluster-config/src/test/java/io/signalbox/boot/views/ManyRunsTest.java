@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
@@ -54,7 +54,7 @@ class ManyRunsTest {
 
   @BeforeAll
   static void fill() throws SQLException {
-    var _ = DATABASE.database().now(ManyRunsTest::write);
+    var _ = DATABASE.database().callBlocking(ManyRunsTest::write);
     views = Optional.of(new Views(DATABASE.database()));
   }
 
@@ -71,14 +71,17 @@ class ManyRunsTest {
     Journal.write(connection, "t|long", 1, begin());
     int seq = 2;
     for (int row = 2; seq < EVENTS; row++) {
-      List<Fact> facts = new ArrayList<>();
+      List<RunEvent> facts = new ArrayList<>();
       int first = seq;
       for (int i = 0; i < 5; i++) {
         facts.add(Journal.task(seq, "/do/" + row + "/step"));
         seq += 2;
       }
       Journal.write(
-          connection, "t|long", row, turn(first, RunStatus.RUNNING, facts.toArray(Fact[]::new)));
+          connection,
+          "t|long",
+          row,
+          turn(first, RunStatus.RUNNING, facts.toArray(RunEvent[]::new)));
     }
     return seq;
   }

@@ -3,7 +3,7 @@ package io.signalbox.boot.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.runtime.retention.Outlived;
+import io.signalbox.runtime.retention.ExpiredRunFinder;
 import io.signalbox.runtime.retention.RetentionSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +29,7 @@ class OutlivedTest {
   static void fill() throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               runs(connection, "away", 5_000, "2024-02-01");
               runs(connection, "there", 1, "2024-05-01");
@@ -82,11 +82,11 @@ class OutlivedTest {
   void quartersWhoseArchiveIsElsewhereAreNotEvenRead() throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               execute(connection, "analyze run_view");
               long before = read(connection);
-              assertThat(Outlived.find(connection, SETTINGS))
+              assertThat(ExpiredRunFinder.find(connection, SETTINGS))
                   .extracting(it -> it.run().id())
                   .containsExactly("there-1", "live-1", "live-2");
               assertThat(read(connection) - before).isLessThan(100);

@@ -9,18 +9,18 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.access.Rights;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.view.Diagnosis;
+import io.signalbox.protocol.view.RunDiagnosis;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import java.sql.Connection;
@@ -45,7 +45,7 @@ class PeopleTest {
 
   @BeforeAll
   static void fill() throws SQLException {
-    var _ = DATABASE.database().now(PeopleTest::write);
+    var _ = DATABASE.database().callBlocking(PeopleTest::write);
     Views fresh = new Views(DATABASE.database());
     views = Optional.of(fresh);
     fresh.reader();
@@ -74,7 +74,7 @@ class PeopleTest {
     Journal.write(connection, "t|broken", 1, begin());
     WorkflowError error = WorkflowError.standard("runtime", 500, "x", "y", "/do/0/a");
     Journal.write(
-        connection, "gate|t|3", 1, "gate-turn", new SessionTurn(NOW, "", List.of(), false));
+        connection, "gate|t|3", 1, "gate-turn", new SessionEventBatch(NOW, "", List.of(), false));
     Journal.write(connection, "t|good", 1, Journal.at(begin(), Journal.BEGIN.minusSeconds(60)));
     Journal.write(connection, "t|good", 2, turn(2, RunStatus.COMPLETED, Journal.completed()));
     changed(connection, "agent", "ada", "1", "small", Journal.BEGIN.minusSeconds(90));
@@ -82,7 +82,7 @@ class PeopleTest {
     changed(connection, "policy", "house", "1", "", Journal.BEGIN.minusSeconds(20));
     Journal.write(connection, "t|alike", 1, begin());
     for (String run : List.of("t|broken", "t|alike")) {
-      Journal.write(connection, run, 2, turn(2, RunStatus.FAULTED, new Fact.RunFaulted(error)));
+      Journal.write(connection, run, 2, turn(2, RunStatus.FAULTED, new RunEvent.RunFaulted(error)));
     }
     Journal.write(connection, "t|doubt", 1, begin());
     Journal.write(
@@ -93,17 +93,18 @@ class PeopleTest {
             2,
             RunStatus.WAITING,
             Journal.task(2, "/do/0/pay"),
-            new Fact.CallUnknown(2, "/do/0/pay", "doubt-2", OnUnknownOutcome.ASK, "no answer")));
+            new RunEvent.CallUnknown(
+                2, "/do/0/pay", "doubt-2", OnUnknownOutcome.ASK, "no answer")));
     for (int i = 1; i <= 2; i++) {
       ModelAnswer answer =
           new ModelAnswer.Text("hi", Json.object(), new Usage(1, 20, 3, 500), Optional.empty());
-      SessionFact said = new SessionFact.ModelReplied("k" + i, 1, answer);
+      SessionEvent said = new SessionEvent.ModelReplied("k" + i, 1, answer);
       Journal.write(
           connection,
           "session|t|ada|s",
           i,
           "session-turn",
-          new SessionTurn(NOW, "", List.of(said), false));
+          new SessionEventBatch(NOW, "", List.of(said), false));
     }
     return 0;
   }
@@ -130,8 +131,8 @@ class PeopleTest {
       Connection connection, String run, String by, Optional<Instant> expires, String... approvers)
       throws SQLException {
     Journal.write(connection, "t|" + run, 1, begin());
-    Fact question =
-        new Fact.ApprovalRequested(
+    RunEvent question =
+        new RunEvent.ApprovalRequested(
             2,
             "/do/0/ask",
             run + "-2",
@@ -160,7 +161,7 @@ class PeopleTest {
         id,
         Set.of(role),
         false,
-        Optional.of(new Rights(List.of(Set.of(new Grant(namespace, "*"))))),
+        Optional.of(new Permissions(List.of(Set.of(new Grant(namespace, "*"))))),
         Optional.empty());
   }
 
@@ -192,12 +193,12 @@ class PeopleTest {
             views
                 .orElseThrow()
                 .ask(to -> new ViewQuery.Diagnose(new RunId("t", "broken"), NOW, to));
-    assertThat(found.diagnosis().state()).isEqualTo(Diagnosis.State.FAILED);
+    assertThat(found.diagnosis().state()).isEqualTo(RunDiagnosis.State.FAILED);
     assertThat(found.diagnosis().differs())
         .contains(
-            new Diagnosis.Difference("model of agent ada", "small", "large"),
-            new Diagnosis.Difference("policy house", "version none", "version 1"));
-    assertThat(found.diagnosis().alike()).isEqualTo(new Diagnosis.Alike(1, List.of("alike")));
+            new RunDiagnosis.Difference("model of agent ada", "small", "large"),
+            new RunDiagnosis.Difference("policy house", "version none", "version 1"));
+    assertThat(found.diagnosis().alike()).isEqualTo(new RunDiagnosis.Alike(1, List.of("alike")));
   }
 
   @Test

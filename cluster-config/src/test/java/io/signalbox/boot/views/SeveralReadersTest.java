@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
-import io.signalbox.runtime.audit.Records;
-import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.runtime.audit.JdbcAuditArchive;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.ViewSettings;
@@ -63,7 +63,7 @@ class SeveralReadersTest {
   void severalReadersMakeTheViewsThatOneMakes() throws SQLException {
     runs();
     delete("r3");
-    database.now(
+    database.callBlocking(
         connection -> {
           Journal.talk(connection, "session|t|ada|s", "m1", "m2");
           return true;
@@ -118,9 +118,9 @@ class SeveralReadersTest {
     views.reader(new Database(database.pool(), held::add), FOUR);
     Thread batch = Thread.startVirtualThread(held.take());
     eventually(() -> assertThat(held).hasSize(1 + 4)); // the next rows, and four slices
-    database.now(
+    database.callBlocking(
         connection ->
-            Sql.all(
+            Sql.query(
                 connection,
                 "select pg_terminate_backend(pid) from pg_stat_activity"
                     + " where datname = current_database() and backend_xid is not null",
@@ -159,7 +159,11 @@ class SeveralReadersTest {
           Journal.asked(2, "/do/0", "a" + run));
     }
     for (int run = 0; run < RUNS; run++) {
-      write("r" + run, 3, RunStatus.SUSPENDED, new Fact.RunSuspended("user:bob", Optional.empty()));
+      write(
+          "r" + run,
+          3,
+          RunStatus.SUSPENDED,
+          new RunEvent.RunSuspended("user:bob", Optional.empty()));
     }
   }
 
@@ -168,12 +172,13 @@ class SeveralReadersTest {
         run,
         4,
         RunStatus.CANCELLED,
-        new Fact.RunDeleted("user:bob", Optional.empty(), RunStatus.CANCELLED));
+        new RunEvent.RunDeleted("user:bob", Optional.empty(), RunStatus.CANCELLED));
   }
 
-  private void write(String run, long seq, RunStatus status, Fact... facts) throws SQLException {
-    Turn turn =
-        new Turn(
+  private void write(String run, long seq, RunStatus status, RunEvent... facts)
+      throws SQLException {
+    RunEventBatch turn =
+        new RunEventBatch(
             seq,
             Journal.BEGIN,
             digests.getOrDefault(run, ""),
@@ -181,7 +186,7 @@ class SeveralReadersTest {
             status,
             Optional.empty());
     digests.put(run, JournalRow.of(turn).digest());
-    database.now(
+    database.callBlocking(
         connection -> {
           Journal.write(connection, "t|" + run, seq, turn);
           return true;
@@ -204,7 +209,8 @@ class SeveralReadersTest {
   }
 
   private JsonNode verdict() {
-    return new Records(database, Views.audit(), ContentKeys.none(), _ -> new CompletableFuture<>())
+    return new JdbcAuditArchive(
+            database, Views.audit(), ContentKeyStore.disabled(), _ -> new CompletableFuture<>())
         .verify("t")
         .toCompletableFuture()
         .join();
@@ -215,11 +221,12 @@ class SeveralReadersTest {
   }
 
   private List<String> texts(String query) {
-    return database.orBusy(connection -> Sql.all(connection, query, row -> row.getString(1)));
+    return database.callOrRefuse(
+        connection -> Sql.query(connection, query, row -> row.getString(1)));
   }
 
   private void sql(String statement) throws SQLException {
-    database.now(connection -> Sql.update(connection, statement));
+    database.callBlocking(connection -> Sql.update(connection, statement));
   }
 
   private void eventually(Runnable holds) {

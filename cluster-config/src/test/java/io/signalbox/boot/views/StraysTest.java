@@ -3,7 +3,7 @@ package io.signalbox.boot.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.runtime.view.Strays;
+import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -23,9 +23,11 @@ class StraysTest {
         "insert into schedule (tenant, namespace, name, version, digest, kind, expression)"
             + " values ('scheduled', 'n', 'w', '1', 'd', 'every', 'PT1H')");
     Set<String> elsewhere = Set.of("running", "ended", "scheduled", "unknown");
-    List<String> found = DATABASE.database().now(c -> Strays.in(c, elsewhere::contains));
+    List<String> found =
+        DATABASE.database().callBlocking(c -> ForeignTenantFinder.find(c, elsewhere::contains));
     assertThat(found).containsExactly("running", "scheduled");
-    List<String> none = DATABASE.database().now(c -> Strays.in(c, _ -> false));
+    List<String> none =
+        DATABASE.database().callBlocking(c -> ForeignTenantFinder.find(c, _ -> false));
     assertThat(none).isEmpty();
   }
 
@@ -40,7 +42,7 @@ class StraysTest {
   private static void sql(String sql) throws SQLException {
     DATABASE
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               try (var statement = connection.createStatement()) {
                 return statement.execute(sql);

@@ -7,16 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.blob.Blob;
-import io.signalbox.protocol.blob.Claim;
-import io.signalbox.protocol.blob.MissingBlob;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.blob.JsonBlob;
+import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
+import io.signalbox.runtime.blob.BlobGarbageCollector;
 import io.signalbox.runtime.blob.BlobSettings;
-import io.signalbox.runtime.blob.BlobStore;
-import io.signalbox.runtime.blob.Unreferenced;
-import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.runtime.blob.JdbcBlobStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,7 +36,8 @@ class UnreferencedTest {
       new BlobSettings(32 * 1024, 0, Duration.ofHours(1), Duration.ofMinutes(1), 2);
 
   private final Database database = DATABASE.database();
-  private final BlobStore store = new BlobStore(database, SETTINGS, ContentKeys.none());
+  private final JdbcBlobStore store =
+      new JdbcBlobStore(database, SETTINGS, ContentKeyStore.disabled());
   private final Views views = new Views(database);
 
   @BeforeEach
@@ -51,7 +52,7 @@ class UnreferencedTest {
   }
 
   private void sql(String sql) throws SQLException {
-    database.now(
+    database.callBlocking(
         connection -> {
           try (var statement = connection.createStatement()) {
             return statement.execute(sql);
@@ -59,9 +60,9 @@ class UnreferencedTest {
         });
   }
 
-  private Claim keep(String tenant, String text) {
-    Blob blob = Blob.of(TextNode.valueOf(text));
-    store.keep(tenant, List.of(blob)).toCompletableFuture().join();
+  private BlobReference keep(String tenant, String text) {
+    JsonBlob blob = JsonBlob.of(TextNode.valueOf(text));
+    store.store(tenant, List.of(blob)).toCompletableFuture().join();
     return blob.claim();
   }
 
@@ -70,33 +71,34 @@ class UnreferencedTest {
   }
 
   private int collect() throws SQLException {
-    return database.now(connection -> Unreferenced.collect(connection, SETTINGS));
+    return database.callBlocking(connection -> BlobGarbageCollector.collect(connection, SETTINGS));
   }
 
-  private boolean there(String tenant, Claim claim) {
+  private boolean there(String tenant, BlobReference claim) {
     try {
-      Map<Claim, JsonNode> found = store.fetch(tenant, Set.of(claim)).toCompletableFuture().join();
+      Map<BlobReference, JsonNode> found =
+          store.fetch(tenant, Set.of(claim)).toCompletableFuture().join();
       return found.containsKey(claim);
     } catch (CompletionException e) {
-      assertThat(e).hasCauseInstanceOf(MissingBlob.class);
+      assertThat(e).hasCauseInstanceOf(MissingBlobException.class);
       return false;
     }
   }
 
   /** A run's row that refers to a value. */
-  private void refer(String run, Claim claim) throws SQLException {
-    Turn turn =
-        new Turn(
+  private void refer(String run, BlobReference claim) throws SQLException {
+    RunEventBatch turn =
+        new RunEventBatch(
             1,
             Journal.BEGIN,
             "",
             List.of(
                 Journal.started("order", Map.of(), false),
-                new Fact.RunCompleted(Json.object().set("x", claim.node()))),
+                new RunEvent.RunCompleted(Json.object().set("x", claim.node()))),
             RunStatus.COMPLETED,
             Optional.empty(),
             Optional.of(List.of(claim.digest())));
-    database.now(
+    database.callBlocking(
         connection -> {
           Journal.write(connection, run, 1, turn);
           return true;
@@ -105,7 +107,7 @@ class UnreferencedTest {
 
   @Test
   void whatNothingRefersToGoesOnceItIsOldABatchAtATime() throws Exception {
-    Claim young = keep("t", "young");
+    BlobReference young = keep("t", "young");
     assertThat(collect()).isZero();
     assertThat(there("t", young)).isTrue();
     keep("t", "second");
@@ -118,8 +120,8 @@ class UnreferencedTest {
 
   @Test
   void whatAJournalRefersToStaysAndOnlyInItsTenant() throws Exception {
-    Claim kept = keep("t", "kept");
-    Claim other = keep("other", "kept");
+    BlobReference kept = keep("t", "kept");
+    BlobReference other = keep("other", "kept");
     refer("t|r", kept);
     views.reader();
     views.caughtUp();
@@ -131,7 +133,7 @@ class UnreferencedTest {
 
   @Test
   void nothingGoesWhileTheReferencesAreNotRead() throws Exception {
-    Claim kept = keep("t", "kept");
+    BlobReference kept = keep("t", "kept");
     refer("t|r", kept); // written, as the row says, in 1970, and no reader has seen it
     old();
     assertThat(collect()).isZero();
@@ -140,7 +142,7 @@ class UnreferencedTest {
     assertThat(collect()).isZero();
     assertThat(there("t", kept)).isTrue();
     sql("update view_offset set fault = 'an entity is left out'");
-    Claim loose = keep("t", "loose");
+    BlobReference loose = keep("t", "loose");
     old();
     assertThat(collect()).isZero();
     assertThat(there("t", loose)).isTrue();
@@ -148,7 +150,7 @@ class UnreferencedTest {
 
   @Test
   void whoStoresAnOldValueAgainMakesItYoung() throws Exception {
-    Claim claim = keep("t", "again");
+    BlobReference claim = keep("t", "again");
     old();
     keep("t", "again");
     assertThat(collect()).isZero();
@@ -157,8 +159,8 @@ class UnreferencedTest {
 
   @Test
   void aTenantCannotHaveTheValueOfAnother() {
-    Claim claim = keep("t", "secret");
+    BlobReference claim = keep("t", "secret");
     assertThatThrownBy(() -> store.fetch("other", Set.of(claim)).toCompletableFuture().join())
-        .hasCauseInstanceOf(MissingBlob.class);
+        .hasCauseInstanceOf(MissingBlobException.class);
   }
 }

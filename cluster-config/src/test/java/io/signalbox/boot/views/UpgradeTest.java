@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.storage.EntityRows;
+import io.signalbox.runtime.storage.EntityJournalReader;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -41,9 +41,9 @@ class UpgradeTest {
   }
 
   /** As the version before writes it. */
-  private static void write(Database database, String run, long row, Turn turn)
+  private static void write(Database database, String run, long row, RunEventBatch turn)
       throws SQLException {
-    database.now(
+    database.callBlocking(
         connection -> {
           Journal.write(connection, run, row, turn);
           return true;
@@ -58,7 +58,7 @@ class UpgradeTest {
   }
 
   private static String ask(Database database, String question) throws SQLException {
-    return database.now(connection -> ask(connection, question));
+    return database.callBlocking(connection -> ask(connection, question));
   }
 
   @Test
@@ -89,7 +89,9 @@ class UpgradeTest {
       assertThatThrownBy(() -> write(database, "t|open", 3, Journal.turn(3, RunStatus.RUNNING)))
           .as("a writer that has lost its run")
           .hasMessageContaining("event_journal_pkey");
-      assertThat(database.<Integer>now(c -> EntityRows.from(c, "run|t|open", 1, 10).size()))
+      assertThat(
+              database.<Integer>callBlocking(
+                  c -> EntityJournalReader.readFrom(c, "run|t|open", 1, 10).size()))
           .isEqualTo(3);
       try (Views views = new Views(database)) {
         views.reader();

@@ -9,7 +9,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -44,7 +44,7 @@ class ViewActorTest {
 
   @BeforeAll
   static void fill() throws SQLException {
-    var _ = DATABASE.database().now(ViewActorTest::write);
+    var _ = DATABASE.database().callBlocking(ViewActorTest::write);
     Views fresh = new Views(DATABASE.database());
     views = Optional.of(fresh);
     fresh.reader();
@@ -59,7 +59,7 @@ class ViewActorTest {
   private static int write(Connection connection) throws SQLException {
     for (int i = 0; i < 25; i++) {
       Map<String, String> labels = Map.of("team", i % 2 == 0 ? "blue" : "red");
-      Fact start = Journal.started(i < 20 ? "order" : "refund", labels, i == 24);
+      RunEvent start = Journal.started(i < 20 ? "order" : "refund", labels, i == 24);
       // several in the same instant: the order is still a total one
       Instant at = Journal.BEGIN.plusSeconds(i / 5);
       Journal.write(
@@ -67,7 +67,7 @@ class ViewActorTest {
     }
     Journal.write(connection, "t|r00", 2, turn(2, RunStatus.COMPLETED, Journal.completed()));
     Journal.write(connection, "other|r01", 1, begin());
-    Fact odd = Journal.started("odd\0name", Map.of("a\0b", "c\0d"), false);
+    RunEvent odd = Journal.started("odd\0name", Map.of("a\0b", "c\0d"), false);
     Journal.write(connection, "odd|x", 1, turn(1, RunStatus.RUNNING, odd));
     Journal.write(
         connection,
@@ -79,15 +79,16 @@ class ViewActorTest {
             Journal.task(2, "/do/0/ask"),
             Journal.asked(2, "/do/0/ask", "a1")));
     Journal.write(connection, "talk|x", 1, begin());
-    Fact task = Journal.task(2, "/do/0/ask");
+    RunEvent task = Journal.task(2, "/do/0/ask");
     Journal.write(
         connection, "talk|x", 2, turn(2, RunStatus.RUNNING, task, Journal.message(2, "x-2")));
     Journal.talk(connection, "session|talk|ada|x-2", "x-2", "x-22");
     Journal.write(connection, "long|x", 1, begin());
     for (int i = 2; i <= LONG_TURNS; i++) {
       boolean last = i == LONG_TURNS;
-      Fact[] facts = {
-        new Fact.RunResumed("user:ada"), last ? Journal.completed() : new Fact.RunResumed("b")
+      RunEvent[] facts = {
+        new RunEvent.RunResumed("user:ada"),
+        last ? Journal.completed() : new RunEvent.RunResumed("b")
       };
       RunStatus status = last ? RunStatus.COMPLETED : RunStatus.RUNNING;
       Journal.write(connection, "long|x", i, turn(2L * i - 2, status, facts));
@@ -265,7 +266,7 @@ class ViewActorTest {
       actor.tell(Views.all("t", 5, Optional.empty(), flood.ref()));
     }
     actor.tell(Views.all("other", 5, Optional.empty(), quiet.ref()));
-    actor.tell(new ViewQuery.Lag(kit.<Reply>createTestProbe().ref()));
+    actor.tell(new ViewQuery.GetLag(kit.<Reply>createTestProbe().ref()));
     Runnable first = reads.take();
     reads.take().run(); // readiness needs no place, and was asked last: the others are in line
     first.run();

@@ -6,7 +6,7 @@ import io.signalbox.protocol.view.ViewQuery.ListRuns;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.RunRow;
 import io.signalbox.runtime.audit.AuditSettings;
-import io.signalbox.runtime.audit.Ledger;
+import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.JournalReader;
 import io.signalbox.runtime.view.ViewActor;
@@ -55,7 +55,7 @@ final class Views implements AutoCloseable {
   }
 
   ActorRef<JournalReader.Command> reader(Database by, ViewSettings settings) {
-    Ledger ledger = new Ledger(audit(), InstantSource.system());
+    CheckpointSigner ledger = new CheckpointSigner(audit(), InstantSource.system());
     return kit.spawn(JournalReader.create(by, settings, ledger, _ -> {}));
   }
 
@@ -77,7 +77,7 @@ final class Views implements AutoCloseable {
   }
 
   long behind() {
-    return ask(ViewQuery.Lag::new) instanceof Reply.Behind(long rows, long _) ? rows : -1;
+    return ask(ViewQuery.GetLag::new) instanceof Reply.Backlog(long rows, long _) ? rows : -1;
   }
 
   /** Everything that the test wrote is in the views. */

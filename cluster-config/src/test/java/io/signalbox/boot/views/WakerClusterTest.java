@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.runtime.wake.Waker;
+import io.signalbox.runtime.wake.WakeService;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,8 +65,8 @@ class WakerClusterTest {
                       .isEqualTo(MemberStatus.up()));
       sharded(first.system());
       sharded(second.system());
-      Waker.start(first.system(), DATABASE.database(), Views.SETTINGS);
-      Waker.start(second.system(), DATABASE.database(), Views.SETTINGS);
+      WakeService.start(first.system(), DATABASE.database(), Views.SETTINGS);
+      WakeService.start(second.system(), DATABASE.database(), Views.SETTINGS);
       assertThat(runs.receiveMessage(PATIENCE)).isEqualTo(new RunCommand.Wake(1));
       Cluster leaving = Cluster.get(second.system());
       leaving.manager().tell(Leave.create(leaving.selfMember().address()));
@@ -102,7 +102,7 @@ class WakerClusterTest {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   Journal.write(connection, "t|a", 1, Journal.due(Journal.begin(), later));
                   return 0;

@@ -6,12 +6,13 @@ import static io.signalbox.boot.views.Journal.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.protocol.agent.SessionTurn;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.view.ViewSettings;
-import io.signalbox.runtime.wake.Ping;
-import io.signalbox.runtime.wake.Waker;
+import io.signalbox.runtime.wake.WakePing;
+import io.signalbox.runtime.wake.WakeService;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -39,7 +40,7 @@ class WakerTest {
 
   private final Instant later = Instant.now().plus(Duration.ofHours(1));
   private final Views views = new Views(DATABASE.database());
-  private final TestProbe<Ping> pings = views.kit().createTestProbe();
+  private final TestProbe<WakePing> pings = views.kit().createTestProbe();
 
   @BeforeEach
   void empty() throws SQLException {
@@ -53,8 +54,8 @@ class WakerTest {
     views.close();
   }
 
-  private ActorRef<Waker.Command> waker() {
-    return views.kit().spawn(Waker.create(DATABASE.database(), SETTINGS, pings.ref()::tell));
+  private ActorRef<WakeService.Command> waker() {
+    return views.kit().spawn(WakeService.create(DATABASE.database(), SETTINGS, pings.ref()::tell));
   }
 
   @Test
@@ -63,7 +64,7 @@ class WakerTest {
     waker();
     pings.expectNoMessage(Duration.ofMillis(300));
     views.reader();
-    assertThat(receive(35)).hasSize(35).contains(new Ping("run", "t|r7", 1));
+    assertThat(receive(35)).hasSize(35).contains(new WakePing("run", "t|r7", 1));
     pings.expectNoMessage(Duration.ofMillis(300));
   }
 
@@ -71,9 +72,9 @@ class WakerTest {
   void aLostNodePingsEverythingActiveAgain() throws Exception {
     writeRuns(25, later);
     views.reader();
-    ActorRef<Waker.Command> waker = waker();
+    ActorRef<WakeService.Command> waker = waker();
     receive(25);
-    waker.tell(new Waker.SweepAll());
+    waker.tell(new WakeService.SweepAll());
     assertThat(receive(25)).hasSize(25);
   }
 
@@ -82,10 +83,10 @@ class WakerTest {
     write("run|t|far", 1, "turn", due(begin(), FAR));
     writeRuns(25, later);
     views.reader();
-    ActorRef<Waker.Command> waker = waker();
-    assertThat(receive(25)).hasSize(25).doesNotContain(new Ping("run", "t|far", 1));
-    waker.tell(new Waker.SweepAll());
-    assertThat(receive(25)).hasSize(25).doesNotContain(new Ping("run", "t|far", 1));
+    ActorRef<WakeService.Command> waker = waker();
+    assertThat(receive(25)).hasSize(25).doesNotContain(new WakePing("run", "t|far", 1));
+    waker.tell(new WakeService.SweepAll());
+    assertThat(receive(25)).hasSize(25).doesNotContain(new WakePing("run", "t|far", 1));
     pings.expectNoMessage(Duration.ofMillis(300));
   }
 
@@ -107,7 +108,7 @@ class WakerTest {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   for (int i = 0; i < 300; i++) {
                     Journal.write(
@@ -116,10 +117,10 @@ class WakerTest {
                   Journal.write(connection, "run|u|alone", 1, "turn", due(begin(), now));
                   return 0;
                 });
-    List<Ping> order = Stream.generate(() -> pings.receiveMessage(SOON)).limit(301).toList();
+    List<WakePing> order = Stream.generate(() -> pings.receiveMessage(SOON)).limit(301).toList();
     assertThat(order).doesNotHaveDuplicates();
     // the first batch does not know yet that there are more
-    assertThat(order.indexOf(new Ping("run", "u|alone", 1))).isBetween(0, 19);
+    assertThat(order.indexOf(new WakePing("run", "u|alone", 1))).isBetween(0, 19);
   }
 
   @Test
@@ -127,10 +128,10 @@ class WakerTest {
     startAndSweep();
     writeRuns(2, Instant.now());
     receive(2);
-    Fact moved = new Fact.RunResumed("user:ada");
+    RunEvent moved = new RunEvent.RunResumed("user:ada");
     write("run|t|r1", 2, "turn", turn(2, RunStatus.COMPLETED, Journal.completed()));
     write("run|t|r0", 2, "turn", due(turn(2, RunStatus.RUNNING, moved), Instant.now()));
-    assertThat(pings.receiveMessage(SOON)).isEqualTo(new Ping("run", "t|r0", 2));
+    assertThat(pings.receiveMessage(SOON)).isEqualTo(new WakePing("run", "t|r0", 2));
     assertThat(ask("select string_agg(entity_id, ',' order by entity_id) from wake"))
         .isEqualTo("t|first,t|r0");
   }
@@ -138,15 +139,18 @@ class WakerTest {
   @Test
   void aBusySessionIsPingedAtTheStartAndAnIdleOneIsNot() throws Exception {
     write(
-        "session|t|ada|s1", 1, "session-turn", new SessionTurn(Instant.now(), "", List.of(), true));
+        "session|t|ada|s1",
+        1,
+        "session-turn",
+        new SessionEventBatch(Instant.now(), "", List.of(), true));
     write(
         "session|t|ada|s2",
         1,
         "session-turn",
-        new SessionTurn(Instant.now(), "", List.of(), false));
+        new SessionEventBatch(Instant.now(), "", List.of(), false));
     views.reader();
     waker();
-    assertThat(pings.receiveMessage(SOON)).isEqualTo(new Ping("session", "t|ada|s1", 1));
+    assertThat(pings.receiveMessage(SOON)).isEqualTo(new WakePing("session", "t|ada|s1", 1));
     pings.expectNoMessage(Duration.ofMillis(300));
   }
 
@@ -155,11 +159,11 @@ class WakerTest {
     write("run|t|first", 1, "turn", due(begin(), later));
     views.reader();
     waker();
-    assertThat(pings.receiveMessage(SOON)).isEqualTo(new Ping("run", "t|first", 1));
+    assertThat(pings.receiveMessage(SOON)).isEqualTo(new WakePing("run", "t|first", 1));
   }
 
-  private Set<Ping> receive(int count) {
-    Set<Ping> received = new HashSet<>();
+  private Set<WakePing> receive(int count) {
+    Set<WakePing> received = new HashSet<>();
     for (int i = 0; i < count; i++) {
       received.add(pings.receiveMessage(SOON));
     }
@@ -172,13 +176,12 @@ class WakerTest {
     }
   }
 
-  private static void write(
-      String id, long sequence, String name, io.signalbox.protocol.Stored turn)
+  private static void write(String id, long sequence, String name, Stored turn)
       throws SQLException {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   Journal.write(connection, id, sequence, name, turn);
                   return 0;
@@ -189,7 +192,7 @@ class WakerTest {
     var _ =
         DATABASE
             .database()
-            .now(
+            .callBlocking(
                 connection -> {
                   for (String text : statements) {
                     run(connection, text);
@@ -207,7 +210,7 @@ class WakerTest {
   private static String ask(String text) throws SQLException {
     return DATABASE
         .database()
-        .now(
+        .callBlocking(
             connection -> {
               try (Statement statement = connection.createStatement();
                   var row = statement.executeQuery(text)) {

@@ -2,7 +2,7 @@ package io.signalbox.bench.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.bench.kit.Options;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 class CrashBenchJourney {
   @Test
   void killedServersLoseNothingAndDoNothingTwiceUnnoticed() throws Exception {
-    CrashBench bench = new CrashBench();
-    Options options =
-        Options.of(
+    CrashBenchmark bench = new CrashBenchmark();
+    BenchmarkOptions options =
+        BenchmarkOptions.parse(
             List.of("--runs", "20", "--kills", "3", "--seed", "7"), bench.options(), bench.flags());
     assertThat(bench.run(options)).isZero();
   }

@@ -2,7 +2,7 @@ package io.signalbox.bench.crews;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.bench.kit.Options;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 class CrewsCrashJourney {
   @Test
   void crewsLoseNothingWithANode() throws Exception {
-    CrewsBench bench = new CrewsBench();
-    assertThat(bench.run(Options.of(List.of("--quick"), bench.options(), bench.flags()))).isZero();
+    CrewsBenchmark bench = new CrewsBenchmark();
+    assertThat(
+            bench.run(BenchmarkOptions.parse(List.of("--quick"), bench.options(), bench.flags())))
+        .isZero();
   }
 }

@@ -2,7 +2,7 @@ package io.signalbox.bench.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.bench.kit.Options;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +16,8 @@ class PartitionsJourney {
   @Test
   void whateverIsCutKilledOrStoppedNothingIsLostOrDoneTwiceUnnoticed() throws Exception {
     PartitionsBench bench = new PartitionsBench();
-    Options options =
-        Options.of(
+    BenchmarkOptions options =
+        BenchmarkOptions.parse(
             List.of("--seconds", "180", "--callers", "4", "--seed", "7"),
             bench.options(),
             bench.flags());

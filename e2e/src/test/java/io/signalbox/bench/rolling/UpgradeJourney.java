@@ -3,7 +3,7 @@ package io.signalbox.bench.rolling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.signalbox.bench.kit.Options;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +33,9 @@ class UpgradeJourney {
           .as("the clone contains the commit of the latest release")
           .isZero();
     }
-    RollingBench bench = new RollingBench();
-    Options options =
-        Options.of(
+    RollingRestartBenchmark bench = new RollingRestartBenchmark();
+    BenchmarkOptions options =
+        BenchmarkOptions.parse(
             List.of("--quick", "--rate", "10", "--from", release), bench.options(), bench.flags());
     assertThat(bench.run(options)).isZero();
   }

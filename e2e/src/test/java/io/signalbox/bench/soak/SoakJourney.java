@@ -2,7 +2,7 @@ package io.signalbox.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.bench.kit.Options;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 class SoakJourney {
   @Test
   void underSteadyLoadNothingGrows() throws Exception {
-    SoakBench bench = new SoakBench();
+    SoakBenchmark bench = new SoakBenchmark();
     // beside the other journeys of this module it does not find out all that the server can do
-    Options options =
-        Options.of(List.of("--quick", "--load", "50"), bench.options(), bench.flags());
+    BenchmarkOptions options =
+        BenchmarkOptions.parse(List.of("--quick", "--load", "50"), bench.options(), bench.flags());
     assertThat(bench.run(options)).isZero();
   }
 }

@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.boot.Gateway;
-import io.signalbox.boot.config.Arguments;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.config.BootSettings;
-import io.signalbox.boot.config.Configuration;
+import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.DiscoverySettings;
+import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.http.HttpSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,7 +119,7 @@ class DeploymentTest {
     Files.writeString(file, map.at("/data/connector.conf").asText());
     for (Path settings : List.of(file, DEPLOY.resolve("systemd/connector.conf"))) {
       Config config =
-          Configuration.load(
+          ConfigLoader.load(
               Optional.of(settings),
               it -> it,
               ConfigFactory.parseResources("connector.conf"),
@@ -200,8 +200,8 @@ class DeploymentTest {
 
   /** As {@code signalbox serve} reads it. */
   private static Config configured(Map<String, String> environment) throws Exception {
-    return Configuration.load(
-        Arguments.parse(List.of("--foreground")), environment, Gateway::check);
+    return ConfigLoader.load(
+        ServerArguments.parse(List.of("--foreground")), environment, GatewayNode::validateSettings);
   }
 
   private static JsonNode compose() throws IOException {

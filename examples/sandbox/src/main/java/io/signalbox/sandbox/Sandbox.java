@@ -1,9 +1,9 @@
 package io.signalbox.sandbox;
 
-import io.signalbox.sandbox.github.GitHub;
-import io.signalbox.sandbox.github.PullRequests;
-import io.signalbox.sandbox.jira.Jira;
-import io.signalbox.sandbox.slack.Slack;
+import io.signalbox.sandbox.github.SimulatedGitHub;
+import io.signalbox.sandbox.github.SimulatedPullRequests;
+import io.signalbox.sandbox.jira.SimulatedJira;
+import io.signalbox.sandbox.slack.SimulatedSlack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,11 +27,11 @@ public final class Sandbox {
         case "--data" -> data = Path.of(args[i + 1]);
         case "--seed" -> seed = Path.of(args[i + 1]);
         case "--token" -> token = args[i + 1];
-        default -> usage();
+        default -> exitWithUsage();
       }
     }
     if (args.length % 2 != 0) {
-      usage();
+      exitWithUsage();
     }
     SandboxServer server = start(port, data, seed, token);
     System.out.println("sandbox ready " + server.url());
@@ -40,17 +40,17 @@ public final class Sandbox {
   /** Starts all simulated services. Port 0 selects a free port. */
   public static SandboxServer start(int port, Path data, Path seed, String token)
       throws IOException {
-    Journal journal = Journal.open(data);
+    SandboxJournal journal = SandboxJournal.open(data);
     return SandboxServer.start(
         port,
         journal,
         List.of(
-            new GitHub(token, PullRequests.read(seed), journal),
-            new Jira(token, journal),
-            new Slack(token, journal)));
+            new SimulatedGitHub(token, SimulatedPullRequests.load(seed), journal),
+            new SimulatedJira(token, journal),
+            new SimulatedSlack(token, journal)));
   }
 
-  private static void usage() {
+  private static void exitWithUsage() {
     System.err.println(
         "usage: sandbox [--port N] [--data DIR] [--seed DIR with NAME.json and NAME.diff] [--token"
             + " TEXT]");

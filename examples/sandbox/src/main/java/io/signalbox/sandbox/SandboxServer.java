@@ -22,26 +22,27 @@ import java.util.stream.Collectors;
 
 /** Serves the simulated services on loopback. Every response has the header {@code X-Sandbox}. */
 public final class SandboxServer implements AutoCloseable {
-  private static final Set<String> SECRET = Set.of("authorization", "cookie");
+  private static final Set<String> SECRET_HEADERS = Set.of("authorization", "cookie");
 
   private final HttpServer http;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final ReentrantLock turn = new ReentrantLock();
-  private final Journal journal;
-  private final Disturbances disturbances = new Disturbances();
-  private final Map<String, Service> services;
-  private final Controls controls;
+  private final ReentrantLock requestLock = new ReentrantLock();
+  private final SandboxJournal journal;
+  private final SandboxFaultInjector faults = new SandboxFaultInjector();
+  private final Map<String, SimulatedService> services;
+  private final SandboxControlApi controls;
 
-  private SandboxServer(HttpServer http, Journal journal, List<Service> services) {
+  private SandboxServer(HttpServer http, SandboxJournal journal, List<SimulatedService> services) {
     this.http = http;
     this.journal = journal;
-    this.services = services.stream().collect(Collectors.toMap(Service::name, Function.identity()));
-    this.controls = new Controls(journal, disturbances);
+    this.services =
+        services.stream().collect(Collectors.toMap(SimulatedService::name, Function.identity()));
+    this.controls = new SandboxControlApi(journal, faults);
   }
 
   /** Starts the server. Port 0 selects a free port. */
-  public static SandboxServer start(int port, Journal journal, List<Service> services)
-      throws IOException {
+  public static SandboxServer start(
+      int port, SandboxJournal journal, List<SimulatedService> services) throws IOException {
     HttpServer http =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     SandboxServer server = new SandboxServer(http, journal, services);
@@ -58,72 +59,79 @@ public final class SandboxServer implements AutoCloseable {
 
   private void serve(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Incoming incoming = Incoming.read(exchange, url());
+      SandboxExchange incoming = SandboxExchange.read(exchange, url());
       if (incoming.service().equals("_sandbox")) {
-        incoming.reply(controls.answer(incoming.request()));
+        incoming.reply(controls.handle(incoming.request()));
         return;
       }
-      Optional<Service> service = Optional.ofNullable(services.get(incoming.service()));
+      Optional<SimulatedService> service = Optional.ofNullable(services.get(incoming.service()));
       if (service.isPresent()) {
         serve(incoming, service.get());
       } else {
         incoming.reply(
-            Answer.text(incoming.service().isEmpty() ? 200 : 404, "text/plain", hello()));
+            SandboxResponse.text(
+                incoming.service().isEmpty() ? 200 : 404, "text/plain", welcomeText()));
       }
     }
   }
 
-  private void serve(Incoming incoming, Service service) throws IOException {
+  private void serve(SandboxExchange incoming, SimulatedService service) throws IOException {
     String operation = service.operation(incoming.request());
     Handled handled = handle(incoming, service, operation);
-    Optional<Disturbances.Hold> hold = disturbances.takeHold(service.name(), operation);
+    Optional<SandboxFaultInjector.Hold> hold = faults.takeHold(service.name(), operation);
     if (hold.isPresent() && !hold.get().await()) {
-      journal.answered(handled.seq(), "lost");
+      journal.recordDelivery(handled.seq(), "lost");
       return; // Closing the exchange without a response breaks the connection.
     }
     try {
-      incoming.reply(handled.answer());
-      journal.answered(handled.seq(), "delivered");
-    } catch (IOException gone) {
-      journal.answered(handled.seq(), "lost");
-      throw gone;
+      incoming.reply(handled.response());
+      journal.recordDelivery(handled.seq(), "delivered");
+    } catch (IOException disconnected) {
+      journal.recordDelivery(handled.seq(), "lost");
+      throw disconnected;
     }
   }
 
-  private record Handled(long seq, Answer answer) {}
+  private record Handled(long seq, SandboxResponse response) {}
 
   /** Handles one request at a time, and writes its effects to disk before the response is sent. */
-  private Handled handle(Incoming incoming, Service service, String operation) {
-    turn.lock();
+  private Handled handle(SandboxExchange incoming, SimulatedService service, String operation) {
+    requestLock.lock();
     try {
-      Answer answer = decide(incoming.request(), service, operation);
-      long seq = journal.next();
-      journal.add(received(seq, incoming, service, operation, answer));
-      return new Handled(seq, answer);
+      SandboxResponse response = respond(incoming.request(), service, operation);
+      long seq = journal.nextSequence();
+      journal.add(toReceivedRequest(seq, incoming, service, operation, response));
+      return new Handled(seq, response);
     } finally {
-      turn.unlock();
+      requestLock.unlock();
     }
   }
 
-  private Answer decide(Request request, Service service, String operation) {
-    if (disturbances.down(service.name())) {
-      return service.down();
+  private SandboxResponse respond(
+      SandboxRequest request, SimulatedService service, String operation) {
+    if (faults.isDown(service.name())) {
+      return service.outageResponse();
     }
-    return disturbances
+    return faults
         .takeLimit(service.name(), operation)
-        .map(service::limited)
-        .orElseGet(() -> service.answer(request));
+        .map(service::rateLimitResponse)
+        .orElseGet(() -> service.handle(request));
   }
 
-  private static Received received(
-      long seq, Incoming incoming, Service service, String operation, Answer answer) {
-    ObjectNode headers = Json.object();
+  private static ReceivedRequest toReceivedRequest(
+      long seq,
+      SandboxExchange incoming,
+      SimulatedService service,
+      String operation,
+      SandboxResponse response) {
+    ObjectNode headers = SandboxJson.object();
     incoming
         .request()
         .headers()
-        .forEach((name, value) -> headers.put(name, SECRET.contains(name) ? "(set)" : value));
+        .forEach(
+            (name, value) -> headers.put(name, SECRET_HEADERS.contains(name) ? "(set)" : value));
     JsonNode json = incoming.request().json();
-    return new Received(
+    return new ReceivedRequest(
         seq,
         Instant.now().toString(),
         service.name(),
@@ -132,11 +140,11 @@ public final class SandboxServer implements AutoCloseable {
         incoming.pathAndQuery(),
         headers,
         json.isMissingNode() ? TextNode.valueOf(incoming.request().body()) : json,
-        answer.status(),
-        answer.effects());
+        response.status(),
+        response.effects());
   }
 
-  private static String hello() {
+  private static String welcomeText() {
     return """
     This is a sandbox of Signalbox: a stand-in for GitHub (/github), Jira (/jira) and Slack
     (/slack/api) on this machine. Nothing sent here reaches the real services.
@@ -146,7 +154,7 @@ public final class SandboxServer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    disturbances.release(true);
+    faults.release(true);
     http.stop(0);
     threads.shutdown();
     try {

@@ -24,7 +24,7 @@ final class Rig implements AutoCloseable {
   /** An answer as a test looks at it. */
   record Reply(int status, String text, HttpResponse<String> response) {
     JsonNode json() {
-      return Json.parse(text);
+      return SandboxJson.parse(text);
     }
 
     String at(String pointer) {

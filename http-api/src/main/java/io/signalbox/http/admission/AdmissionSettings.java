@@ -51,26 +51,26 @@ public record AdmissionSettings(
   }
 
   /** Reads the settings from the {@code signalbox.http.admission} section. */
-  public static AdmissionSettings from(Config c) {
-    for (String key : c.root().keySet()) {
+  public static AdmissionSettings from(Config config) {
+    for (String key : config.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);
     }
     return new AdmissionSettings(
-        c.getDuration("delay"),
-        c.getDuration("alone"),
-        c.getDuration("journal"),
-        c.getDouble("busy"),
-        c.getInt("least"),
-        c.getInt("burst"),
-        c.getInt("waiting"),
-        c.getDuration("patience"),
-        c.getDouble("heap"),
-        c.getDouble("lasting"));
+        config.getDuration("delay"),
+        config.getDuration("alone"),
+        config.getDuration("journal"),
+        config.getDouble("busy"),
+        config.getInt("least"),
+        config.getInt("burst"),
+        config.getInt("waiting"),
+        config.getDuration("patience"),
+        config.getDouble("heap"),
+        config.getDouble("lasting"));
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("signalbox.http.admission: " + what);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException("signalbox.http.admission: " + message);
     }
   }
 }

@@ -5,19 +5,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.signalbox.http.runs.Rooms;
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Endpoint;
-import io.signalbox.http.wire.Names;
-import io.signalbox.http.wire.Pages;
-import io.signalbox.http.wire.Problem;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Patiently;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.Resource;
-import io.signalbox.protocol.tool.OwnTools;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -33,121 +33,141 @@ import java.util.regex.Pattern;
 public final class CrewRoutes {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
-  private static final String DEFINITION = "/document/metadata/crew";
-  private static final Duration READING = Duration.ofSeconds(30);
-  private static final int PAGE = 500;
+  private static final String DEFINITION_POINTER = "/document/metadata/crew";
+  private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
+  private static final int PAGE_SIZE = 500;
   private static final YAMLMapper YAML =
       YAMLMapper.builder()
           .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER, YAMLGenerator.Feature.SPLIT_LINES)
           .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
           .build();
-  private final Rooms rooms;
+  private final ModuleClients modules;
 
-  public CrewRoutes(Rooms rooms) {
-    this.rooms = rooms;
+  public CrewRoutes(ModuleClients modules) {
+    this.modules = modules;
   }
 
-  public List<Endpoint> endpoints() {
+  public List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/crews", Endpoint.waiting(this::list)).needs("workflow:read"),
-        Endpoint.get("/v1/crews/{name}", Endpoint.waiting(call -> Answer.ok(shown(find(call)))))
-            .needs("workflow:read"),
-        Endpoint.put("/v1/crews/{name}", Endpoint.waiting(this::put)).needs("workflow:write"),
-        Endpoint.delete("/v1/crews/{name}", Endpoint.waiting(this::delete))
-            .needs("workflow:write"));
+        HttpEndpoint.get("/v1/crews", HttpEndpoint.blocking(this::list))
+            .requiresPermission("workflow:read"),
+        HttpEndpoint.get(
+                "/v1/crews/{name}",
+                HttpEndpoint.blocking(call -> ApiResponse.ok(toJson(find(call)))))
+            .requiresPermission("workflow:read"),
+        HttpEndpoint.put("/v1/crews/{name}", HttpEndpoint.blocking(this::put))
+            .requiresPermission("workflow:write"),
+        HttpEndpoint.delete("/v1/crews/{name}", HttpEndpoint.blocking(this::delete))
+            .requiresPermission("workflow:write"));
   }
 
-  private Answer list(Call call) {
-    var page = page(call, Optional.empty(), Pages.limit(call), Pages.cursor(call));
-    return Pages.page(
-        page.items().stream().filter(CrewRoutes::isCrew).map(CrewRoutes::shown).toList(),
+  private ApiResponse list(ApiCall call) {
+    var page =
+        listWorkflows(
+            call, Optional.empty(), QueryParameters.limit(call), QueryParameters.cursor(call));
+    return QueryParameters.pageResponse(
+        page.items().stream().filter(CrewRoutes::isCrew).map(CrewRoutes::toJson).toList(),
         page.nextCursor());
   }
 
-  private CatalogReply.Page page(
-      Call call, Optional<String> name, int limit, Optional<String> cursor) {
-    return Patiently.get(
-        rooms
+  private CatalogReply.Page listWorkflows(
+      ApiCall call, Optional<String> name, int limit, Optional<String> cursor) {
+    return Blocking.await(
+        modules
             .catalog()
             .ask(
                 CatalogReply.Page.class,
-                to ->
+                replyTo ->
                     new CatalogCommand.ListWorkflows(
-                        call.tenant(), Optional.of(OwnTools.CREWS), name, limit, cursor, to)));
+                        call.tenant(),
+                        Optional.of(InternalTools.CREWS),
+                        name,
+                        limit,
+                        cursor,
+                        replyTo)));
   }
 
-  private Optional<Resource> newest(Call call, String name) {
-    return page(call, Optional.of(name), 1, Optional.empty()).items().stream().findFirst();
+  private Optional<CatalogResource> findLatest(ApiCall call, String name) {
+    return listWorkflows(call, Optional.of(name), 1, Optional.empty()).items().stream().findFirst();
   }
 
-  private Resource find(Call call) {
-    return newest(call, Names.seek("crew", call.path("name")))
+  private CatalogResource find(ApiCall call) {
+    return findLatest(call, ResourceNames.validOrNotFound("crew", call.path("name")))
         .filter(CrewRoutes::isCrew)
-        .orElseThrow(() -> Problem.notFound("There is no crew with this name."));
+        .orElseThrow(() -> ProblemException.notFound("There is no crew with this name."));
   }
 
-  private static boolean isCrew(Resource workflow) {
-    return workflow.body().at(DEFINITION).isObject();
+  private static boolean isCrew(CatalogResource workflow) {
+    return workflow.body().at(DEFINITION_POINTER).isObject();
   }
 
-  private Answer put(Call call) {
+  private ApiResponse put(ApiCall call) {
     String name = call.path("name");
     if (!NAME.matcher(name).matches()) {
-      throw Problem.invalid("A crew name must have at most 63 letters, digits and dashes.");
+      throw ProblemException.invalid(
+          "A crew name must have at most 63 letters, digits and dashes.");
     }
     if (!(call.json() instanceof ObjectNode definition)
         || !definition.path("name").asText(name).equals(name)) {
-      throw Problem.invalid(
+      throw ProblemException.invalid(
           "The body must be a JSON object. If it has a name, the name must match the path.");
     }
-    Crew crew =
-        new Crew(name, definition.remove(List.of("name", "version", "digest", "createdAt")));
-    crew.needs().stream().filter(it -> !exists(call, it)).forEach(it -> it.missing().run());
-    Optional<Resource> before = newest(call, name);
-    if (before.isPresent() && !isCrew(before.get())) {
-      throw Problem.conflict(
+    CrewCompiler crew =
+        new CrewCompiler(
+            name, definition.remove(List.of("name", "version", "digest", "createdAt")));
+    crew.dependencies().stream()
+        .filter(it -> !exists(call, it))
+        .forEach(it -> it.reportMissing().run());
+    Optional<CatalogResource> previous = findLatest(call, name);
+    if (previous.isPresent() && !isCrew(previous.get())) {
+      throw ProblemException.conflict(
           "The workflow crews/" + name + " exists and is not a crew. Choose another name.");
     }
-    if (before.isPresent() && crew.workflow(before.get().version()).equals(before.get().body())) {
-      return Answer.ok(shown(before.get()));
+    if (previous.isPresent()
+        && crew.compile(previous.get().version()).equals(previous.get().body())) {
+      return ApiResponse.ok(toJson(previous.get()));
     }
     String text =
-        yaml(
-            crew.workflow(
-                before
+        toYaml(
+            crew.compile(
+                previous
                         .map(it -> new BigInteger(it.version().split("\\.", 2)[0]))
                         .orElse(BigInteger.ZERO)
                         .add(BigInteger.ONE)
                     + ".0.0"));
-    ObjectNode kept =
-        shown(
-            Patiently.get(
-                    rooms
+    ObjectNode deployed =
+        toJson(
+            Blocking.await(
+                    modules
                         .catalog()
                         .ask(
-                            CatalogReply.Kept.class,
-                            READING,
-                            to ->
+                            CatalogReply.Saved.class,
+                            DEPLOY_TIMEOUT,
+                            replyTo ->
                                 new CatalogCommand.DeployWorkflow(
-                                    call.tenant(), text, call.by().rights(), to)))
+                                    call.tenant(), text, call.caller().rights(), replyTo)))
                 .resource());
-    return before.isEmpty() ? Answer.created("/v1/crews/" + name, kept) : Answer.ok(kept);
+    return previous.isEmpty()
+        ? ApiResponse.created("/v1/crews/" + name, deployed)
+        : ApiResponse.ok(deployed);
   }
 
-  private boolean exists(Call call, Roster.Need need) {
-    if (need.kind().equals("crew")) {
-      return newest(call, need.name()).isPresent();
+  private boolean exists(ApiCall call, CrewRoster.Dependency dependency) {
+    if (dependency.kind().equals("crew")) {
+      return findLatest(call, dependency.name()).isPresent();
     }
-    return Patiently.get(
-        rooms
+    return Blocking.await(
+        modules
             .catalog()
             .ask(
                 CatalogReply.Found.class,
-                to -> new CatalogCommand.Get(call.tenant(), need.kind(), need.name(), to))
+                replyTo ->
+                    new CatalogCommand.Get(
+                        call.tenant(), dependency.kind(), dependency.name(), replyTo))
             .thenApply(_ -> true)
             .exceptionallyCompose(
                 failure ->
-                    Problem.is(404, failure)
+                    ProblemException.hasStatus(404, failure)
                         ? CompletableFuture.completedStage(false)
                         : CompletableFuture.failedStage(failure)));
   }
@@ -156,31 +176,32 @@ public final class CrewRoutes {
    * Deletes the oldest version first, so that the latest definition remains if a run still uses a
    * version.
    */
-  private Answer delete(Call call) {
+  private ApiResponse delete(ApiCall call) {
     String name = find(call).name();
-    for (Resource it : page(call, Optional.of(name), PAGE, Optional.empty()).items().reversed()) {
-      Patiently.get(
-          rooms
+    for (CatalogResource it :
+        listWorkflows(call, Optional.of(name), PAGE_SIZE, Optional.empty()).items().reversed()) {
+      Blocking.await(
+          modules
               .catalog()
               .ask(
-                  CatalogReply.Gone.class,
-                  to ->
+                  CatalogReply.Deleted.class,
+                  replyTo ->
                       new CatalogCommand.DeleteWorkflow(
-                          call.tenant(), OwnTools.CREWS, name, it.version(), to)));
+                          call.tenant(), InternalTools.CREWS, name, it.version(), replyTo)));
     }
-    return Answer.nothing();
+    return ApiResponse.noContent();
   }
 
-  private static ObjectNode shown(Resource it) {
+  private static ObjectNode toJson(CatalogResource it) {
     return Json.object()
         .put("name", it.name())
-        .<ObjectNode>setAll((ObjectNode) it.body().at(DEFINITION))
+        .<ObjectNode>setAll((ObjectNode) it.body().at(DEFINITION_POINTER))
         .put("version", it.version())
         .put("digest", it.digest())
         .put("createdAt", it.createdAt().toString());
   }
 
-  private static String yaml(JsonNode workflow) {
+  private static String toYaml(JsonNode workflow) {
     try {
       return YAML.writeValueAsString(workflow);
     } catch (JsonProcessingException e) {

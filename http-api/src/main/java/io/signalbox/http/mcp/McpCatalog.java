@@ -3,17 +3,17 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.runs.Listing;
-import io.signalbox.http.runs.Rooms;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Problem;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.agent.Origin;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.Resource;
-import io.signalbox.protocol.mcp.McpStanding;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.mcp.McpServerStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,36 +28,39 @@ import java.util.stream.Stream;
  * each role sees its own view of the server.
  */
 final class McpCatalog {
-  static final String AGENT = "agent.";
-  static final String WORKFLOW = "workflow.";
+  static final String AGENT_PREFIX = "agent.";
+  static final String WORKFLOW_PREFIX = "workflow.";
 
-  private static final String OWN = Origin.DIRECT;
+  private static final String INTERNAL_NAMESPACE = MessageOrigin.DIRECT;
 
-  private final Rooms rooms;
+  private final ModuleClients modules;
 
-  McpCatalog(Rooms rooms) {
-    this.rooms = rooms;
+  McpCatalog(ModuleClients modules) {
+    this.modules = modules;
   }
 
-  CompletionStage<McpOffers> offers(Call call) {
-    return rooms
+  CompletionStage<McpFederatedOffers> offers(ApiCall call) {
+    return modules
         .catalog()
         .ask(
-            CatalogReply.Mcp.class,
-            to -> new CatalogCommand.McpStandings(Optional.of(call.tenant()), Optional.empty(), to))
-        .thenApply(it -> new McpOffers(it.standings(), McpSight.of(call)::tool));
+            CatalogReply.McpStatuses.class,
+            replyTo ->
+                new CatalogCommand.GetMcpStatus(
+                    Optional.of(call.tenant()), Optional.empty(), replyTo))
+        .thenApply(
+            it -> new McpFederatedOffers(it.standings(), McpVisibility.of(call)::canCallTool));
   }
 
   /** Returns the accepted instructions of the federated servers. */
-  Optional<String> instructions(McpOffers offers) {
+  Optional<String> instructions(McpFederatedOffers offers) {
     String all =
-        offers.seen().stream()
-            .flatMap(it -> accepted(it).stream())
+        offers.visibleServers().stream()
+            .flatMap(it -> acceptedInstructions(it).stream())
             .collect(Collectors.joining("\n\n"));
     return Optional.of(all).filter(it -> !it.isEmpty());
   }
 
-  private static Optional<String> accepted(McpStanding it) {
+  private static Optional<String> acceptedInstructions(McpServerStatus it) {
     return it.accepted()
         .map(pins -> pins.path("instructions"))
         .filter(JsonNode::isTextual)
@@ -66,31 +69,34 @@ final class McpCatalog {
   }
 
   /** Finds a registered tool by name. */
-  CompletionStage<Resource> tool(Call call, String name) {
-    return rooms
+  CompletionStage<CatalogResource> tool(ApiCall call, String name) {
+    return modules
         .catalog()
         .ask(
-            CatalogReply.Found.class, to -> new CatalogCommand.Get(call.tenant(), "tool", name, to))
+            CatalogReply.Found.class,
+            replyTo -> new CatalogCommand.Get(call.tenant(), "tool", name, replyTo))
         .thenApply(CatalogReply.Found::resource);
   }
 
   /** Lists all tools that the caller may call, under names that every model accepts. */
-  CompletionStage<ArrayNode> tools(Call call) {
+  CompletionStage<ArrayNode> tools(ApiCall call) {
     return offers(call)
         .thenCompose(
             offers ->
-                everything(call)
-                    .thenCompose(all -> useful(call, all))
+                visibleResources(call)
+                    .thenCompose(all -> withoutDeniedTools(call, all))
                     .thenApply(
                         all -> {
                           Set<String> names = new HashSet<>();
-                          all.forEach(it -> names.add(named(it)));
+                          all.forEach(it -> names.add(toolName(it)));
                           ArrayNode items = Json.object().putArray("tools");
-                          for (Resource it : all) {
-                            shown(offers, it)
+                          for (CatalogResource it : all) {
+                            toMcpTool(offers, it)
                                 .ifPresent(
                                     tool -> {
-                                      tool.put("name", PlainNames.of(named(it), names::contains));
+                                      tool.put(
+                                          "name",
+                                          PortableToolNames.encode(toolName(it), names::contains));
                                       tool.putObject("execution").put("taskSupport", "optional");
                                       items.add(tool);
                                     });
@@ -100,38 +106,44 @@ final class McpCatalog {
   }
 
   /** Returns the tools, agents and workflows that the caller may see. */
-  private CompletionStage<List<Resource>> everything(Call call) {
-    McpSight sight = McpSight.of(call);
-    return all(call, "tool")
+  private CompletionStage<List<CatalogResource>> visibleResources(ApiCall call) {
+    McpVisibility visibility = McpVisibility.of(call);
+    return listAll(call, "tool")
         .thenCombine(
-            all(call, "agent").thenCombine(all(call, "workflow"), List::of),
+            listAll(call, "agent").thenCombine(listAll(call, "workflow"), List::of),
             (tools, others) ->
                 Stream.of(tools, others.get(0), others.get(1))
                     .flatMap(List::stream)
-                    .filter(it -> !it.namespace().equals(OWN) && sight.sees(named(it)))
+                    .filter(
+                        it ->
+                            !it.namespace().equals(INTERNAL_NAMESPACE)
+                                && visibility.isVisible(toolName(it)))
                     .toList());
   }
 
   /** Removes the tools that policies deny to the caller for any arguments. */
-  private CompletionStage<List<Resource>> useful(Call call, List<Resource> all) {
+  private CompletionStage<List<CatalogResource>> withoutDeniedTools(
+      ApiCall call, List<CatalogResource> all) {
     List<String> tools =
-        all.stream().filter(it -> it.kind().equals("tool")).map(Resource::name).toList();
-    return rooms
+        all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
+    return modules
         .access()
         .ask(
-            AccessCommand.Reply.Barred.class,
-            to -> new AccessCommand.AskBarred(call.tenant(), call.by().caller(), tools, to))
+            AccessCommand.Reply.DeniedTools.class,
+            replyTo ->
+                new AccessCommand.FindDeniedTools(
+                    call.tenant(), call.caller().caller(), tools, replyTo))
         .thenApply(
-            barred ->
+            denied ->
                 all.stream()
-                    .filter(it -> !it.kind().equals("tool") || !barred.tools().contains(it.name()))
+                    .filter(it -> !it.kind().equals("tool") || !denied.tools().contains(it.name()))
                     .toList());
   }
 
-  private static String named(Resource it) {
+  private static String toolName(CatalogResource it) {
     return switch (it.kind()) {
-      case "agent" -> AGENT + it.name();
-      case "workflow" -> WORKFLOW + it.namespace() + "." + it.name();
+      case "agent" -> AGENT_PREFIX + it.name();
+      case "workflow" -> WORKFLOW_PREFIX + it.namespace() + "." + it.name();
       default -> it.name();
     };
   }
@@ -139,58 +151,59 @@ final class McpCatalog {
   /**
    * Returns the parameters with the tool's canonical name, whichever of its names the client used.
    */
-  CompletionStage<JsonNode> meant(Call call, String method, JsonNode params) {
+  CompletionStage<JsonNode> resolveToolName(ApiCall call, String method, JsonNode params) {
     String name = params.path("name").asText();
-    if (!method.equals("tools/call") || !PlainNames.mayStand(name)) {
+    if (!method.equals("tools/call") || !PortableToolNames.mayBeEncoded(name)) {
       return CompletableFuture.completedStage(params);
     }
     return exists(call, name)
         .thenCompose(
-            own -> {
-              String other = PlainNames.meant(name);
-              return own
+            resolved -> {
+              String decodedName = PortableToolNames.decode(name);
+              return resolved
                   ? CompletableFuture.completedStage(name)
-                  : exists(call, other)
+                  : exists(call, decodedName)
                       .thenCompose(
-                          there ->
-                              there
-                                  ? CompletableFuture.completedStage(other)
-                                  : PlainNames.mayBeDigested(name)
-                                      ? everything(call).thenApply(all -> digested(all, name))
+                          found ->
+                              found
+                                  ? CompletableFuture.completedStage(decodedName)
+                                  : PortableToolNames.mayHaveHashSuffix(name)
+                                      ? visibleResources(call)
+                                          .thenApply(all -> findByHashedName(all, name))
                                       : CompletableFuture.completedStage(name));
             })
-        .thenApply(own -> ((ObjectNode) params.deepCopy()).put("name", own));
+        .thenApply(resolved -> ((ObjectNode) params.deepCopy()).put("name", resolved));
   }
 
-  private static String digested(List<Resource> all, String plain) {
+  private static String findByHashedName(List<CatalogResource> all, String portableName) {
     return all.stream()
-        .map(McpCatalog::named)
-        .filter(it -> PlainNames.digested(it).equals(plain))
+        .map(McpCatalog::toolName)
+        .filter(it -> PortableToolNames.withHashSuffix(it).equals(portableName))
         .findFirst()
-        .orElse(plain);
+        .orElse(portableName);
   }
 
   /**
    * Returns whether the tool exists. A tool that the caller may not see does not exist under any
    * name.
    */
-  private CompletionStage<Boolean> exists(Call call, String name) {
-    if (!McpSight.of(call).sees(name)) {
+  private CompletionStage<Boolean> exists(ApiCall call, String name) {
+    if (!McpVisibility.of(call).isVisible(name)) {
       return CompletableFuture.completedStage(false);
     }
-    if (name.startsWith(AGENT) || name.startsWith(WORKFLOW)) {
+    if (name.startsWith(AGENT_PREFIX) || name.startsWith(WORKFLOW_PREFIX)) {
       return CompletableFuture.completedStage(true);
     }
     return tool(call, name)
         .thenApply(_ -> true)
         .exceptionallyCompose(
             failure ->
-                Problem.is(404, failure)
+                ProblemException.hasStatus(404, failure)
                     ? CompletableFuture.completedStage(false)
                     : CompletableFuture.failedStage(failure));
   }
 
-  private static Optional<ObjectNode> shown(McpOffers offers, Resource it) {
+  private static Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it) {
     return switch (it.kind()) {
       case "agent" -> Optional.of(agent(it));
       case "workflow" -> Optional.of(workflow(it));
@@ -202,7 +215,7 @@ final class McpCatalog {
    * Converts a registered tool. For a federated server only the accepted definition is shown, and
    * nothing if that definition has changed.
    */
-  private static Optional<ObjectNode> tool(McpOffers offers, Resource it) {
+  private static Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it) {
     JsonNode body = it.body();
     JsonNode config = body.path("config");
     if (body.path("kind").asText().equals("mcp")) {
@@ -210,7 +223,7 @@ final class McpCatalog {
     }
     ObjectNode tool = Json.object().put("name", it.name());
     tool.put("description", body.path("description").asText());
-    tool.set("inputSchema", object(body.path("parameters")));
+    tool.set("inputSchema", objectSchema(body.path("parameters")));
     ObjectNode hints = tool.putObject("annotations");
     String risk = body.path("risk").asText();
     hints.put("readOnlyHint", risk.equals("read"));
@@ -218,11 +231,11 @@ final class McpCatalog {
     return Optional.of(tool);
   }
 
-  private static ObjectNode agent(Resource it) {
+  private static ObjectNode agent(CatalogResource it) {
     JsonNode body = it.body();
-    String what = (body.path("role").asText() + ": " + body.path("goal").asText()).strip();
-    ObjectNode tool = Json.object().put("name", AGENT + it.name());
-    tool.put("description", "Asks the agent " + it.name() + ". " + what);
+    String summary = (body.path("role").asText() + ": " + body.path("goal").asText()).strip();
+    ObjectNode tool = Json.object().put("name", AGENT_PREFIX + it.name());
+    tool.put("description", "Asks the agent " + it.name() + ". " + summary);
     ObjectNode schema = tool.putObject("inputSchema").put("type", "object");
     ObjectNode properties = schema.putObject("properties");
     properties.putObject("message").put("type", "string");
@@ -234,25 +247,25 @@ final class McpCatalog {
     return tool;
   }
 
-  private static ObjectNode workflow(Resource it) {
+  private static ObjectNode workflow(CatalogResource it) {
     JsonNode document = it.body().path("document");
-    ObjectNode tool = Json.object().put("name", WORKFLOW + it.namespace() + "." + it.name());
+    ObjectNode tool = Json.object().put("name", WORKFLOW_PREFIX + it.namespace() + "." + it.name());
     tool.put(
         "description",
         document
             .path("summary")
             .asText(document.path("title").asText("Runs the workflow " + it.name())));
-    tool.set("inputSchema", object(it.body().at("/input/schema/document")));
+    tool.set("inputSchema", objectSchema(it.body().at("/input/schema/document")));
     return tool;
   }
 
-  private static JsonNode object(JsonNode schema) {
+  private static JsonNode objectSchema(JsonNode schema) {
     return schema.path("type").asText().equals("object")
         ? schema
         : Json.object().put("type", "object");
   }
 
-  private CompletionStage<List<Resource>> all(Call call, String kind) {
-    return new Listing(rooms, call.tenant()).all(kind);
+  private CompletionStage<List<CatalogResource>> listAll(ApiCall call, String kind) {
+    return new CatalogLister(modules, call.tenant()).listAll(kind);
   }
 }

@@ -56,28 +56,28 @@ public record McpHttpSettings(
   }
 
   /** Reads the settings from the {@code signalbox.http.mcp} section. */
-  public static McpHttpSettings from(Config c) {
-    for (String key : c.root().keySet()) {
+  public static McpHttpSettings from(Config config) {
+    for (String key : config.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);
     }
     return new McpHttpSettings(
-        c.getStringList("hosts"),
-        c.getStringList("origins"),
-        Optional.of(c.getString("resource")).filter(it -> !it.isBlank()),
-        c.getStringList("authorization-servers"),
-        c.getDuration("idle"),
-        c.getDuration("polling"),
-        c.getDuration("retry"),
-        c.getDuration("longest"),
-        c.getDuration("decision"),
-        c.getDuration("task-after"),
-        c.getInt("streams"),
-        c.getInt("events"));
+        config.getStringList("hosts"),
+        config.getStringList("origins"),
+        Optional.of(config.getString("resource")).filter(it -> !it.isBlank()),
+        config.getStringList("authorization-servers"),
+        config.getDuration("idle"),
+        config.getDuration("polling"),
+        config.getDuration("retry"),
+        config.getDuration("longest"),
+        config.getDuration("decision"),
+        config.getDuration("task-after"),
+        config.getInt("streams"),
+        config.getInt("events"));
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("signalbox.http.mcp: " + what);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException("signalbox.http.mcp: " + message);
     }
   }
 }

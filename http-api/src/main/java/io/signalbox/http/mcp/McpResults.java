@@ -3,7 +3,7 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.mcp.McpStanding;
+import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunView;
 import java.util.function.Function;
 
@@ -12,36 +12,36 @@ final class McpResults {
   private McpResults() {}
 
   /** Returns the output converter that the run's labels select. */
-  static Function<RunView, JsonNode> of(RunView run) {
+  static Function<RunView, JsonNode> converterFor(RunView run) {
     return McpTasks.isRaw(run.labels())
         ? view -> view.output().orElseGet(Json::object)
         : McpResults::structured;
   }
 
   /** Returns whether the run was started by a call with these parameters. */
-  static boolean isOf(RunView run, JsonNode params) {
-    String tool = McpTasks.tool(run);
-    JsonNode given = params.path("arguments");
-    JsonNode arguments = given.isObject() ? given : Json.object();
-    boolean same =
-        tool.startsWith(McpCatalog.AGENT)
+  static boolean matchesCall(RunView run, JsonNode params) {
+    String tool = McpTasks.toolName(run);
+    JsonNode rawArguments = params.path("arguments");
+    JsonNode arguments = rawArguments.isObject() ? rawArguments : Json.object();
+    boolean sameArguments =
+        tool.startsWith(McpCatalog.AGENT_PREFIX)
             ? run.input().path("message").asText().equals(arguments.path("message").asText())
-            : tool.startsWith(McpCatalog.WORKFLOW)
+            : tool.startsWith(McpCatalog.WORKFLOW_PREFIX)
                 ? run.input().equals(arguments)
                 : run.input().path("arguments").equals(arguments);
-    return same && !tool.isEmpty() && tool.equals(params.path("name").asText());
+    return sameArguments && !tool.isEmpty() && tool.equals(params.path("name").asText());
   }
 
   /** Builds the result of a failed tool call. */
-  static ObjectNode failure(String why) {
+  static ObjectNode failure(String reason) {
     ObjectNode result = Json.object().put("isError", true);
-    result.putArray("content").addObject().put("type", "text").put("text", why);
+    result.putArray("content").addObject().put("type", "text").put("text", reason);
     return result;
   }
 
   /** Converts the output of a non-MCP tool to an MCP tool result. */
   static JsonNode structured(RunView view) {
-    return told(view.output().orElseGet(Json::object));
+    return toToolResult(view.output().orElseGet(Json::object));
   }
 
   /** Returns a failed tool result that carries the id of an error code in its metadata. */
@@ -51,7 +51,7 @@ final class McpResults {
     return result;
   }
 
-  static JsonNode told(JsonNode output) {
+  static JsonNode toToolResult(JsonNode output) {
     ObjectNode result = Json.object();
     result
         .putArray("content")
@@ -65,11 +65,11 @@ final class McpResults {
   }
 
   /** Rewrites the URIs of the contents to those that the gateway exposes. */
-  static JsonNode outside(McpStanding standing, JsonNode result) {
+  static JsonNode withGatewayUris(McpServerStatus serverStatus, JsonNode result) {
     JsonNode copy = result.deepCopy();
     for (JsonNode content : copy.path("contents")) {
       if (content instanceof ObjectNode it && it.path("uri").isTextual()) {
-        it.put("uri", McpOffers.outside(standing, it.path("uri").asText()));
+        it.put("uri", McpFederatedOffers.gatewayUri(serverStatus, it.path("uri").asText()));
       }
     }
     return copy;

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.admission.Lasting;
-import io.signalbox.http.wire.Answer;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Endpoint;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
@@ -19,137 +19,146 @@ import java.util.concurrent.CompletionStage;
 
 /** Serves the Model Context Protocol over streamable HTTP. */
 final class McpRoutes {
-  private static final String SESSION = "Mcp-Session-Id";
-  private static final String VERSION = "MCP-Protocol-Version";
+  private static final String SESSION_HEADER = "Mcp-Session-Id";
+  private static final String VERSION_HEADER = "MCP-Protocol-Version";
 
   private final McpHttpSettings settings;
-  private final McpDoors doors;
-  private final McpSessions sessions;
-  private final McpMethods methods;
-  private final McpCalls calls;
+  private final McpOriginPolicy originPolicy;
+  private final McpServerSessions sessions;
+  private final McpMethodHandler methods;
+  private final McpCallHandler calls;
   private final McpTasks tasks;
-  private final Lasting lasting;
-  private final McpStateless stateless;
+  private final LongLivedConnectionLimiter streamLimiter;
+  private final McpStatelessHandler stateless;
   private final McpCatalog catalog;
 
   McpRoutes(
       String host,
       McpHttpSettings settings,
-      McpSessions sessions,
-      McpMethods methods,
-      McpCalls calls,
+      McpServerSessions sessions,
+      McpMethodHandler methods,
+      McpCallHandler calls,
       McpTasks tasks,
-      Lasting lasting,
-      McpStateless stateless,
+      LongLivedConnectionLimiter streamLimiter,
+      McpStatelessHandler stateless,
       McpCatalog catalog) {
     this.settings = settings;
-    this.doors = new McpDoors(host, settings);
+    this.originPolicy = new McpOriginPolicy(host, settings);
     this.sessions = sessions;
     this.methods = methods;
     this.calls = calls;
     this.tasks = tasks;
-    this.lasting = lasting;
+    this.streamLimiter = streamLimiter;
     this.stateless = stateless;
     this.catalog = catalog;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.post("/mcp", this::post),
-        Endpoint.get("/mcp", this::listen),
-        Endpoint.delete("/mcp", this::end),
-        Endpoint.get("/.well-known/oauth-protected-resource", this::metadata).open(),
-        Endpoint.get("/.well-known/oauth-protected-resource/mcp", this::metadata).open());
+        HttpEndpoint.post("/mcp", this::post),
+        HttpEndpoint.get("/mcp", this::listen),
+        HttpEndpoint.delete("/mcp", this::closeSession),
+        HttpEndpoint.get("/.well-known/oauth-protected-resource", this::metadata).unauthenticated(),
+        HttpEndpoint.get("/.well-known/oauth-protected-resource/mcp", this::metadata)
+            .unauthenticated());
   }
 
-  private CompletionStage<Answer> metadata(Call call) {
-    ObjectNode body = Json.object().put("resource", doors.resource(call.request()));
+  private CompletionStage<ApiResponse> metadata(ApiCall call) {
+    ObjectNode body = Json.object().put("resource", originPolicy.resourceUrl(call.request()));
     if (!settings.authorizationServers().isEmpty()) {
       body.set("authorization_servers", Json.tree(settings.authorizationServers()));
     }
     body.putArray("bearer_methods_supported").add("header");
     body.put("resource_name", "Signalbox");
-    return CompletableFuture.completedStage(Answer.ok(body));
+    return CompletableFuture.completedStage(ApiResponse.ok(body));
   }
 
-  private CompletionStage<Answer> post(Call call) {
-    Optional<String> refusal = doors.refusal(call.request());
+  private CompletionStage<ApiResponse> post(ApiCall call) {
+    Optional<String> refusal = originPolicy.refusal(call.request());
     if (refusal.isPresent()) {
-      return McpAnswers.error(403, MissingNode.getInstance(), Rpc.INVALID_REQUEST, refusal.get());
+      return McpResponse.error(
+          403, MissingNode.getInstance(), McpJsonRpc.INVALID_REQUEST, refusal.get());
     }
     JsonNode message;
     try {
       message = Json.MAPPER.readTree(call.body().toArrayUnsafe());
     } catch (JsonProcessingException e) {
-      return McpAnswers.error(
+      return McpResponse.error(
           400,
           MissingNode.getInstance(),
-          Rpc.PARSE_ERROR,
+          McpJsonRpc.PARSE_ERROR,
           "The body is not JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      return McpAnswers.error(
+      return McpResponse.error(
           400,
           MissingNode.getInstance(),
-          Rpc.PARSE_ERROR,
+          McpJsonRpc.PARSE_ERROR,
           "The body cannot be read: " + e.getMessage());
     }
-    return message.isArray() ? batch(call, message) : one(call, message);
+    return message.isArray() ? handleBatch(call, message) : handleMessage(call, message);
   }
 
   /**
    * Handles a batch, which is allowed only in a session of the one revision that supports batches.
    */
-  private CompletionStage<Answer> batch(Call call, JsonNode batch) {
-    return look(
+  private CompletionStage<ApiResponse> handleBatch(ApiCall call, JsonNode batch) {
+    return withSession(
         call,
-        call.header(SESSION).orElse(""),
+        call.header(SESSION_HEADER).orElse(""),
         reply ->
             reply instanceof Reply.There(String version, _)
-                    && version.equals(McpBatch.VERSION)
-                    && McpBatch.is(batch)
-                ? McpBatch.answer(batch, message -> one(call, message))
-                : McpAnswers.error(
+                    && version.equals(McpBatchHandler.VERSION)
+                    && McpBatchHandler.isValidBatch(batch)
+                ? McpBatchHandler.handle(batch, message -> handleMessage(call, message))
+                : McpResponse.error(
                     400,
                     MissingNode.getInstance(),
-                    Rpc.INVALID_REQUEST,
+                    McpJsonRpc.INVALID_REQUEST,
                     "The body must be a single JSON-RPC 2.0 message. Only revision %s supports batches, of up to 100 messages."
-                        .formatted(McpBatch.VERSION)));
+                        .formatted(McpBatchHandler.VERSION)));
   }
 
-  private CompletionStage<Answer> one(Call call, JsonNode message) {
+  private CompletionStage<ApiResponse> handleMessage(ApiCall call, JsonNode message) {
     JsonNode id = message.path("id");
     if (!message.path("jsonrpc").asText().equals("2.0")) {
-      return McpAnswers.error(
-          400, id, Rpc.INVALID_REQUEST, "The body must be a single JSON-RPC 2.0 message.");
+      return McpResponse.error(
+          400, id, McpJsonRpc.INVALID_REQUEST, "The body must be a single JSON-RPC 2.0 message.");
     }
-    if (Modern.speaks(message, call.header(VERSION), call.header(SESSION).isPresent())) {
-      return stateless.lasts(message)
-          ? lasting.streaming(call.tenant(), () -> stateless.post(call, message))
-          : stateless.post(call, message);
+    if (McpStatelessProtocol.isStatelessMessage(
+        message, call.header(VERSION_HEADER), call.header(SESSION_HEADER).isPresent())) {
+      return stateless.mayStream(message)
+          ? streamLimiter.withStream(call.tenant(), () -> stateless.handle(call, message))
+          : stateless.handle(call, message);
     }
     if (message.path("method").asText().equals("initialize") && !id.isMissingNode()) {
-      return open(call, id, message.path("params"));
+      return initialize(call, id, message.path("params"));
     }
-    Optional<String> session = call.header(SESSION);
+    Optional<String> session = call.header(SESSION_HEADER);
     if (session.isEmpty()) {
-      return McpAnswers.error(
-          400, id, Rpc.INVALID_REQUEST, "Send the " + SESSION + " header, or initialize first.");
+      return McpResponse.error(
+          400,
+          id,
+          McpJsonRpc.INVALID_REQUEST,
+          "Send the " + SESSION_HEADER + " header, or initialize first.");
     }
-    Optional<String> version = call.header(VERSION);
-    if (version.isPresent() && !Rpc.VERSIONS.contains(version.get())) {
-      return McpAnswers.error(
-          400, id, Rpc.INVALID_REQUEST, "unsupported " + VERSION + " " + version.get());
+    Optional<String> version = call.header(VERSION_HEADER);
+    if (version.isPresent() && !McpJsonRpc.VERSIONS.contains(version.get())) {
+      return McpResponse.error(
+          400,
+          id,
+          McpJsonRpc.INVALID_REQUEST,
+          "unsupported " + VERSION_HEADER + " " + version.get());
     }
     return message.has("method")
         ? id.isMissingNode() || id.isNull()
-            ? told(call, session.get(), message)
-            : asked(call, session.get(), id, message)
-        : answered(call, session.get(), message);
+            ? handleNotification(call, session.get(), message)
+            : handleRequest(call, session.get(), id, message)
+        : handleResponse(call, session.get(), message);
   }
 
-  private CompletionStage<Answer> open(Call call, JsonNode id, JsonNode params) {
-    String session = McpSessions.fresh();
-    String version = Rpc.agreed(params.path("protocolVersion").asText());
+  private CompletionStage<ApiResponse> initialize(ApiCall call, JsonNode id, JsonNode params) {
+    String session = McpServerSessions.newSessionId();
+    String version = McpJsonRpc.negotiateVersion(params.path("protocolVersion").asText());
     JsonNode capabilities =
         params.path("capabilities").isObject() ? params.path("capabilities") : Json.object();
     JsonNode client =
@@ -158,108 +167,125 @@ final class McpRoutes {
         .ask(
             call,
             session,
-            to -> new McpSessionCommand.Open(call.by(), version, capabilities, client, to))
-        .thenCompose(_ -> methods.hello(call, version))
+            replyTo ->
+                new McpSessionCommand.Open(call.caller(), version, capabilities, client, replyTo))
+        .thenCompose(_ -> methods.initializeResult(call, version))
         .thenApply(
-            hello ->
-                McpAnswers.json(200, Rpc.result(id, hello)).withHeader(SESSION, session).done());
+            description ->
+                McpResponse.json(200, McpJsonRpc.result(id, description))
+                    .withHeader(SESSION_HEADER, session)
+                    .build());
   }
 
   /** Handles a notification from the client. */
-  private CompletionStage<Answer> told(Call call, String session, JsonNode message) {
+  private CompletionStage<ApiResponse> handleNotification(
+      ApiCall call, String session, JsonNode message) {
     if (message.path("method").asText().equals("notifications/cancelled")) {
       JsonNode request = message.at("/params/requestId");
-      return within(
+      return askSession(
           call,
           session,
-          to -> new McpSessionCommand.Cancelled(call.by(), request, to),
+          replyTo -> new McpSessionCommand.Cancelled(call.caller(), request, replyTo),
           reply ->
               reply instanceof Reply.Begun(String run, _, _)
-                  ? calls.cancel(call, run).thenApply(_ -> McpAnswers.accepted())
-                  : CompletableFuture.completedStage(McpAnswers.accepted()));
+                  ? calls.cancel(call, run).thenApply(_ -> McpResponse.accepted())
+                  : CompletableFuture.completedStage(McpResponse.accepted()));
     }
-    return look(call, session, _ -> CompletableFuture.completedStage(McpAnswers.accepted()));
+    return withSession(
+        call, session, _ -> CompletableFuture.completedStage(McpResponse.accepted()));
   }
 
   /** Handles the client's response to a request from the server. */
-  private CompletionStage<Answer> answered(Call call, String session, JsonNode message) {
-    return within(
+  private CompletionStage<ApiResponse> handleResponse(
+      ApiCall call, String session, JsonNode message) {
+    return askSession(
         call,
         session,
-        to -> new McpSessionCommand.Answered(call.by(), message, to),
-        _ -> CompletableFuture.completedStage(McpAnswers.accepted()));
+        replyTo -> new McpSessionCommand.Answered(call.caller(), message, replyTo),
+        _ -> CompletableFuture.completedStage(McpResponse.accepted()));
   }
 
-  private CompletionStage<Answer> asked(Call call, String session, JsonNode id, JsonNode message) {
+  private CompletionStage<ApiResponse> handleRequest(
+      ApiCall call, String session, JsonNode id, JsonNode message) {
     String method = message.path("method").asText();
     JsonNode params = message.path("params").isObject() ? message.path("params") : Json.object();
-    if (calls.takes(method)) {
-      return lasting.streaming(
+    if (calls.handles(method)) {
+      return streamLimiter.withStream(
           call.tenant(),
           () ->
               catalog
-                  .meant(call, method, params)
+                  .resolveToolName(call, method, params)
                   .thenCompose(it -> calls.begin(call, session, id, method, it)));
     }
-    return look(
+    return withSession(
         call,
         session,
         reply ->
-            (tasks.takes(method) && reply instanceof Reply.There(_, JsonNode can)
-                    ? tasks.answer(call, can, method, params)
+            (tasks.handles(method) && reply instanceof Reply.There(_, JsonNode capabilities)
+                    ? tasks.handle(call, capabilities, method, params)
                     : methods
-                        .answer(call, session, method, params)
-                        .thenApply(it -> Fitted.list(version(reply), it)))
-                .thenApply(result -> Rpc.result(id, result))
-                .exceptionally(failure -> McpFault.of(failure).message(id))
-                .thenApply(body -> McpAnswers.preferred(call, body)));
+                        .handle(call, session, method, params)
+                        .thenApply(it -> McpVersionAdapter.adaptList(version(reply), it)))
+                .thenApply(result -> McpJsonRpc.result(id, result))
+                .exceptionally(failure -> McpRequestException.of(failure).toRpcError(id))
+                .thenApply(body -> McpResponse.negotiated(call, body)));
   }
 
   private static String version(Reply reply) {
-    return reply instanceof Reply.There(String version, _) ? version : Rpc.VERSIONS.getFirst();
+    return reply instanceof Reply.There(String version, _)
+        ? version
+        : McpJsonRpc.VERSIONS.getFirst();
   }
 
-  private CompletionStage<Answer> listen(Call call) {
-    Optional<String> refusal = doors.refusal(call.request());
+  private CompletionStage<ApiResponse> listen(ApiCall call) {
+    Optional<String> refusal = originPolicy.refusal(call.request());
     if (refusal.isPresent()) {
-      return McpAnswers.error(403, MissingNode.getInstance(), Rpc.INVALID_REQUEST, refusal.get());
+      return McpResponse.error(
+          403, MissingNode.getInstance(), McpJsonRpc.INVALID_REQUEST, refusal.get());
     }
     if (!call.header("Accept").orElse("").contains("text/event-stream")) {
-      return McpAnswers.error(
+      return McpResponse.error(
           406,
           MissingNode.getInstance(),
-          Rpc.INVALID_REQUEST,
+          McpJsonRpc.INVALID_REQUEST,
           "The Accept header must include text/event-stream.");
     }
-    return lasting.streaming(
+    return streamLimiter.withStream(
         call.tenant(),
-        () -> sessions.listen(call, call.header(SESSION).orElse(""), call.header("Last-Event-ID")));
+        () ->
+            sessions.listen(
+                call, call.header(SESSION_HEADER).orElse(""), call.header("Last-Event-ID")));
   }
 
-  private CompletionStage<Answer> end(Call call) {
-    return within(
+  private CompletionStage<ApiResponse> closeSession(ApiCall call) {
+    return askSession(
         call,
-        call.header(SESSION).orElse(""),
-        to -> new McpSessionCommand.Close(call.by(), to),
-        _ -> CompletableFuture.completedStage(Answer.nothing()));
+        call.header(SESSION_HEADER).orElse(""),
+        replyTo -> new McpSessionCommand.Close(call.caller(), replyTo),
+        _ -> CompletableFuture.completedStage(ApiResponse.noContent()));
   }
 
-  private CompletionStage<Answer> look(Call call, String session, McpSessions.Then then) {
-    return within(call, session, to -> new McpSessionCommand.Look(call.by(), to), then);
+  private CompletionStage<ApiResponse> withSession(
+      ApiCall call, String session, McpServerSessions.ReplyHandler continuation) {
+    return askSession(
+        call, session, replyTo -> new McpSessionCommand.Look(call.caller(), replyTo), continuation);
   }
 
-  private CompletionStage<Answer> within(
-      Call call, String session, McpSessions.Order order, McpSessions.Then then) {
+  private CompletionStage<ApiResponse> askSession(
+      ApiCall call,
+      String session,
+      McpServerSessions.CommandBuilder command,
+      McpServerSessions.ReplyHandler continuation) {
     return sessions
-        .ask(call, session, order)
+        .ask(call, session, command)
         .thenCompose(
             reply ->
                 reply instanceof Reply.Gone
-                    ? McpAnswers.error(
+                    ? McpResponse.error(
                         404,
                         MissingNode.getInstance(),
-                        Rpc.INVALID_REQUEST,
+                        McpJsonRpc.INVALID_REQUEST,
                         "The session does not exist. Initialize a new one.")
-                    : then.with(reply));
+                    : continuation.handle(reply));
   }
 }

@@ -3,9 +3,9 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.runs.Rooms;
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Problem;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunStatus;
@@ -31,37 +31,37 @@ final class McpTasks {
   private static final String RAW = "raw";
   private static final Set<String> METHODS = Set.of("tasks/get", "tasks/list", "tasks/cancel");
   private static final Pattern ID = Pattern.compile("mcp-[0-9a-f]{32}\\.[0-9]{1,18}");
-  static final int POLL = 1000;
-  private static final int PAGE = 50;
-  private static final Duration SOON = Duration.ofSeconds(2);
+  static final int POLL_INTERVAL_MILLIS = 1000;
+  private static final int PAGE_SIZE = 50;
+  private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Rooms rooms;
-  private final McpApprovals approvals;
+  private final ModuleClients modules;
+  private final McpApprovalElicitor approvals;
 
-  McpTasks(Rooms rooms, McpApprovals approvals) {
-    this.rooms = rooms;
+  McpTasks(ModuleClients modules, McpApprovalElicitor approvals) {
+    this.modules = modules;
     this.approvals = approvals;
   }
 
-  boolean takes(String method) {
+  boolean handles(String method) {
     return METHODS.contains(method);
   }
 
   /** Returns the labels that record the call on its run. */
-  static Map<String, String> labels(Call call, String tool, boolean raw) {
-    return Map.of(OWNER, call.by().id(), TOOL, tool, RESULT, raw ? RAW : "structured");
+  static Map<String, String> labels(ApiCall call, String tool, boolean raw) {
+    return Map.of(OWNER, call.caller().id(), TOOL, tool, RESULT, raw ? RAW : "structured");
   }
 
   static boolean isRaw(Map<String, String> labels) {
     return labels.getOrDefault(RESULT, "").equals(RAW);
   }
 
-  static String tool(RunView run) {
+  static String toolName(RunView run) {
     return run.labels().getOrDefault(TOOL, "");
   }
 
-  CompletionStage<JsonNode> answer(
-      Call call, JsonNode capabilities, String method, JsonNode params) {
+  CompletionStage<JsonNode> handle(
+      ApiCall call, JsonNode capabilities, String method, JsonNode params) {
     return switch (method) {
       case "tasks/list" -> list(call, params);
       case "tasks/cancel" ->
@@ -71,68 +71,70 @@ final class McpTasks {
               .thenCompose(
                   run ->
                       approvals
-                          .askable(call, capabilities, run)
-                          .thenApply(ask -> shown(run, ask.isPresent())));
+                          .findDecidableApproval(call, capabilities, run)
+                          .thenApply(approval -> toTask(run, approval.isPresent())));
     };
   }
 
   /** Finds the caller's own task. Another caller's task is reported as not found. */
-  CompletionStage<RunView> find(Call call, String id) {
+  CompletionStage<RunView> find(ApiCall call, String id) {
     if (!ID.matcher(id).matches()) {
-      return CompletableFuture.failedStage(missing(id));
+      return CompletableFuture.failedStage(taskNotFound(id));
     }
-    return rooms
+    return modules
         .runs()
         .get(new RunId(call.tenant(), id))
         .exceptionallyCompose(
             failure ->
-                CompletableFuture.failedStage(Problem.is(404, failure) ? missing(id) : failure))
+                CompletableFuture.failedStage(
+                    ProblemException.hasStatus(404, failure) ? taskNotFound(id) : failure))
         .thenApply(
             run -> {
-              if (!call.by().id().equals(run.labels().get(OWNER))) {
-                throw missing(id);
+              if (!call.caller().id().equals(run.labels().get(OWNER))) {
+                throw taskNotFound(id);
               }
               return run;
             });
   }
 
-  private static McpFault missing(String id) {
-    return new McpFault(Rpc.INVALID_PARAMS, "There is no task " + id + ".");
+  private static McpRequestException taskNotFound(String id) {
+    return new McpRequestException(McpJsonRpc.INVALID_PARAMS, "There is no task " + id + ".");
   }
 
-  private CompletionStage<JsonNode> cancel(Call call, RunView run) {
+  private CompletionStage<JsonNode> cancel(ApiCall call, RunView run) {
     if (run.status().ended()) {
       return CompletableFuture.failedStage(
-          new McpFault(Rpc.INVALID_PARAMS, "Task " + run.id() + " has already ended."));
+          new McpRequestException(
+              McpJsonRpc.INVALID_PARAMS, "Task " + run.id() + " has already ended."));
     }
     RunId id = new RunId(call.tenant(), run.id());
-    return rooms
+    return modules
         .runs()
-        .cancel(id, call.by().id(), "The MCP client cancelled its task.")
-        .thenCompose(_ -> rooms.runs().settled(id, SOON))
-        .thenApply(it -> shown(it, false).put("status", "cancelled"));
+        .cancel(id, call.caller().id(), "The MCP client cancelled its task.")
+        .thenCompose(_ -> modules.runs().awaitSettled(id, CANCEL_TIMEOUT))
+        .thenApply(it -> toTask(it, false).put("status", "cancelled"));
   }
 
-  private CompletionStage<JsonNode> list(Call call, JsonNode params) {
-    return rooms
+  private CompletionStage<JsonNode> list(ApiCall call, JsonNode params) {
+    return modules
         .views()
         .ask(
             ViewQuery.Reply.Runs.class,
-            to ->
+            replyTo ->
                 new ViewQuery.ListRuns(
                     call.tenant(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.of(OWNER + "=" + call.by().id()),
+                    Optional.of(OWNER + "=" + call.caller().id()),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     true,
-                    PAGE,
+                    PAGE_SIZE,
                     Optional.ofNullable(params.path("cursor").textValue()),
-                    to))
+                    replyTo))
         .thenApply(
             page -> {
               ObjectNode result = Json.object();
@@ -152,14 +154,15 @@ final class McpTasks {
   }
 
   /** Converts the run's current state to a task. */
-  static ObjectNode shown(RunView run, boolean asking) {
+  static ObjectNode toTask(RunView run, boolean inputRequired) {
     ObjectNode task =
         task(
             run.id(),
-            status(run.status(), asking),
+            status(run.status(), inputRequired),
             run.startedAt().toString(),
             run.endedAt().orElse(run.startedAt()).toString());
-    McpApprovals.of(run).ifPresent(id -> task.put("statusMessage", "waiting for approval " + id));
+    McpApprovalElicitor.pendingApprovalId(run)
+        .ifPresent(id -> task.put("statusMessage", "waiting for approval " + id));
     run.error().ifPresent(it -> task.put("statusMessage", it.title()));
     return task;
   }
@@ -172,14 +175,14 @@ final class McpTasks {
         .put("lastUpdatedAt", updated)
         .putNull(
             "ttl") // A task has no TTL of its own, because the retention settings determine how
-                   // long runs are kept.
-        .put("pollInterval", POLL);
+        // long runs are kept.
+        .put("pollInterval", POLL_INTERVAL_MILLIS);
   }
 
-  private static String status(RunStatus status, boolean asking) {
+  private static String status(RunStatus status, boolean inputRequired) {
     return switch (status) {
       case PENDING, RUNNING, SUSPENDED -> "working";
-      case WAITING -> asking ? "input_required" : "working";
+      case WAITING -> inputRequired ? "input_required" : "working";
       case COMPLETED -> "completed";
       case FAULTED -> "failed";
       case CANCELLED -> "cancelled";

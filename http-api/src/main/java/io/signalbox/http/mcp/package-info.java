@@ -1,4 +1,4 @@
-/** The Model Context Protocol server. Its entry point is {@link McpFront}. */
+/** The Model Context Protocol server. Its entry point is {@link McpEndpoints}. */
 @NullMarked
 package io.signalbox.http.mcp;
 

@@ -1,7 +1,4 @@
-/**
- * Assembles the REST API from the routes of its feature packages. The entry point is {@link
- * RestFront}.
- */
+/** Assembles the REST API from the routes of its feature packages. */
 @NullMarked
 package io.signalbox.http.rest;
 

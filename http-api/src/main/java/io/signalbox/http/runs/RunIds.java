@@ -1,8 +1,8 @@
 package io.signalbox.http.runs;
 
-import io.signalbox.http.wire.Call;
-import io.signalbox.http.wire.Hashes;
-import io.signalbox.http.wire.Names;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.HexDigests;
+import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.RunId;
 import java.security.SecureRandom;
 import java.util.UUID;
@@ -14,24 +14,24 @@ public final class RunIds {
   private RunIds() {}
 
   /** Returns the ID in the path of a read request. A malformed ID is reported as not found. */
-  public static RunId seek(Call call) {
-    return new RunId(call.tenant(), Names.seek("run", call.path("id")));
+  public static RunId fromPathOrNotFound(ApiCall call) {
+    return new RunId(call.tenant(), ResourceNames.validOrNotFound("run", call.path("id")));
   }
 
   /** Returns the ID in the path of a write request. A malformed ID is reported as invalid. */
-  public static RunId take(Call call) {
-    return new RunId(call.tenant(), Names.take("run", call.path("id")));
+  public static RunId fromPathOrInvalid(ApiCall call) {
+    return new RunId(call.tenant(), ResourceNames.requireValid("run", call.path("id")));
   }
 
   /** Generates a version 7 UUID, which sorts by time. */
-  public static String fresh(long millis) {
+  public static String generate(long millis) {
     long high = (millis << 16) | 0x7000L | (RANDOM.nextLong() & 0xfffL);
     return uuid(high, RANDOM.nextLong());
   }
 
   /** Derives a version 8 UUID from the seed's hash, so the same seed always gives the same ID. */
-  public static String derived(String seed) {
-    String hex = Hashes.sha256(seed);
+  public static String derive(String seed) {
+    String hex = HexDigests.sha256(seed);
     long high = Long.parseUnsignedLong(hex.substring(0, 16), 16);
     long low = Long.parseUnsignedLong(hex.substring(16, 32), 16);
     return uuid((high & ~0xf000L) | 0x8000L, low);

@@ -20,16 +20,16 @@ import java.util.stream.Stream;
  */
 public record TlsFiles(Path certificate, Path key, Path authorities, Optional<Path> revoked) {
   /** Reads {@code certificate}, {@code key}, {@code authorities} and {@code revoked}. */
-  public static TlsFiles from(Config c) {
+  public static TlsFiles from(Config config) {
     return new TlsFiles(
-        path(c, "certificate"),
-        path(c, "key"),
-        path(c, "authorities"),
-        Optional.of(c.getString("revoked")).filter(it -> !it.isBlank()).map(Path::of));
+        path(config, "certificate"),
+        path(config, "key"),
+        path(config, "authorities"),
+        Optional.of(config.getString("revoked")).filter(it -> !it.isBlank()).map(Path::of));
   }
 
-  private static Path path(Config c, String name) {
-    String value = c.getString(name);
+  private static Path path(Config config, String name) {
+    String value = config.getString(name);
     if (value.isBlank()) {
       throw new IllegalArgumentException(name + ": the path of a PEM file is missing");
     }
@@ -41,12 +41,12 @@ public record TlsFiles(Path certificate, Path key, Path authorities, Optional<Pa
   }
 
   /** Returns a value that changes when any of the files changes. */
-  String state() throws IOException {
-    StringBuilder state = new StringBuilder();
+  String fingerprint() throws IOException {
+    StringBuilder fingerprint = new StringBuilder();
     for (Path file : all()) {
-      state.append(Files.getLastModifiedTime(file)).append(' ').append(Files.size(file));
-      state.append(' ').append(file.toRealPath()).append('\n');
+      fingerprint.append(Files.getLastModifiedTime(file)).append(' ').append(Files.size(file));
+      fingerprint.append(' ').append(file.toRealPath()).append('\n');
     }
-    return state.toString();
+    return fingerprint.toString();
   }
 }

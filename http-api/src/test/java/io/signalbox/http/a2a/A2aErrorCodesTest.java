@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.signalbox.http.wire.Problem;
+import io.signalbox.http.core.ProblemException;
 import org.junit.jupiter.api.Test;
 
 /** A2A errors carry the gateway's code in the metadata of their error info. */
@@ -12,7 +12,8 @@ class A2aErrorCodesTest {
   @Test
   void anErrorKeepsItsReasonAndGainsTheCodeOfItsProblem() {
     JsonNode info =
-        A2aFault.message(IntNode.valueOf(1), Problem.notPermitted("run:start")).at("/error/data/0");
+        A2aException.toRpcError(IntNode.valueOf(1), ProblemException.notPermitted("run:start"))
+            .at("/error/data/0");
     assertThat(info.path("reason").asText()).isEqualTo("INVALID_PARAMS");
     assertThat(info.at("/metadata/code").asText()).isEqualTo("permission_denied");
   }

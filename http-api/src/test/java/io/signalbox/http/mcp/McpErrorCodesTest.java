@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.signalbox.http.wire.Problem;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -12,15 +12,18 @@ import org.junit.jupiter.api.Test;
 class McpErrorCodesTest {
   @Test
   void anErrorKeepsItsNumberAndGainsTheCodeOfItsProblem() {
-    Problem problem = Problem.notFound("x").withCode(ErrorCode.TOOL_NOT_FOUND);
-    JsonNode error = McpFault.of(problem).message(IntNode.valueOf(1)).path("error");
-    assertThat(error.path("code").asInt()).isEqualTo(Rpc.INVALID_PARAMS);
+    ProblemException problem = ProblemException.notFound("x").withCode(ErrorCode.TOOL_NOT_FOUND);
+    JsonNode error = McpRequestException.of(problem).toRpcError(IntNode.valueOf(1)).path("error");
+    assertThat(error.path("code").asInt()).isEqualTo(McpJsonRpc.INVALID_PARAMS);
     assertThat(error.at("/data/code").asText()).isEqualTo("tool_not_found");
   }
 
   @Test
   void existingDataStaysBesideTheCode() {
-    JsonNode data = McpFault.noResource("a:b").message(IntNode.valueOf(1)).at("/error/data");
+    JsonNode data =
+        McpRequestException.resourceNotFound("a:b")
+            .toRpcError(IntNode.valueOf(1))
+            .at("/error/data");
     assertThat(data.path("uri").asText()).isEqualTo("a:b");
     assertThat(data.path("code").asText()).isEqualTo("not_found");
   }

@@ -22,10 +22,10 @@ public final class A2a {
   private A2a() {}
 
   /** Returns the A2A task state that corresponds to a run's status. */
-  public static String state(RunStatus status, boolean asks) {
+  public static String state(RunStatus status, boolean needsInput) {
     return STATE
         + switch (status) {
-          case PENDING, RUNNING, WAITING, SUSPENDED -> asks ? "INPUT_REQUIRED" : "WORKING";
+          case PENDING, RUNNING, WAITING, SUSPENDED -> needsInput ? "INPUT_REQUIRED" : "WORKING";
           case COMPLETED -> "COMPLETED";
           case FAULTED -> "FAILED";
           case CANCELLED -> "CANCELED";
@@ -35,7 +35,7 @@ public final class A2a {
   /**
    * Returns whether a task or status update shows that the task continues without further input.
    */
-  public static boolean works(JsonNode task) {
+  public static boolean isInProgress(JsonNode task) {
     return Set.of(WORKING, STATE + "SUBMITTED").contains(task.at("/status/state").asText());
   }
 
@@ -57,23 +57,23 @@ public final class A2a {
 
   /** Merges the members of all data parts into one object. */
   public static ObjectNode data(JsonNode parts) {
-    ObjectNode all = Json.object();
+    ObjectNode merged = Json.object();
     parts
         .valueStream()
         .filter(it -> it.has("data"))
         .map(it -> it.get("data"))
         .forEach(
             it ->
-                all.setAll(
+                merged.setAll(
                     it instanceof ObjectNode object
                         ? object
                         : Json.object().<ObjectNode>set("value", it)));
-    return all;
+    return merged;
   }
 
   /** Returns whether a method, given by its 1.0 or 0.3 name, changes state. */
-  public static boolean acts(String method) {
+  public static boolean isMutating(String method) {
     return Stream.of("Get", "List", "Subscribe")
-        .noneMatch(Older.METHODS.getOrDefault(method, method)::startsWith);
+        .noneMatch(A2aLegacyTranslator.METHODS.getOrDefault(method, method)::startsWith);
   }
 }

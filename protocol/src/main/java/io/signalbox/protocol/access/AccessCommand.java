@@ -2,8 +2,8 @@ package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.policy.PolicyReplay;
-import io.signalbox.protocol.policy.Simulation;
+import io.signalbox.protocol.policy.PolicyReplayRequest;
+import io.signalbox.protocol.policy.PolicySimulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public sealed interface AccessCommand {
   /**
-   * Authenticates a bearer credential. The reply is {@link Reply.Known}, {@link Reply.Elsewhere} or
-   * {@link Reply.Unknown}.
+   * Authenticates a bearer credential. The reply is {@link Reply.Authenticated}, {@link
+   * Reply.OtherCluster} or {@link Reply.Unknown}.
    */
   record Authenticate(String bearer, ActorRef<Reply> replyTo) implements AccessCommand {}
 
@@ -58,38 +58,38 @@ public sealed interface AccessCommand {
 
   /**
    * Lets a principal act on behalf of another principal of the tenant. The reply is {@link
-   * Reply.Known}.
+   * Reply.Authenticated}.
    */
   record ActFor(Principal by, String behalf, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** Evaluates the policies for a call without any effect. The reply is {@link Reply.Told}. */
-  record Simulate(String tenant, Simulation call, ActorRef<Reply> replyTo)
+  /** Evaluates the policies for a call without any effect. The reply is {@link Reply.Document}. */
+  record Simulate(String tenant, PolicySimulation call, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   /**
    * Finds the tools that policies deny to the caller regardless of arguments. The reply is {@link
-   * Reply.Barred}.
+   * Reply.DeniedTools}.
    */
-  record AskBarred(String tenant, Caller by, List<String> tools, ActorRef<Reply> replyTo)
+  record FindDeniedTools(String tenant, Caller by, List<String> tools, ActorRef<Reply> replyTo)
       implements AccessCommand {
-    public AskBarred {
+    public FindDeniedTools {
       tools = List.copyOf(tools);
     }
   }
 
-  /** Finds past calls that would be decided differently. The reply is {@link Reply.Told}. */
-  record ReplayPolicies(String tenant, PolicyReplay wanted, ActorRef<Reply> replyTo)
+  /** Finds past calls that would be decided differently. The reply is {@link Reply.Document}. */
+  record ReplayPolicies(String tenant, PolicyReplayRequest wanted, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   record ListKeys(String tenant, ActorRef<Reply> replyTo) implements AccessCommand {}
 
   record RevokeKey(String tenant, String id, ActorRef<Reply> replyTo) implements AccessCommand {}
 
-  /** Revokes one token of an issuer. The reply is {@link Reply.Ended}. */
+  /** Revokes one token of an issuer. The reply is {@link Reply.Revocations}. */
   record RevokeToken(String tenant, String token, String by, String reason, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Revokes all tokens issued to a principal so far. The reply is {@link Reply.Ended}. */
+  /** Revokes all tokens issued to a principal so far. The reply is {@link Reply.Revocations}. */
   record RevokeTokensOf(
       String tenant, String principal, String by, String reason, ActorRef<Reply> replyTo)
       implements AccessCommand {}
@@ -97,40 +97,42 @@ public sealed interface AccessCommand {
   record ListRevocations(String tenant, ActorRef<Reply> replyTo) implements AccessCommand {}
 
   /** The commands for signing in to the console. */
-  sealed interface OfSessions extends AccessCommand {
+  sealed interface SignInCommand extends AccessCommand {
     ActorRef<Reply> replyTo();
   }
 
   /**
-   * Starts a session for the holder of a key. The reply is {@link Reply.Begun}, or the reply that a
-   * failed authentication gets.
+   * Starts a session for the holder of a key. The reply is {@link Reply.SessionStarted}, or the
+   * reply that a failed authentication gets.
    */
-  record SignIn(String key, ActorRef<Reply> replyTo) implements OfSessions {}
+  record SignIn(String key, ActorRef<Reply> replyTo) implements SignInCommand {}
 
-  /** Lists the issuers that offer sign-in. The reply is {@link Reply.Ways}. */
-  record ListWays(ActorRef<Reply> replyTo) implements OfSessions {}
+  /** Lists the issuers that offer sign-in. The reply is {@link Reply.SignInOptions}. */
+  record ListSignInOptions(ActorRef<Reply> replyTo) implements SignInCommand {}
 
   /**
-   * Redirects a browser to an issuer. The reply is {@link Reply.Led}.
+   * Redirects a browser to an issuer. The reply is {@link Reply.Redirect}.
    *
    * @param back the URL to which the issuer redirects afterwards
    */
-  record Lead(String issuer, String back, ActorRef<Reply> replyTo) implements OfSessions {}
+  record BeginOidcSignIn(String issuer, String back, ActorRef<Reply> replyTo)
+      implements SignInCommand {}
 
   /**
-   * Starts a session for a user who returns from an issuer. The reply is {@link Reply.Begun} or
-   * {@link Reply.Rejected}.
+   * Starts a session for a user who returns from an issuer. The reply is {@link
+   * Reply.SessionStarted} or {@link Reply.Rejected}.
    *
    * @param kept the value that the browser stored before the redirect
    */
-  record ComeBack(String back, String state, String code, String kept, ActorRef<Reply> replyTo)
-      implements OfSessions {}
+  record CompleteOidcSignIn(
+      String back, String state, String code, String kept, ActorRef<Reply> replyTo)
+      implements SignInCommand {}
 
   /**
    * Ends a session on every node. The reply is {@link Reply.Done}, even if the session does not
    * exist.
    */
-  record SignOut(String session, ActorRef<Reply> replyTo) implements OfSessions {}
+  record SignOut(String session, ActorRef<Reply> replyTo) implements SignInCommand {}
 
   /**
    * A revocation of tokens before their expiry.
@@ -140,39 +142,46 @@ public sealed interface AccessCommand {
   record Revocation(String id, Instant revokedAt, String by, String reason) {}
 
   /**
-   * Claims an Idempotency-Key for a request. The first reply is {@link Reply.Fresh}, and later ones
-   * are {@link Reply.Replay} with the stored response. The reply is {@link Reply.Refused} while the
-   * first request is in progress (Conflict) or if the body differs (Invalid).
+   * Claims an Idempotency-Key for a request. The first reply is {@link Reply.Claimed}, and later
+   * ones are {@link Reply.Replay} with the stored response. The reply is {@link Reply.Refused}
+   * while the first request is in progress (Conflict) or if the body differs (Invalid).
    *
    * @param within the maximum duration of the request, after which the claim expires
    */
-  record Claim(
+  record ClaimIdempotencyKey(
       String tenant, String key, String requestHash, Duration within, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   /** Stores the response to a claimed request for 24 hours. */
-  record Keep(String tenant, String key, int status, JsonNode body, ActorRef<Reply> replyTo)
+  record StoreResponse(
+      String tenant, String key, int status, JsonNode body, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   /** Releases a claim so that the request can be repeated. */
-  record Release(String tenant, String key, ActorRef<Reply> replyTo) implements AccessCommand {}
+  record ReleaseIdempotencyKey(String tenant, String key, ActorRef<Reply> replyTo)
+      implements AccessCommand {}
 
   /**
-   * Records that a caller was asked to come back for a result. The reply is {@link Reply.Owed}.
+   * Records that a caller was asked to come back for a result. The reply is {@link
+   * Reply.PendingResult}.
    *
    * @param call a digest of the caller, the tool and the arguments
    */
-  record Owe(String tenant, String call, String run, ActorRef<Reply> replyTo)
+  record RecordPendingResult(String tenant, String call, String run, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** Finds the run whose result is pending for this call. The reply is {@link Reply.Owed}. */
-  record FindOwed(String tenant, String call, ActorRef<Reply> replyTo) implements AccessCommand {}
+  /**
+   * Finds the run whose result is pending for this call. The reply is {@link Reply.PendingResult}.
+   */
+  record FindPendingResult(String tenant, String call, ActorRef<Reply> replyTo)
+      implements AccessCommand {}
 
   /**
-   * Marks the run's result as delivered. The reply is {@link Reply.Owed}, which is empty if it was
-   * delivered before.
+   * Marks the run's result as delivered. The reply is {@link Reply.PendingResult}, which is empty
+   * if it was delivered before.
    */
-  record PayOwed(String tenant, String run, ActorRef<Reply> replyTo) implements AccessCommand {}
+  record DeliverPendingResult(String tenant, String run, ActorRef<Reply> replyTo)
+      implements AccessCommand {}
 
   /** A key without its secret. */
   record Key(
@@ -190,13 +199,13 @@ public sealed interface AccessCommand {
 
   /** The replies to access commands. */
   sealed interface Reply {
-    record Known(Principal principal) implements Reply {}
+    record Authenticated(Principal principal) implements Reply {}
 
     /**
      * The credential belongs to a tenant of another home cluster, and only that cluster may verify
      * it.
      */
-    record Elsewhere(String tenant) implements Reply {}
+    record OtherCluster(String tenant) implements Reply {}
 
     record Unknown() implements Reply {}
 
@@ -212,15 +221,15 @@ public sealed interface AccessCommand {
       }
     }
 
-    record Ended(List<Revocation> items) implements Reply {
-      public Ended {
+    record Revocations(List<Revocation> items) implements Reply {
+      public Revocations {
         items = List.copyOf(items);
       }
     }
 
     /** Maps issuer names to button labels. */
-    record Ways(Map<String, String> issuers) implements Reply {
-      public Ways {
+    record SignInOptions(Map<String, String> issuers) implements Reply {
+      public SignInOptions {
         issuers = Map.copyOf(issuers);
       }
     }
@@ -230,7 +239,7 @@ public sealed interface AccessCommand {
      *
      * @param kept a secret that only the browser may see
      */
-    record Led(String there, String kept) implements Reply {
+    record Redirect(String there, String kept) implements Reply {
       @Override
       public String toString() {
         return "Led";
@@ -238,24 +247,24 @@ public sealed interface AccessCommand {
     }
 
     /** A new session. This is the only time that its secret, a bearer credential, is returned. */
-    record Begun(String session) implements Reply {
+    record SessionStarted(String session) implements Reply {
       @Override
       public String toString() {
         return "Begun";
       }
     }
 
-    record Told(JsonNode document) implements Reply {}
+    record Document(JsonNode document) implements Reply {}
 
-    record Barred(Set<String> tools) implements Reply {
-      public Barred {
+    record DeniedTools(Set<String> tools) implements Reply {
+      public DeniedTools {
         tools = Set.copyOf(tools);
       }
     }
 
-    record Owed(Optional<String> run) implements Reply {}
+    record PendingResult(Optional<String> run) implements Reply {}
 
-    record Fresh() implements Reply {}
+    record Claimed() implements Reply {}
 
     record Replay(int status, JsonNode body) implements Reply {}
 

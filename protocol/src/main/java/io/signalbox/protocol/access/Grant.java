@@ -16,7 +16,8 @@ public record Grant(String namespace, String permission) {
    * Actions that apply to all tools or agents. Any other text after the first colon names specific
    * ones.
    */
-  private static final Set<String> OF_ALL = Set.of("*", "read", "write", "call", "message");
+  private static final Set<String> GENERIC_ACTIONS =
+      Set.of("*", "read", "write", "call", "message");
 
   /** All non-administrative permissions in all namespaces. */
   public static final Grant ORDINARY = new Grant("*", "*");
@@ -25,7 +26,7 @@ public record Grant(String namespace, String permission) {
    * Access to {@code /mcp} and to the endpoints for jobs, models and A2A, where callers see only
    * the resources that they may use.
    */
-  public static final Grant DOOR = new Grant("*", "mcp:*");
+  public static final Grant ENDPOINT_ACCESS = new Grant("*", "mcp:*");
 
   /** All administrative permissions in all namespaces. */
   public static final Grant ADMINISTRATION = new Grant("*", ADMIN + "*");
@@ -35,45 +36,46 @@ public record Grant(String namespace, String permission) {
    * a grant is meant to be exhaustive.
    */
   public boolean isParticular() {
-    String[] words = permission.split(":", 3);
+    String[] parts = permission.split(":", 3);
     return !namespace.equals("*")
-        || (words.length > 1
-            && Set.of("tool", "agent", "model", "memory").contains(words[0])
-            && !OF_ALL.contains(words[1]));
+        || (parts.length > 1
+            && Set.of("tool", "agent", "model", "memory").contains(parts[0])
+            && !GENERIC_ACTIONS.contains(parts[1]));
   }
 
   /** Returns whether the grant covers the permission in at least one namespace. */
-  public boolean covers(String wanted) {
-    return (!wanted.startsWith(ADMIN) || isOfAdministration())
-        && Pattern.matches(permission, wanted);
+  public boolean covers(String required) {
+    return (!required.startsWith(ADMIN) || isAdministrative())
+        && GlobPattern.matches(permission, required);
   }
 
   /** Returns whether the grant covers the permission in the given namespace. */
-  public boolean covers(String wanted, String within) {
-    return covers(wanted) && Pattern.matches(namespace, within);
+  public boolean covers(String required, String targetNamespace) {
+    return covers(required) && GlobPattern.matches(namespace, targetNamespace);
   }
 
   /** Returns whether the grant covers the permission in every possible namespace. */
-  public boolean everywhere(String wanted) {
-    return namespace.equals("*") && covers(wanted);
+  public boolean coversAllNamespaces(String required) {
+    return namespace.equals("*") && covers(required);
   }
 
   /** Returns the intersection of two grants. */
-  Set<Grant> and(Grant other, Overlap overlap) {
-    if (isOfAdministration() != other.isOfAdministration()) {
+  Set<Grant> intersect(Grant other, GlobIntersection overlap) {
+    if (isAdministrative() != other.isAdministrative()) {
       return Set.of();
     }
-    Set<Grant> both = new HashSet<>();
+    Set<Grant> intersection = new HashSet<>();
     Set<String> permissions = overlap.of(permission, other.permission);
-    for (String where :
+    for (String commonNamespace :
         permissions.isEmpty() ? permissions : overlap.of(namespace, other.namespace)) {
-      permissions.forEach(what -> both.add(new Grant(where, what)));
+      permissions.forEach(
+          commonPermission -> intersection.add(new Grant(commonNamespace, commonPermission)));
     }
-    both.removeIf(it -> it.isOfAdministration() != isOfAdministration());
-    return both;
+    intersection.removeIf(it -> it.isAdministrative() != isAdministrative());
+    return intersection;
   }
 
-  private boolean isOfAdministration() {
+  private boolean isAdministrative() {
     return permission.startsWith(ADMIN);
   }
 }

@@ -17,7 +17,7 @@ public record Principal(
     String id,
     Set<String> roles,
     boolean localAdmin,
-    Optional<Rights> granted,
+    Optional<Permissions> granted,
     Optional<Caller.Behalf> onBehalfOf) {
   public Principal {
     roles = Set.copyOf(roles);
@@ -29,11 +29,11 @@ public record Principal(
   }
 
   /** Returns the principal's permissions. */
-  public Rights rights() {
+  public Permissions rights() {
     if (localAdmin && onBehalfOf.isEmpty()) {
-      return Rights.ALL;
+      return Permissions.ALL;
     }
-    return granted.orElseGet(() -> RoleBook.BUILT_IN.rights(roles));
+    return granted.orElseGet(() -> TenantRoles.BUILT_IN.rights(roles));
   }
 
   /** Returns whether the principal operates the gateway and may see data that spans all tenants. */

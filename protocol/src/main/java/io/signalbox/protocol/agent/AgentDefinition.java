@@ -3,7 +3,7 @@ package io.signalbox.protocol.agent;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.access.Pattern;
+import io.signalbox.protocol.access.GlobPattern;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public record AgentDefinition(
     Limits limits,
     Optional<JsonNode> script,
     Optional<String> owner,
-    @JsonUnwrapped Abilities abilities) {
+    @JsonUnwrapped AgentCapabilities abilities) {
   @JsonCreator
   public AgentDefinition {
     tools = List.copyOf(tools);
@@ -59,12 +59,12 @@ public record AgentDefinition(
         limits,
         script,
         Optional.empty(),
-        Abilities.NONE);
+        AgentCapabilities.NONE);
   }
 
   /** Returns whether one of the agent's tool names or patterns matches the tool. */
-  public boolean has(String tool) {
-    return tools.stream().anyMatch(it -> Pattern.matches(it, tool));
+  public boolean allowsTool(String tool) {
+    return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));
   }
 
   /** Returns a copy with another model and output schema. */

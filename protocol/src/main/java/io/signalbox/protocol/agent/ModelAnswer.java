@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.quota.Limited;
+import io.signalbox.protocol.encryption.ErasableContent;
+import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.seal.Content;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public sealed interface ModelAnswer extends Sent {
   Usage usage();
 
   /** Returns a copy with the given usage. */
-  ModelAnswer costing(Usage usage);
+  ModelAnswer withUsage(Usage usage);
 
   /**
    * A final text response.
@@ -35,7 +35,8 @@ public sealed interface ModelAnswer extends Sent {
    *     no model was called, and {@code declined: true} if the text explains why the model declined
    * @param attached provider-specific data that must be sent back with this text
    */
-  record Text(@Content String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached)
+  record Text(
+      @ErasableContent String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached)
       implements ModelAnswer {
     @JsonCreator
     public Text {}
@@ -49,7 +50,7 @@ public sealed interface ModelAnswer extends Sent {
     }
 
     @Override
-    public Text costing(Usage other) {
+    public Text withUsage(Usage other) {
       return new Text(content, metadata, other, attached);
     }
   }
@@ -61,7 +62,7 @@ public sealed interface ModelAnswer extends Sent {
    *     back with these calls
    */
   record ToolCalls(
-      @Content String content,
+      @ErasableContent String content,
       List<Call> calls,
       JsonNode metadata,
       Usage usage,
@@ -76,12 +77,12 @@ public sealed interface ModelAnswer extends Sent {
       this(content, calls, metadata, usage, Optional.empty());
     }
 
-    public ToolCalls calling(List<Call> others) {
+    public ToolCalls withCalls(List<Call> others) {
       return new ToolCalls(content, others, metadata, usage, attached);
     }
 
     @Override
-    public ToolCalls costing(Usage other) {
+    public ToolCalls withUsage(Usage other) {
       return new ToolCalls(content, calls, metadata, other, attached);
     }
   }
@@ -95,9 +96,9 @@ public sealed interface ModelAnswer extends Sent {
    */
   record Failed(
       int status,
-      @Content String detail,
+      @ErasableContent String detail,
       Optional<Duration> retryAfter,
-      Optional<Limited> limited,
+      Optional<LimitExceeded> limited,
       Optional<Usage> drew,
       Optional<String> code)
       implements ModelAnswer {
@@ -109,13 +110,13 @@ public sealed interface ModelAnswer extends Sent {
         int status,
         String detail,
         Optional<Duration> retryAfter,
-        Optional<Limited> limited,
+        Optional<LimitExceeded> limited,
         Optional<Usage> drew) {
       this(status, detail, retryAfter, limited, drew, impliedCode(status, limited).asField());
     }
 
     public Failed(
-        int status, String detail, Optional<Duration> retryAfter, Optional<Limited> limited) {
+        int status, String detail, Optional<Duration> retryAfter, Optional<LimitExceeded> limited) {
       this(status, detail, retryAfter, limited, Optional.empty());
     }
 
@@ -134,7 +135,7 @@ public sealed interface ModelAnswer extends Sent {
     }
 
     /** Returns whether a retry may succeed. A call that was already billed is never retried. */
-    public boolean passing() {
+    public boolean retryable() {
       return drew.isEmpty() && (status == 408 || status == 429 || status >= 500);
     }
 
@@ -144,7 +145,7 @@ public sealed interface ModelAnswer extends Sent {
     }
 
     @Override
-    public Failed costing(Usage other) {
+    public Failed withUsage(Usage other) {
       return new Failed(status, detail, retryAfter, limited, drew.map(_ -> other), code);
     }
 
@@ -162,7 +163,7 @@ public sealed interface ModelAnswer extends Sent {
           .orElseGet(() -> impliedCode(status, limited));
     }
 
-    private static ErrorCode impliedCode(int status, Optional<Limited> limited) {
+    private static ErrorCode impliedCode(int status, Optional<LimitExceeded> limited) {
       if (limited.isPresent()) {
         return ErrorCode.forRule(limited.get().rule());
       }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.guard.Guards;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
@@ -54,9 +54,9 @@ public interface SessionCommand extends Sent {
       JsonNode data,
       Optional<JsonNode> claimed,
       Optional<String> vouched,
-      Optional<Guards> guards,
-      Optional<Origin> origin,
-      Optional<Brief> brief)
+      Optional<AppliedGuardrails> guards,
+      Optional<MessageOrigin> origin,
+      Optional<MessageContext> brief)
       implements SessionCommand {
     public Converse {
       tools = List.copyOf(tools);
@@ -87,14 +87,14 @@ public interface SessionCommand extends Sent {
     }
 
     /** Returns a copy with the text and data that passed the guardrails. */
-    public Converse looked(String words, JsonNode other) {
+    public Converse withCheckedContent(String text, JsonNode other) {
       return new Converse(
           run,
           key,
           attempt,
           agent,
           tools,
-          words,
+          text,
           other,
           Optional.empty(),
           vouched,
@@ -133,13 +133,13 @@ public interface SessionCommand extends Sent {
   record GetMailbox(ActorRef<Mailbox> replyTo) implements SessionCommand {}
 
   /** An operator's action on the mailbox. */
-  record Steer(SessionFact.Steered act, ActorRef<Heeded> replyTo) implements SessionCommand {}
+  record Steer(SessionEvent.Steered act, ActorRef<Heeded> replyTo) implements SessionCommand {}
 
   /**
    * Continues from the given message. This forks if the session is new, and rewinds if the message
    * is its own. An empty key means the last message.
    */
-  record Continue(Brief.Point from, String by, ActorRef<Heeded> replyTo)
+  record Continue(MessageContext.MessageRef from, String by, ActorRef<Heeded> replyTo)
       implements SessionCommand {}
 
   /** Confirms that the command was journalled, or holds the refusal. */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * An audit entry for an action or refusal outside any run, such as a login, an administrative
  * change or a rejected request. Runs record their actions in their own journals.
  *
- * @param tenant the tenant whose trail contains it; {@link #NOBODY} if the tenant is not known
+ * @param tenant the tenant whose trail contains it; {@link #NO_TENANT} if the tenant is not known
  * @param actor for example {@code user:carol}; {@code unknown} if the credential identified no
  *     principal
  * @param action for example {@code key.create} or {@code login}
@@ -32,10 +32,10 @@ public record AuditNote(
     Map<String, String> detail)
     implements Sent {
   /** The trail for entries that belong to no tenant. No tenant can have this name. */
-  public static final String NOBODY = "-";
+  public static final String NO_TENANT = "-";
 
-  private static final int LONGEST = 500;
-  private static final int MOST = 16;
+  private static final int MAX_TEXT_LENGTH = 500;
+  private static final int MAX_DETAILS = 16;
 
   /** The outcome of the action. */
   public enum Result {
@@ -50,17 +50,17 @@ public record AuditNote(
   }
 
   public AuditNote {
-    actor = cut(actor);
-    action = cut(action);
-    target = cut(target);
-    rule = rule.map(AuditNote::cut);
-    run = run.map(AuditNote::cut);
-    onBehalfOf = onBehalfOf.map(AuditNote::cut);
-    Map<String, String> kept = new TreeMap<>();
+    actor = truncate(actor);
+    action = truncate(action);
+    target = truncate(target);
+    rule = rule.map(AuditNote::truncate);
+    run = run.map(AuditNote::truncate);
+    onBehalfOf = onBehalfOf.map(AuditNote::truncate);
+    Map<String, String> truncated = new TreeMap<>();
     detail.entrySet().stream()
-        .limit(MOST)
-        .forEach(entry -> kept.put(cut(entry.getKey()), cut(entry.getValue())));
-    detail = Map.copyOf(kept);
+        .limit(MAX_DETAILS)
+        .forEach(entry -> truncated.put(truncate(entry.getKey()), truncate(entry.getValue())));
+    detail = Map.copyOf(truncated);
   }
 
   /** Creates an entry for a successful action. */
@@ -94,34 +94,34 @@ public record AuditNote(
 
   /** Creates an entry for a failed action. */
   public static AuditNote failed(
-      String tenant, String actor, String action, String target, String why) {
-    return done(tenant, actor, action, target).ended(Result.FAILED).with("why", why);
+      String tenant, String actor, String action, String target, String reason) {
+    return done(tenant, actor, action, target).withResult(Result.FAILED).with("why", reason);
   }
 
   /** Returns a copy with one more detail. */
   public AuditNote with(String name, String value) {
-    Map<String, String> more = new TreeMap<>(detail);
-    more.put(name, value);
-    return new AuditNote(tenant, actor, action, target, result, rule, run, onBehalfOf, more);
+    Map<String, String> extended = new TreeMap<>(detail);
+    extended.put(name, value);
+    return new AuditNote(tenant, actor, action, target, result, rule, run, onBehalfOf, extended);
   }
 
   /** Returns a copy that refers to the given run. */
-  public AuditNote about(String id) {
+  public AuditNote withRun(String id) {
     return new AuditNote(
         tenant, actor, action, target, result, rule, Optional.of(id), onBehalfOf, detail);
   }
 
   /** Returns a copy for an action taken on behalf of the given principal. */
-  public AuditNote forWhom(String principal) {
+  public AuditNote withOnBehalfOf(String principal) {
     return new AuditNote(
         tenant, actor, action, target, result, rule, run, Optional.of(principal), detail);
   }
 
-  private AuditNote ended(Result how) {
-    return new AuditNote(tenant, actor, action, target, how, rule, run, onBehalfOf, detail);
+  private AuditNote withResult(Result newResult) {
+    return new AuditNote(tenant, actor, action, target, newResult, rule, run, onBehalfOf, detail);
   }
 
-  private static String cut(String text) {
-    return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
+  private static String truncate(String text) {
+    return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
   }
 }

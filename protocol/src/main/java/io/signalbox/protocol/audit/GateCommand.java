@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** The commands of an audit log entity, whose entity id is a {@link GateId}. */
+/** The commands of an audit log entity, whose entity id is a {@link AuditLogId}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "enter", value = GateCommand.Enter.class),

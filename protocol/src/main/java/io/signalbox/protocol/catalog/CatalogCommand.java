@@ -1,11 +1,11 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.access.Rights;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.guard.Guardrail;
-import io.signalbox.protocol.mcp.McpServer;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Instant;
@@ -22,26 +22,29 @@ public sealed interface CatalogCommand {
    *
    * @param text YAML or JSON
    */
-  record DeployWorkflow(String tenant, String text, Rights rights, ActorRef<CatalogReply> replyTo)
+  record DeployWorkflow(
+      String tenant, String text, Permissions rights, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
     /** Deploys with permission for all namespaces. */
     public DeployWorkflow(String tenant, String text, ActorRef<CatalogReply> replyTo) {
-      this(tenant, text, Rights.ALL, replyTo);
+      this(tenant, text, Permissions.ALL, replyTo);
     }
   }
 
   /**
-   * Validates a workflow definition without storing it. The reply is {@link CatalogReply.Checked}.
+   * Validates a workflow definition without storing it. The reply is {@link
+   * CatalogReply.Validated}.
    */
-  record CheckWorkflow(String tenant, String text, Rights rights, ActorRef<CatalogReply> replyTo)
+  record ValidateWorkflow(
+      String tenant, String text, Permissions rights, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
   /**
-   * Evaluates an expression as a run would. The reply is {@link CatalogReply.Tried}.
+   * Evaluates an expression as a run would. The reply is {@link CatalogReply.Evaluated}.
    *
    * @param variables the variables by name, without {@code $}
    */
-  record TryExpression(
+  record EvaluateExpression(
       String tenant,
       String expression,
       JsonNode input,
@@ -49,26 +52,26 @@ public sealed interface CatalogCommand {
       Instant now,
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
-    public TryExpression {
+    public EvaluateExpression {
       variables = Map.copyOf(variables);
     }
   }
 
   /**
    * Performs a dry run of a definition, which deploys, calls and stores nothing. The reply is
-   * {@link CatalogReply.Rehearsed}.
+   * {@link CatalogReply.DryRunResult}.
    *
    * @param standIns the stubs by task name or JSON pointer
    */
-  record TryWorkflow(
+  record DryRunWorkflow(
       Principal by,
       String text,
       JsonNode input,
-      Map<String, StandIn> standIns,
+      Map<String, TaskStub> standIns,
       Instant now,
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
-    public TryWorkflow {
+    public DryRunWorkflow {
       standIns = Map.copyOf(standIns);
     }
   }
@@ -112,11 +115,11 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /** The commands for Model Context Protocol servers. */
-  sealed interface OfMcp extends CatalogCommand {}
+  sealed interface McpCommand extends CatalogCommand {}
 
   /** Stores the connection settings of an MCP server. */
-  record PutMcpServer(String tenant, McpServer server, ActorRef<CatalogReply> replyTo)
-      implements OfMcp {}
+  record PutMcpServer(String tenant, McpServerDefinition server, ActorRef<CatalogReply> replyTo)
+      implements McpCommand {}
 
   /**
    * Records a server's current offer, or the reason why it does not respond. The first offer is
@@ -124,31 +127,32 @@ public sealed interface CatalogCommand {
    *
    * @param digest the digest of the server's definition at the time of the request
    */
-  record McpSeen(
+  record RecordMcpOffer(
       String tenant,
       String server,
       String digest,
       Optional<JsonNode> offer,
       Optional<String> trouble,
       ActorRef<CatalogReply> replyTo)
-      implements OfMcp {}
+      implements McpCommand {}
 
   /** Accepts changes in a server's offer. An empty list of items accepts all changes. */
-  record McpAccept(
+  record AcceptMcpChanges(
       String tenant, String server, java.util.List<String> items, ActorRef<CatalogReply> replyTo)
-      implements OfMcp {
-    public McpAccept {
+      implements McpCommand {
+    public AcceptMcpChanges {
       items = java.util.List.copyOf(items);
     }
   }
 
   /** Deletes a server and its tools. */
-  record McpDelete(String tenant, String server, ActorRef<CatalogReply> replyTo) implements OfMcp {}
+  record DeleteMcpServer(String tenant, String server, ActorRef<CatalogReply> replyTo)
+      implements McpCommand {}
 
   /** Gets the status of one server, of a tenant's servers or of all servers. */
-  record McpStandings(
+  record GetMcpStatus(
       Optional<String> tenant, Optional<String> server, ActorRef<CatalogReply> replyTo)
-      implements OfMcp {}
+      implements McpCommand {}
 
   /** Stores a policy. It is refused if one of its conditions does not compile. */
   record PutPolicy(String tenant, Policy policy, JsonNode body, ActorRef<CatalogReply> replyTo)
@@ -163,7 +167,7 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /** Checks whether a tool exists. This precedes every tool call, so it is answered from memory. */
-  record Knows(String tenant, String tool, ActorRef<CatalogReply> replyTo)
+  record HasTool(String tenant, String tool, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
   record List(
@@ -175,7 +179,7 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /** Lists all versions of a resource, newest first, even if the resource was deleted. */
-  record Versions(
+  record ListVersions(
       String tenant,
       String kind,
       String name,

@@ -1,9 +1,9 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.mcp.McpStanding;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -18,9 +18,10 @@ public sealed interface CatalogReply {
    * @param created false if an identical resource already existed
    * @param latest for a workflow, the version that a run uses if it names none
    */
-  record Kept(Resource resource, boolean created, Optional<String> latest) implements CatalogReply {
+  record Saved(CatalogResource resource, boolean created, Optional<String> latest)
+      implements CatalogReply {
     /** Creates the reply for a resource that has only one version at a time. */
-    public Kept(Resource resource, boolean created) {
+    public Saved(CatalogResource resource, boolean created) {
       this(resource, created, Optional.empty());
     }
   }
@@ -31,21 +32,21 @@ public sealed interface CatalogReply {
    * @param catalog for a workflow, the current revision of the tenant's catalog, which increases
    *     with every change
    */
-  record Found(Resource resource, Optional<Long> catalog) implements CatalogReply {
-    public Found(Resource resource) {
+  record Found(CatalogResource resource, Optional<Long> catalog) implements CatalogReply {
+    public Found(CatalogResource resource) {
       this(resource, Optional.empty());
     }
   }
 
   /** The validation errors of a definition. The list is empty if it can be deployed. */
-  record Checked(List<Fault> faults) implements CatalogReply {
-    public Checked {
+  record Validated(List<ValidationError> faults) implements CatalogReply {
+    public Validated {
       faults = List.copyOf(faults);
     }
   }
 
   /** The value of an expression, or its error. */
-  record Tried(Optional<JsonNode> value, Optional<String> error) implements CatalogReply {}
+  record Evaluated(Optional<JsonNode> value, Optional<String> error) implements CatalogReply {}
 
   /**
    * The result of a dry run.
@@ -53,15 +54,15 @@ public sealed interface CatalogReply {
    * @param asked all external requests in order, whether or not they had a stub
    * @param cut whether the dry run was stopped because it was too long
    */
-  record Rehearsed(
+  record DryRunResult(
       RunStatus status,
       Optional<JsonNode> output,
       Optional<WorkflowError> error,
-      List<Asked> asked,
+      List<ExternalRequest> asked,
       List<HistoryEvent> history,
       boolean cut)
       implements CatalogReply {
-    public Rehearsed {
+    public DryRunResult {
       asked = List.copyOf(asked);
       history = List.copyOf(history);
     }
@@ -74,26 +75,27 @@ public sealed interface CatalogReply {
      * @param what the target of the call or question
      * @param with the arguments or the expected event's attributes at the first occurrence
      */
-    public record Asked(String task, String wants, String what, JsonNode with, boolean answered) {}
+    public record ExternalRequest(
+        String task, String wants, String what, JsonNode with, boolean answered) {}
   }
 
   /** The resource exists. */
-  record Known() implements CatalogReply {}
+  record Exists() implements CatalogReply {}
 
-  record Page(List<Resource> items, Optional<String> nextCursor) implements CatalogReply {
+  record Page(List<CatalogResource> items, Optional<String> nextCursor) implements CatalogReply {
     public Page {
       items = List.copyOf(items);
     }
   }
 
   /** The status of Model Context Protocol servers. */
-  record Mcp(List<McpStanding> standings) implements CatalogReply {
-    public Mcp {
+  record McpStatuses(List<McpServerStatus> standings) implements CatalogReply {
+    public McpStatuses {
       standings = List.copyOf(standings);
     }
   }
 
-  record Gone() implements CatalogReply {}
+  record Deleted() implements CatalogReply {}
 
   record Refused(Refusal refusal) implements CatalogReply {}
 }

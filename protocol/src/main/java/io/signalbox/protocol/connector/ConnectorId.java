@@ -14,11 +14,11 @@ public record ConnectorId(String tenant, String name) {
 
   /** Parses the identity in a certificate: {@code spiffe://DOMAIN/tenant/TENANT/connector/NAME}. */
   public static Optional<ConnectorId> of(String identity) {
-    Matcher words = IDENTITY.matcher(identity);
-    return words.matches()
-            && NAME.matcher(words.group(1)).matches()
-            && NAME.matcher(words.group(2)).matches()
-        ? Optional.of(new ConnectorId(words.group(1), words.group(2)))
+    Matcher matcher = IDENTITY.matcher(identity);
+    return matcher.matches()
+            && NAME.matcher(matcher.group(1)).matches()
+            && NAME.matcher(matcher.group(2)).matches()
+        ? Optional.of(new ConnectorId(matcher.group(1), matcher.group(2)))
         : Optional.empty();
   }
 

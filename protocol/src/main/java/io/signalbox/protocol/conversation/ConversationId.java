@@ -5,7 +5,7 @@ import io.signalbox.protocol.RunId;
 /** Identifies one conversation of a run. The entity id is {@code tenant|run|name}. */
 public record ConversationId(RunId run, String name) {
   /** The regular expression for valid conversation names. */
-  public static final String FORM = "[A-Za-z0-9._-]{1,64}";
+  public static final String NAME_PATTERN = "[A-Za-z0-9._-]{1,64}";
 
   public String text() {
     return run.text() + "|" + name;

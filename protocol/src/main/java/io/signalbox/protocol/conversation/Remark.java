@@ -2,7 +2,7 @@ package io.signalbox.protocol.conversation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.seal.Content;
+import io.signalbox.protocol.encryption.ErasableContent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +22,12 @@ public record Remark(
     String kind,
     String by,
     Optional<String> to,
-    @Content String text,
+    @ErasableContent String text,
     Optional<JsonNode> data,
-    @Content String vouched,
+    @ErasableContent String vouched,
     Optional<SessionId> session,
     boolean sensitive) {
-  private static final int LONGEST_VOUCHED = 4_000;
+  private static final int MAX_TRUSTED_LENGTH = 4_000;
 
   /** Creates a remark by a workflow or a person. */
   public static Remark say(
@@ -39,13 +39,13 @@ public record Remark(
         to,
         text,
         Optional.empty(),
-        vouched.substring(0, Math.min(vouched.length(), LONGEST_VOUCHED)),
+        vouched.substring(0, Math.min(vouched.length(), MAX_TRUSTED_LENGTH)),
         Optional.empty(),
         false);
   }
 
   /** Returns whether the remark passed between two members and is hidden from the others. */
-  public boolean aside() {
+  public boolean privateExchange() {
     return Set.of("ask", "tell", "answer").contains(kind);
   }
 

@@ -7,5 +7,5 @@ import io.signalbox.protocol.Sent;
  * run. Position 0 means that nothing is shared.
  */
 public record Share(String run, long position) implements Sent {
-  public static final Share NOTHING = new Share("", 0);
+  public static final Share NONE = new Share("", 0);
 }

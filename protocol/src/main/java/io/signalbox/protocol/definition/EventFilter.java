@@ -13,9 +13,9 @@ import java.util.Optional;
  *     same value in every filter
  */
 public record EventFilter(
-    Map<String, JsonNode> with, Optional<Map<String, Correlation>> correlate) {
+    Map<String, JsonNode> with, Optional<Map<String, EventCorrelation>> correlate) {
   /** The filter that matches every event. */
-  public static final EventFilter EVERY = new EventFilter(Map.of());
+  public static final EventFilter MATCH_ALL = new EventFilter(Map.of());
 
   public EventFilter {
     with = Map.copyOf(with);
@@ -27,7 +27,7 @@ public record EventFilter(
   }
 
   /** Returns the correlations by name, or an empty map if there are none. */
-  public Map<String, Correlation> correlations() {
+  public Map<String, EventCorrelation> correlations() {
     return correlate.orElse(Map.of());
   }
 }

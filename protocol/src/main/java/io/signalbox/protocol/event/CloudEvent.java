@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.seal.Content;
+import io.signalbox.protocol.encryption.ErasableContent;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +20,10 @@ public record CloudEvent(
     String id,
     String source,
     String type,
-    @Content.Inside Optional<String> subject,
+    @ErasableContent.Elements Optional<String> subject,
     Instant time,
     Optional<String> datacontenttype,
-    @Content.Inside Map<String, String> extensions,
+    @ErasableContent.Elements Map<String, String> extensions,
     JsonNode data,
     Optional<Set<String>> bare) {
   public CloudEvent {
@@ -45,7 +45,7 @@ public record CloudEvent(
   }
 
   /** The event in the structured JSON format of the CloudEvents specification. */
-  public ObjectNode json() {
+  public ObjectNode toJson() {
     ObjectNode node = Json.object();
     node.put("specversion", "1.0").put("id", id).put("source", source).put("type", type);
     subject.ifPresent(s -> node.put("subject", s));

@@ -2,10 +2,10 @@ package io.signalbox.protocol.journal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Stored;
-import io.signalbox.protocol.blob.KeptJson;
-import io.signalbox.protocol.seal.Given;
-import io.signalbox.protocol.seal.Seal;
-import io.signalbox.protocol.seal.Taken;
+import io.signalbox.protocol.blob.StorageJson;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.encryption.ContentExtractor;
+import io.signalbox.protocol.encryption.ContentRestorer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
@@ -16,42 +16,44 @@ import java.util.Optional;
 
 /**
  * An event batch together with its exact stored bytes. The next batch carries the hash of these
- * bytes, so a verifier needs only the stored rows. If a {@link Seal} encrypts the content, the hash
- * covers the ciphertext and stays valid after the key is destroyed (decision 21).
+ * bytes, so a verifier needs only the stored rows. If a {@link ContentCipher} encrypts the content,
+ * the hash covers the ciphertext and stays valid after the key is destroyed (decision 21).
  */
 public final class JournalRow<T extends Stored> {
-  private final T turn;
+  private final T batch;
   private final byte[] bytes;
-  private final boolean closed;
+  private final boolean contentMissing;
 
-  private JournalRow(T turn, byte[] bytes, boolean closed) {
-    this.turn = turn;
+  private JournalRow(T batch, byte[] bytes, boolean contentMissing) {
+    this.batch = batch;
     this.bytes = bytes;
-    this.closed = closed;
+    this.contentMissing = contentMissing;
   }
 
   /** Creates an unencrypted row for a batch. */
-  public static <T extends Stored> JournalRow<T> of(T turn) {
+  public static <T extends Stored> JournalRow<T> of(T batch) {
     try {
-      return new JournalRow<>(turn, KeptJson.MAPPER.writeValueAsBytes(turn), false);
+      return new JournalRow<>(batch, StorageJson.MAPPER.writeValueAsBytes(batch), false);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Creates a row whose content is encrypted if a cipher is given. */
-  public static <T extends Stored> JournalRow<T> of(T turn, Optional<Seal> seal) {
-    return seal.isEmpty() ? of(turn) : closed(turn, seal.get());
+  public static <T extends Stored> JournalRow<T> of(T batch, Optional<ContentCipher> cipher) {
+    return cipher.isEmpty() ? of(batch) : encrypted(batch, cipher.get());
   }
 
-  private static <T extends Stored> JournalRow<T> closed(T turn, Seal seal) {
+  private static <T extends Stored> JournalRow<T> encrypted(T batch, ContentCipher cipher) {
     try {
-      Taken.Split split = Taken.out(KeptJson.MAPPER, turn);
+      ContentExtractor.Split split = ContentExtractor.extract(StorageJson.MAPPER, batch);
       return new JournalRow<>(
-          turn,
+          batch,
           split
               .content()
-              .map(content -> SealedRow.join(split.row(), seal.close(content)))
+              .map(
+                  content ->
+                      EncryptedRowFormat.appendCiphertext(split.row(), cipher.encrypt(content)))
               .orElse(split.row()),
           false);
     } catch (IOException e) {
@@ -66,37 +68,38 @@ public final class JournalRow<T extends Stored> {
 
   /** Reads a stored row with its content. An unencrypted row needs no cipher. */
   public static <T extends Stored> JournalRow<T> read(
-      byte[] bytes, Class<T> type, Optional<Seal> seal) {
+      byte[] bytes, Class<T> type, Optional<ContentCipher> cipher) {
     try {
-      Optional<byte[]> box = SealedRow.box(bytes);
+      Optional<byte[]> ciphertext = EncryptedRowFormat.ciphertext(bytes);
       return new JournalRow<>(
-          box.isEmpty()
-              ? KeptJson.MAPPER.readValue(bytes, type)
-              : Given.into(KeptJson.MAPPER, bytes, seal.map(it -> it.open(box.get())), type),
+          ciphertext.isEmpty()
+              ? StorageJson.MAPPER.readValue(bytes, type)
+              : ContentRestorer.restore(
+                  StorageJson.MAPPER, bytes, cipher.map(it -> it.decrypt(ciphertext.get())), type),
           bytes.clone(),
-          box.isPresent() && seal.isEmpty());
+          ciphertext.isPresent() && cipher.isEmpty());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Returns whether the content of these stored bytes needs a key. */
-  public static boolean isClosed(byte[] bytes) {
-    return SealedRow.box(bytes).isPresent();
+  public static boolean isEncrypted(byte[] bytes) {
+    return EncryptedRowFormat.ciphertext(bytes).isPresent();
   }
 
   /** Returns whether the batch lacks content because the row was read without its key. */
-  public boolean closed() {
-    return closed;
+  public boolean encrypted() {
+    return contentMissing;
   }
 
   /** Returns the row with its content decrypted. */
-  JournalRow<T> opened(Class<T> type, Seal seal) {
-    return read(bytes, type, Optional.of(seal));
+  public JournalRow<T> decrypted(Class<T> type, ContentCipher cipher) {
+    return read(bytes, type, Optional.of(cipher));
   }
 
-  public T turn() {
-    return turn;
+  public T batch() {
+    return batch;
   }
 
   public byte[] bytes() {
@@ -104,7 +107,7 @@ public final class JournalRow<T extends Stored> {
   }
 
   /** Returns whether the row has exactly these stored bytes. */
-  public boolean holds(byte[] stored) {
+  public boolean hasBytes(byte[] stored) {
     return Arrays.equals(bytes, stored);
   }
 

@@ -1,11 +1,11 @@
 package io.signalbox.protocol.journal;
 
 import io.signalbox.protocol.Stored;
-import io.signalbox.protocol.agent.SessionTurn;
-import io.signalbox.protocol.audit.GateTurn;
-import io.signalbox.protocol.conversation.ConversationTurn;
-import io.signalbox.protocol.quota.QuotaTurn;
-import io.signalbox.protocol.run.Turn;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.audit.AuditLogEventBatch;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.quota.QuotaEventBatch;
+import io.signalbox.protocol.run.RunEventBatch;
 import java.io.NotSerializableException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
@@ -18,7 +18,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
   private static final String SESSION = "session-turn";
   private static final String CONVERSATION = "conversation-turn";
   private static final String QUOTA = "quota-turn";
-  private static final String GATE = "gate-turn";
+  private static final String AUDIT_LOG = "gate-turn";
 
   @Override
   public int identifier() {
@@ -27,12 +27,12 @@ public final class JournalSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object row) {
-    return switch (((JournalRow<?>) row).turn()) {
-      case Turn _ -> RUN;
-      case SessionTurn _ -> SESSION;
-      case ConversationTurn _ -> CONVERSATION;
-      case QuotaTurn _ -> QUOTA;
-      case GateTurn _ -> GATE;
+    return switch (((JournalRow<?>) row).batch()) {
+      case RunEventBatch _ -> RUN;
+      case SessionEventBatch _ -> SESSION;
+      case ConversationEventBatch _ -> CONVERSATION;
+      case QuotaEventBatch _ -> QUOTA;
+      case AuditLogEventBatch _ -> AUDIT_LOG;
       case Stored other ->
           throw new IllegalArgumentException("There is no logical name for " + other + ".");
     };
@@ -46,11 +46,11 @@ public final class JournalSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     return switch (manifest) {
-      case RUN -> JournalRow.read(bytes, Turn.class);
-      case SESSION -> JournalRow.read(bytes, SessionTurn.class);
-      case CONVERSATION -> JournalRow.read(bytes, ConversationTurn.class);
-      case QUOTA -> JournalRow.read(bytes, QuotaTurn.class);
-      case GATE -> JournalRow.read(bytes, GateTurn.class);
+      case RUN -> JournalRow.read(bytes, RunEventBatch.class);
+      case SESSION -> JournalRow.read(bytes, SessionEventBatch.class);
+      case CONVERSATION -> JournalRow.read(bytes, ConversationEventBatch.class);
+      case QUOTA -> JournalRow.read(bytes, QuotaEventBatch.class);
+      case AUDIT_LOG -> JournalRow.read(bytes, AuditLogEventBatch.class);
       default ->
           throw new NotSerializableException(
               "The journal contains the unknown journal name " + manifest + ".");

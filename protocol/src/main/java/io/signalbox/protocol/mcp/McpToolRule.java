@@ -1,7 +1,7 @@
 package io.signalbox.protocol.mcp;
 
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param hidden whether the tool is not offered at all
  */
 public record McpToolRule(
-    Optional<Risk> risk,
+    Optional<ToolRisk> risk,
     Optional<OnUnknownOutcome> onUnknownOutcome,
     Optional<Duration> timeout,
     List<String> approvers,

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.memory;
 
-import io.signalbox.protocol.Refusing;
-import io.signalbox.protocol.access.Rights;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Permissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,30 +12,31 @@ import java.util.regex.Pattern;
  */
 public record MemoryScope(String tenant, String name) {
   /** The kinds that an agent may give without a name to refer to its own scope of that kind. */
-  public static final List<String> OWN = List.of("session", "agent", "crew", "namespace", "person");
+  public static final List<String> RELATIVE_KINDS =
+      List.of("session", "agent", "crew", "namespace", "person");
 
   public static final String KNOWLEDGE = "knowledge:";
-  private static final Pattern FORM =
+  private static final Pattern NAME_PATTERN =
       Pattern.compile("(session|agent|crew|namespace|person|knowledge):[^\\s\\p{Cntrl}*]{1,400}");
 
   public MemoryScope {
-    if (!isName(name)) {
-      throw Refusing.invalid(
+    if (!isValidName(name)) {
+      throw RefusalException.invalid(
           "A memory scope must have the form KIND:NAME, where KIND is one of "
-              + OWN
+              + RELATIVE_KINDS
               + " or knowledge.");
     }
   }
 
-  public static boolean isName(String name) {
-    return FORM.matcher(name).matches();
+  public static boolean isValidName(String name) {
+    return NAME_PATTERN.matcher(name).matches();
   }
 
   /**
    * Returns the name of a principal's own scope: {@code person:ada} for {@code user:ada}, and names
    * such as {@code person::service:ci} for other principals.
    */
-  public static String of(String principal) {
+  public static String personalScopeOf(String principal) {
     return "person:"
         + (principal.matches("user:[^:].*")
             ? principal.substring("user:".length())
@@ -46,33 +47,33 @@ public record MemoryScope(String tenant, String name) {
    * Returns whether this scope is a knowledge collection, which is written only by indexing
    * documents.
    */
-  public boolean ofDocuments() {
+  public boolean isKnowledge() {
     return name.startsWith(KNOWLEDGE);
   }
 
   /**
    * Returns the permission that the principal lacks for this scope, if any.
    *
-   * @param act {@code read} or {@code write}
+   * @param action {@code read} or {@code write}
    */
-  public Optional<String> lacking(String principal, Rights rights, String act) {
-    String permission = "memory:" + name + ":" + act;
-    boolean own = name.equals(of(principal));
+  public Optional<String> missingPermission(String principal, Permissions rights, String action) {
+    String permission = "memory:" + name + ":" + action;
+    boolean own = name.equals(personalScopeOf(principal));
     String needed = name.startsWith("person:") && !own ? "admin:" + permission : permission;
-    boolean may =
+    boolean permitted =
         own
-            ? rights.anywhere(needed)
+            ? rights.allowsInAnyNamespace(needed)
             : namespace()
-                .map(it -> rights.within(it, needed))
-                .orElseGet(() -> rights.everywhere(needed));
-    return may ? Optional.empty() : Optional.of(needed);
+                .map(it -> rights.allowsIn(it, needed))
+                .orElseGet(() -> rights.allowsInAllNamespaces(needed));
+    return permitted ? Optional.empty() : Optional.of(needed);
   }
 
   /** Returns the scope's namespace. Only {@code namespace:NS} and {@code crew:NS.NAME} have one. */
   public Optional<String> namespace() {
-    String[] words = name.split("[:.]", 3);
-    return words[0].equals("namespace") || words[0].equals("crew")
-        ? Optional.of(words[1])
+    String[] parts = name.split("[:.]", 3);
+    return parts[0].equals("namespace") || parts[0].equals("crew")
+        ? Optional.of(parts[1])
         : Optional.empty();
   }
 

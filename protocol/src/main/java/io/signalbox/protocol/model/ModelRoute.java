@@ -16,11 +16,11 @@ import java.util.Optional;
 public record ModelRoute(
     String name,
     String description,
-    List<Leg> models,
+    List<Target> models,
     int retries,
     Optional<Duration> firstToken,
     Optional<Duration> betweenTokens,
-    Circuit circuit,
+    CircuitBreakerConfig circuit,
     Optional<Duration> cache,
     boolean live) {
   /** The resource kind of routes in the catalog. */
@@ -34,15 +34,15 @@ public record ModelRoute(
   }
 
   /** Returns a route to one model without retries, which are left to the caller. */
-  public static ModelRoute to(String model) {
+  public static ModelRoute direct(String model) {
     return new ModelRoute(
         "",
         "",
-        List.of(new Leg(model, 0, 1, Optional.empty(), Optional.empty(), Optional.empty())),
+        List.of(new Target(model, 0, 1, Optional.empty(), Optional.empty(), Optional.empty())),
         0,
         Optional.empty(),
         Optional.empty(),
-        Circuit.USUAL,
+        CircuitBreakerConfig.DEFAULT,
         Optional.empty(),
         true);
   }
@@ -55,11 +55,11 @@ public record ModelRoute(
    *     weight}
    * @param maxInFlight the number of concurrent calls per node above which the model is skipped
    */
-  public record Leg(
+  public record Target(
       String model,
       int order,
       int weight,
-      Optional<When> when,
+      Optional<Conditions> when,
       Optional<Integer> maxOutputTokens,
       Optional<Integer> maxInFlight) {}
 
@@ -69,13 +69,13 @@ public record ModelRoute(
    *
    * @param callers patterns of principals; an empty list matches every caller
    */
-  public record When(
+  public record Conditions(
       Optional<Integer> minInputTokens,
       Optional<Integer> maxInputTokens,
       Optional<Boolean> tools,
       Optional<Boolean> images,
       List<String> callers) {
-    public When {
+    public Conditions {
       callers = List.copyOf(callers);
     }
   }
@@ -84,7 +84,8 @@ public record ModelRoute(
    * After {@code failures} consecutive failures, a node skips a model for {@code resetAfter}. Zero
    * disables the circuit breaker.
    */
-  public record Circuit(int failures, Duration resetAfter) {
-    public static final Circuit USUAL = new Circuit(5, Duration.ofSeconds(30));
+  public record CircuitBreakerConfig(int failures, Duration resetAfter) {
+    public static final CircuitBreakerConfig DEFAULT =
+        new CircuitBreakerConfig(5, Duration.ofSeconds(30));
   }
 }

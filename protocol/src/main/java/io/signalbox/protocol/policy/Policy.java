@@ -23,7 +23,7 @@ public record Policy(String name, String description, String mode, List<Rule> ru
   }
 
   /** Returns the name under which a rule is reported and journalled. */
-  public String named(Rule rule) {
+  public String qualifiedName(Rule rule) {
     return "policy:" + name + "/" + rule.id();
   }
 

@@ -19,7 +19,7 @@ public record Bill(
     String tenant,
     String key,
     Map<String, String> path,
-    Amounts most,
+    QuotaAmounts most,
     Optional<List<Map<String, String>>> above)
     implements Sent {
   @JsonCreator
@@ -29,7 +29,7 @@ public record Bill(
   }
 
   /** Creates a bill that is charged to one path only. */
-  public Bill(String tenant, String key, Map<String, String> path, Amounts most) {
+  public Bill(String tenant, String key, Map<String, String> path, QuotaAmounts most) {
     this(tenant, key, path, most, Optional.empty());
   }
 
@@ -39,14 +39,14 @@ public record Bill(
    * @param namespaces the namespaces of the run and its ancestors
    * @param root the topmost ancestor, whose counters cover all its descendants
    */
-  public Bill under(List<String> namespaces, Optional<String> root) {
+  public Bill withAncestors(List<String> namespaces, Optional<String> root) {
     List<Map<String, String>> others =
-        namespaces.stream().skip(1).distinct().map(it -> other(it, root)).toList();
+        namespaces.stream().skip(1).distinct().map(it -> ancestorPath(it, root)).toList();
     return new Bill(
         tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others));
   }
 
-  private Map<String, String> other(String namespace, Optional<String> root) {
+  private Map<String, String> ancestorPath(String namespace, Optional<String> root) {
     Map<String, String> other = new HashMap<>(path);
     other.put(Budget.NAMESPACE, namespace);
     root.ifPresent(it -> other.put(Budget.RUN, it));

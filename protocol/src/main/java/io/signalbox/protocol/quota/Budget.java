@@ -51,7 +51,7 @@ public record Budget(
    */
   public record Rate(int calls, Duration per, int burst) {
     /** Returns the interval between two calls, in nanoseconds. */
-    public long interval() {
+    public long intervalNanos() {
       return Math.max(1, per.toNanos() / calls);
     }
   }

@@ -32,7 +32,7 @@ public interface QuotaCommand extends Sent {
    *
    * @param actual the actual consumption, if known
    */
-  record Settle(String key, End end, Optional<Amounts> actual, ActorRef<QuotaReply> replyTo)
+  record Settle(String key, End end, Optional<QuotaAmounts> actual, ActorRef<QuotaReply> replyTo)
       implements QuotaCommand {}
 
   /** How a call ended. */

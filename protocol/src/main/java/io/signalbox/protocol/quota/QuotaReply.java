@@ -22,7 +22,7 @@ public sealed interface QuotaReply extends Sent {
   record Granted(String key) implements QuotaReply {}
 
   /** A limit is reached; nothing was counted. */
-  record Refused(Limited limit, String detail, Duration retryAfter) implements QuotaReply {}
+  record Refused(LimitExceeded limit, String detail, Duration retryAfter) implements QuotaReply {}
 
   /** The entity has too many pending requests. */
   record Busy(Duration retryAfter) implements QuotaReply {}
@@ -45,5 +45,6 @@ public sealed interface QuotaReply extends Sent {
    * @param reserved the amounts reserved by calls in flight
    * @param open the number of calls in flight
    */
-  record Gauge(String value, Optional<Instant> since, Amounts used, Amounts reserved, int open) {}
+  record Gauge(
+      String value, Optional<Instant> since, QuotaAmounts used, QuotaAmounts reserved, int open) {}
 }

@@ -3,8 +3,8 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.approval.Terms;
-import io.signalbox.protocol.seal.Content;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.encryption.ErasableContent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public record ApprovalView(
     List<Escalation> escalate,
     int escalated,
     List<Vote> decisions,
-    Optional<Terms> terms,
+    Optional<ApprovalTerms> terms,
     Optional<Claimed> claim,
     Optional<List<Delegation>> delegations) {
   @JsonCreator
@@ -95,8 +95,8 @@ public record ApprovalView(
   }
 
   /** Returns the terms that govern the approval. */
-  public Terms bound() {
-    return terms.orElse(Terms.NONE);
+  public ApprovalTerms termsOrDefault() {
+    return terms.orElse(ApprovalTerms.NONE);
   }
 
   /** Returns the delegations made so far. */
@@ -107,12 +107,12 @@ public record ApprovalView(
   /** Returns the number of approvals for the current arguments. */
   public long approvals() {
     return decisions.stream()
-        .filter(vote -> vote.decision().equals("approve") && current(vote))
+        .filter(vote -> vote.decision().equals("approve") && appliesToCurrentArguments(vote))
         .count();
   }
 
   /** Returns whether the vote was for the current arguments, and not for those before an edit. */
-  public boolean current(Vote vote) {
+  public boolean appliesToCurrentArguments(Vote vote) {
     return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(argumentsHash);
   }
 
@@ -146,7 +146,7 @@ public record ApprovalView(
   public record Vote(
       String decision,
       String by,
-      @Content.Inside Optional<String> reason,
+      @ErasableContent.Elements Optional<String> reason,
       Instant at,
       Optional<String> argumentsHash,
       Optional<String> via,

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.quota.Limited;
-import io.signalbox.protocol.seal.Content;
+import io.signalbox.protocol.encryption.ErasableContent;
+import io.signalbox.protocol.quota.LimitExceeded;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -24,14 +24,14 @@ import java.util.function.UnaryOperator;
 })
 public sealed interface Outcome extends Sent {
   /** Returns a copy whose notes and error details are transformed. The result is left unchanged. */
-  default Outcome inWords(UnaryOperator<String> change) {
+  default Outcome mapMessages(UnaryOperator<String> mapper) {
     return switch (this) {
-      case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(change));
-      case Failed it -> it.inWords(change);
+      case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(mapper));
+      case Failed it -> it.mapMessages(mapper);
       case Unknown it ->
           new Unknown(
-              change.apply(it.detail()),
-              it.answer().map(a -> a.inWords(change)),
+              mapper.apply(it.detail()),
+              it.answer().map(a -> a.mapMessages(mapper)),
               it.repeats(),
               it.code());
       case Absent it -> it;
@@ -43,7 +43,7 @@ public sealed interface Outcome extends Sent {
    *
    * @param note an additional note for the history
    */
-  record Succeeded(JsonNode result, Usage usage, @Content.Inside Optional<String> note)
+  record Succeeded(JsonNode result, Usage usage, @ErasableContent.Elements Optional<String> note)
       implements Outcome {
     @JsonCreator
     public Succeeded {}
@@ -67,10 +67,10 @@ public sealed interface Outcome extends Sent {
   record Failed(
       String kind,
       int status,
-      @Content String detail,
+      @ErasableContent String detail,
       Optional<Duration> retryAfter,
       Optional<WorkflowError> error,
-      Optional<Limited> limited,
+      Optional<LimitExceeded> limited,
       Optional<String> code)
       implements Outcome {
     @JsonCreator
@@ -86,7 +86,7 @@ public sealed interface Outcome extends Sent {
         String detail,
         Optional<Duration> retryAfter,
         Optional<WorkflowError> error,
-        Optional<Limited> limited) {
+        Optional<LimitExceeded> limited) {
       this(
           kind,
           status,
@@ -113,8 +113,8 @@ public sealed interface Outcome extends Sent {
     }
 
     @Override
-    public Failed inWords(UnaryOperator<String> change) {
-      return new Failed(kind, status, change.apply(detail), retryAfter, error, limited, code);
+    public Failed mapMessages(UnaryOperator<String> mapper) {
+      return new Failed(kind, status, mapper.apply(detail), retryAfter, error, limited, code);
     }
 
     /** Returns a copy with a more specific code. */
@@ -132,7 +132,7 @@ public sealed interface Outcome extends Sent {
     }
 
     private static ErrorCode impliedCode(
-        String kind, int status, Optional<WorkflowError> error, Optional<Limited> limited) {
+        String kind, int status, Optional<WorkflowError> error, Optional<LimitExceeded> limited) {
       return limited
           .map(it -> ErrorCode.forRule(it.rule()))
           .or(() -> error.map(WorkflowError::errorCode))
@@ -148,7 +148,7 @@ public sealed interface Outcome extends Sent {
    *     can resolve it
    */
   record Unknown(
-      @Content String detail,
+      @ErasableContent String detail,
       Optional<Failed> answer,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean repeats,
       Optional<String> code)

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.guard.Guards;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.trace.SpanId;
@@ -37,7 +37,7 @@ public record Perform(
     Optional<ToolDefinition> tool,
     Instant leaseUntil,
     Optional<Bill> bill,
-    Optional<Guards> guards,
+    Optional<AppliedGuardrails> guards,
     boolean doubted,
     Optional<Instant> sentUntil,
     Optional<SpanId> trace)
@@ -69,7 +69,7 @@ public record Perform(
   }
 
   /** Returns a copy with the given bill. */
-  public Perform billed(Optional<Bill> whose) {
+  public Perform withBill(Optional<Bill> newBill) {
     return new Perform(
         run,
         key,
@@ -79,7 +79,7 @@ public record Perform(
         arguments,
         tool,
         leaseUntil,
-        whose,
+        newBill,
         guards,
         doubted,
         sentUntil,
@@ -87,7 +87,7 @@ public record Perform(
   }
 
   /** Returns a copy with the given guardrails. */
-  public Perform guarded(Optional<Guards> by) {
+  public Perform withGuards(Optional<AppliedGuardrails> newGuards) {
     return new Perform(
         run,
         key,
@@ -98,14 +98,14 @@ public record Perform(
         tool,
         leaseUntil,
         bill,
-        by,
+        newGuards,
         doubted,
         sentUntil,
         trace);
   }
 
   /** Returns a copy that states whether an earlier attempt may have taken effect. */
-  public Perform doubted(boolean whether) {
+  public Perform doubted(boolean newDoubted) {
     return new Perform(
         run,
         key,
@@ -117,13 +117,13 @@ public record Perform(
         leaseUntil,
         bill,
         guards,
-        whether,
+        newDoubted,
         sentUntil,
         trace);
   }
 
   /** Returns a copy whose last attempt may have been in transit until the given time. */
-  public Perform sentUntil(Optional<Instant> then) {
+  public Perform sentUntil(Optional<Instant> deadline) {
     return new Perform(
         run,
         key,
@@ -136,12 +136,12 @@ public record Perform(
         bill,
         guards,
         doubted,
-        then,
+        deadline,
         trace);
   }
 
   /** Returns a copy with the given parent span. */
-  public Perform below(SpanId span) {
+  public Perform withParentSpan(SpanId span) {
     return new Perform(
         run,
         key,
@@ -159,14 +159,14 @@ public record Perform(
   }
 
   /** Returns a copy with other arguments. */
-  public Perform with(JsonNode others) {
+  public Perform withArguments(JsonNode newArguments) {
     return new Perform(
         run,
         key,
         attempt,
         mode,
         kind,
-        others,
+        newArguments,
         tool,
         leaseUntil,
         bill,
@@ -177,7 +177,7 @@ public record Perform(
   }
 
   /** Returns the request as its executor sees it, with a tool that is called locally. */
-  public Perform here() {
+  public Perform forLocalExecution() {
     return new Perform(
         run,
         key,
@@ -185,7 +185,7 @@ public record Perform(
         mode,
         kind,
         arguments,
-        tool.map(ToolDefinition::here),
+        tool.map(ToolDefinition::withoutConnector),
         leaseUntil,
         bill,
         guards,

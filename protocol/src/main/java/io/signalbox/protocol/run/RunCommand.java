@@ -9,8 +9,8 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
-import io.signalbox.protocol.guard.Guarded;
-import io.signalbox.protocol.job.JobWish;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.job.JobRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -157,7 +157,7 @@ public interface RunCommand extends Sent {
       implements RunCommand {}
 
   /** The answer to a {@link Perform}, or an agent's reply. */
-  record Performed(String key, int attempt, Outcome outcome, Optional<Guarded> guarded)
+  record Performed(String key, int attempt, Outcome outcome, Optional<GuardrailReport> guarded)
       implements RunCommand {
     /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
@@ -166,7 +166,7 @@ public interface RunCommand extends Sent {
   }
 
   /** Reports guardrail findings in a message that was allowed to continue. */
-  record Noticed(String key, Guarded guarded) implements RunCommand {}
+  record Noticed(String key, GuardrailReport guarded) implements RunCommand {}
 
   /**
    * An agent requests a tool call from its run. The run checks, records and executes the call, and
@@ -182,7 +182,7 @@ public interface RunCommand extends Sent {
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<List<Recalled>> memory)
+      Optional<List<RecalledMessage>> memory)
       implements RunCommand {
     public RequestTool {
       memory = memory.map(List::copyOf);
@@ -232,7 +232,11 @@ public interface RunCommand extends Sent {
    * @param ticket a unique id of the request
    */
   record Drive(
-      JobWish wish, String by, Optional<String> process, String ticket, ActorRef<RunReply> replyTo)
+      JobRequest wish,
+      String by,
+      Optional<String> process,
+      String ticket,
+      ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
   /**

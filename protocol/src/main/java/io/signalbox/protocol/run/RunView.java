@@ -23,7 +23,7 @@ public record RunView(
     List<WaitingFor> waitingFor,
     List<String> currentTasks,
     Usage usage,
-    Optional<Parent> parent,
+    Optional<ParentRun> parent,
     Optional<ForkedFrom> forkedFrom,
     Optional<Compensation> compensation) {
   @JsonCreator

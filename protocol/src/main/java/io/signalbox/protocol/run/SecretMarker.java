@@ -17,7 +17,7 @@ public record SecretMarker(String secret, Optional<String> field, String tag) {
   public static final String AUTHORIZATION = "authorization";
 
   /** The prefix of every marker. */
-  public static final String BEGIN = "__secret.";
+  public static final String PREFIX = "__secret.";
 
   /** The pattern for the names of secrets and their fields. */
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9_-]{0,62})");
@@ -35,14 +35,14 @@ public record SecretMarker(String secret, Optional<String> field, String tag) {
             reference.substring(0, dot), Optional.of(reference.substring(dot + 1)), tag);
   }
 
-  /** Finds markers in a text, whatever their tag; see {@link #found}. */
-  public static Matcher in(String text) {
+  /** Finds markers in a text, whatever their tag; see {@link #fromMatch}. */
+  public static Matcher matcher(String text) {
     return MARKER.matcher(text);
   }
 
-  /** Returns the marker that a matcher from {@link #in} has just found. */
-  public static SecretMarker found(Matcher at) {
-    return new SecretMarker(at.group(1), Optional.ofNullable(at.group(2)), at.group(3));
+  /** Returns the marker that a matcher from {@link #matcher} has just found. */
+  public static SecretMarker fromMatch(Matcher match) {
+    return new SecretMarker(match.group(1), Optional.ofNullable(match.group(2)), match.group(3));
   }
 
   /** {@code NAME} or {@code NAME.FIELD}. */
@@ -52,6 +52,6 @@ public record SecretMarker(String secret, Optional<String> field, String tag) {
 
   /** Returns the marker as it appears in text. */
   public String text() {
-    return BEGIN + reference() + "." + tag + "__";
+    return PREFIX + reference() + "." + tag + "__";
   }
 }

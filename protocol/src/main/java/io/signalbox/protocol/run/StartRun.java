@@ -24,7 +24,7 @@ public record StartRun(
     Map<String, String> labels,
     String startedBy,
     boolean hidden,
-    Optional<Parent> parent,
+    Optional<ParentRun> parent,
     Optional<Caller> caller,
     Optional<Long> catalog,
     Optional<SpanId> trace) {
@@ -33,7 +33,7 @@ public record StartRun(
   }
 
   /** Returns a copy that requires at least this version of the tools and rules. */
-  public StartRun seeing(long number) {
+  public StartRun withMinCatalogVersion(long catalogVersion) {
     return new StartRun(
         workflow,
         digest,
@@ -43,12 +43,12 @@ public record StartRun(
         hidden,
         parent,
         caller,
-        Optional.of(number),
+        Optional.of(catalogVersion),
         trace);
   }
 
   /** Returns a copy with the given parent span. */
-  public StartRun below(Optional<SpanId> span) {
+  public StartRun withParentSpan(Optional<SpanId> span) {
     return new StartRun(
         workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span);
   }
@@ -64,7 +64,7 @@ public record StartRun(
       Map<String, String> labels,
       String startedBy,
       boolean hidden,
-      Optional<Parent> parent,
+      Optional<ParentRun> parent,
       Optional<Caller> caller) {
     this(
         workflow,
@@ -87,7 +87,7 @@ public record StartRun(
       Map<String, String> labels,
       String startedBy,
       boolean hidden,
-      Optional<Parent> parent) {
+      Optional<ParentRun> parent) {
     this(workflow, digest, input, labels, startedBy, hidden, parent, Optional.empty());
   }
 

@@ -3,7 +3,7 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
-import io.signalbox.protocol.seal.Content;
+import io.signalbox.protocol.encryption.ErasableContent;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,8 +17,8 @@ import java.util.Optional;
 public record WorkflowError(
     String type,
     int status,
-    @Content String title,
-    @Content.Inside Optional<String> detail,
+    @ErasableContent String title,
+    @ErasableContent.Elements Optional<String> detail,
     String instance,
     Optional<Duration> retryAfter,
     Optional<String> rule,
@@ -41,8 +41,8 @@ public record WorkflowError(
   }
 
   /** Returns a copy with the given retry delay. */
-  public WorkflowError after(Optional<Duration> pause) {
-    return new WorkflowError(type, status, title, detail, instance, pause, rule, code);
+  public WorkflowError withRetryAfter(Optional<Duration> delay) {
+    return new WorkflowError(type, status, title, detail, instance, delay, rule, code);
   }
 
   /** Returns a copy with a more specific code. */
@@ -61,10 +61,10 @@ public record WorkflowError(
         .orElseGet(() -> ErrorCode.forKind(type.substring(type.lastIndexOf('/') + 1), status));
   }
 
-  private static final String BASE = "https://serverlessworkflow.io/spec/1.0.0/errors/";
+  private static final String TYPE_PREFIX = "https://serverlessworkflow.io/spec/1.0.0/errors/";
 
   /** Returns a copy that names the refusing rule. */
-  public WorkflowError by(String because) {
+  public WorkflowError withRule(String refusingRule) {
     return new WorkflowError(
         type,
         status,
@@ -72,14 +72,14 @@ public record WorkflowError(
         detail,
         instance,
         retryAfter,
-        Optional.of(because),
-        ErrorCode.forRule(because).asField());
+        Optional.of(refusingRule),
+        ErrorCode.forRule(refusingRule).asField());
   }
 
   /** One of the DSL's standard error types: communication, timeout, expression and so on. */
   public static WorkflowError standard(
       String kind, int status, String title, String detail, String instance) {
-    return new WorkflowError(BASE + kind, status, title, Optional.of(detail), instance)
+    return new WorkflowError(TYPE_PREFIX + kind, status, title, Optional.of(detail), instance)
         .withCode(ErrorCode.forKind(kind, status));
   }
 }

@@ -29,14 +29,14 @@ public record ToolDefinition(
     String description,
     JsonNode parameters,
     Optional<JsonNode> result,
-    Risk risk,
+    ToolRisk risk,
     OnUnknownOutcome onUnknownOutcome,
     Duration timeout,
     List<String> approvers,
     JsonNode config,
     Optional<ApprovalPolicy> approval,
     Optional<ToolTaint> taint,
-    Optional<ToolFuse> fuse,
+    Optional<ToolCircuitBreakerConfig> fuse,
     Optional<String> connector) {
   @JsonCreator
   public ToolDefinition {
@@ -53,7 +53,7 @@ public record ToolDefinition(
       String description,
       JsonNode parameters,
       Optional<JsonNode> result,
-      Risk risk,
+      ToolRisk risk,
       OnUnknownOutcome onUnknownOutcome,
       Duration timeout,
       List<String> approvers,
@@ -114,7 +114,7 @@ public record ToolDefinition(
   }
 
   /** Returns a copy without a connector. */
-  public ToolDefinition here() {
+  public ToolDefinition withoutConnector() {
     return new ToolDefinition(
         name,
         kind,

@@ -15,7 +15,7 @@ public record ToolHealth(String circuit, int failures, int underWay) {
    * yet.
    */
   @FunctionalInterface
-  public interface Board {
+  public interface Source {
     Optional<ToolHealth> of(String tenant, String tool);
   }
 }

@@ -22,7 +22,7 @@ public final class Traces {
   private static final String CONTENT = "signalbox.telemetry.content";
 
   /** The maximum number of content characters in one attribute. */
-  private static final int LONGEST = 16_384;
+  private static final int MAX_CONTENT_LENGTH = 16_384;
 
   private Traces() {}
 
@@ -37,7 +37,7 @@ public final class Traces {
   }
 
   /** Returns the span's id if it is exported to a collector. */
-  public static Optional<SpanId> sent(Span span) {
+  public static Optional<SpanId> sampledId(Span span) {
     return span.trace().samplingDecision() == Trace$SamplingDecision$Sample$.MODULE$
         ? Optional.of(new SpanId(span.trace().id().string(), span.id().string()))
         : Optional.empty();
@@ -47,13 +47,17 @@ public final class Traces {
    * Adds content to the span as JSON, truncated if long, but only if the operator has enabled
    * content capture.
    */
-  public static void content(Span span, String attribute, Supplier<JsonNode> content) {
-    if (sent(span).isPresent()
+  public static void tagContent(Span span, String attribute, Supplier<JsonNode> content) {
+    if (sampledId(span).isPresent()
         && Kamon.config().hasPath(CONTENT)
         && Kamon.config().getBoolean(CONTENT)) {
       String text = content.get().toString();
       var _ =
-          span.tag(attribute, text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "…");
+          span.tag(
+              attribute,
+              text.length() <= MAX_CONTENT_LENGTH
+                  ? text
+                  : text.substring(0, MAX_CONTENT_LENGTH) + "…");
     }
   }
 }

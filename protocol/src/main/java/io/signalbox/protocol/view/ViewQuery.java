@@ -101,17 +101,18 @@ public sealed interface ViewQuery {
   record SaveSearch(Principal by, Search search, ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /** Deletes a saved search if it exists. The reply is {@link Reply.Searches}. */
-  record ForgetSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
+  record DeleteSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /** Finds the namespace of each run. Unknown runs are omitted. */
-  record Places(String tenant, List<String> runs, ActorRef<Reply> replyTo) implements ViewQuery {
-    public Places {
+  record FindNamespaces(String tenant, List<String> runs, ActorRef<Reply> replyTo)
+      implements ViewQuery {
+    public FindNamespaces {
       runs = List.copyOf(runs);
     }
   }
 
   /** Requests the lag of the views, for the readiness check. */
-  record Lag(ActorRef<Reply> replyTo) implements ViewQuery {}
+  record GetLag(ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /** The replies of the views. */
   sealed interface Reply {
@@ -157,7 +158,7 @@ public sealed interface ViewQuery {
       }
     }
 
-    record Diagnosed(Diagnosis diagnosis) implements Reply {}
+    record Diagnosed(RunDiagnosis diagnosis) implements Reply {}
 
     /**
      * The current state of each changed item, listed once.
@@ -171,8 +172,8 @@ public sealed interface ViewQuery {
     }
 
     /** Maps run ids to namespaces. */
-    record Placed(Map<String, String> namespaces) implements Reply {
-      public Placed {
+    record Namespaces(Map<String, String> namespaces) implements Reply {
+      public Namespaces {
         namespaces = Map.copyOf(namespaces);
       }
     }
@@ -204,7 +205,7 @@ public sealed interface ViewQuery {
      * @param rows the journal rows that the views have not processed
      * @param unsettled the runs that wait for a person to resolve an unknown outcome
      */
-    record Behind(long rows, long unsettled) implements Reply {}
+    record Backlog(long rows, long unsettled) implements Reply {}
 
     record Refused(Refusal refusal) implements Reply {}
   }

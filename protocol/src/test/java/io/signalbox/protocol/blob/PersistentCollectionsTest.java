@@ -20,9 +20,9 @@ class PersistentCollectionsTest {
   void replacingAValueKeepsACollectionPersistent() {
     PMap<String, PSequence<JsonNode>> before =
         HashTreePMap.singleton("key", TreePVector.from(List.of(TWO, ONE)));
-    PMap<String, PSequence<JsonNode>> after = Values.map(before, _ -> TWO);
+    PMap<String, PSequence<JsonNode>> after = JsonValueWalker.map(before, _ -> TWO);
     assertThat(after).isEqualTo(Map.of("key", List.of(TWO, TWO)));
     assertThat(after.values()).hasOnlyElementsOfType(PSequence.class);
-    assertThat(Values.map(before, it -> it)).isSameAs(before);
+    assertThat(JsonValueWalker.map(before, it -> it)).isSameAs(before);
   }
 }

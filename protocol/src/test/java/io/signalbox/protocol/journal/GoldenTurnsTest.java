@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Stored;
-import io.signalbox.protocol.agent.SessionFact;
-import io.signalbox.protocol.agent.SessionTurn;
-import io.signalbox.protocol.audit.GateFact;
-import io.signalbox.protocol.audit.GateTurn;
-import io.signalbox.protocol.conversation.ConversationTurn;
-import io.signalbox.protocol.quota.QuotaFact;
-import io.signalbox.protocol.quota.QuotaTurn;
-import io.signalbox.protocol.run.Fact;
-import io.signalbox.protocol.run.Turn;
-import io.signalbox.protocol.seal.Seal;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.audit.AuditLogEvent;
+import io.signalbox.protocol.audit.AuditLogEventBatch;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaEventBatch;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,29 +42,29 @@ class GoldenTurnsTest {
 
   @TestFactory
   List<DynamicTest> everyTurnOfARunIsReadAndWrittenIdentically() throws IOException {
-    return files("turn").stream().map(file -> same(file, Turn.class)).toList();
+    return files("turn").stream().map(file -> same(file, RunEventBatch.class)).toList();
   }
 
   @TestFactory
   List<DynamicTest> everyTurnOfASessionIsReadAndWrittenIdentically() throws IOException {
-    return files("session-turn").stream().map(file -> same(file, SessionTurn.class)).toList();
+    return files("session-turn").stream().map(file -> same(file, SessionEventBatch.class)).toList();
   }
 
   @TestFactory
   List<DynamicTest> everyTurnOfQuotasIsReadAndWrittenIdentically() throws IOException {
-    return files("quota-turn").stream().map(file -> same(file, QuotaTurn.class)).toList();
+    return files("quota-turn").stream().map(file -> same(file, QuotaEventBatch.class)).toList();
   }
 
   @TestFactory
   List<DynamicTest> everyTurnOfAGateIsReadAndWrittenIdentically() throws IOException {
-    return files("gate-turn").stream().map(file -> same(file, GateTurn.class)).toList();
+    return files("gate-turn").stream().map(file -> same(file, AuditLogEventBatch.class)).toList();
   }
 
   @TestFactory
   List<DynamicTest> everyTurnOfAConversationIsReadAndWrittenIdentically() throws IOException {
-    everyFactHasAGoldenFile(ConversationTurn.Fact.class, "conversation-turn");
+    everyFactHasAGoldenFile(ConversationEventBatch.Event.class, "conversation-turn");
     return files("conversation-turn").stream()
-        .map(file -> same(file, ConversationTurn.class))
+        .map(file -> same(file, ConversationEventBatch.class))
         .toList();
   }
 
@@ -73,7 +73,7 @@ class GoldenTurnsTest {
         String.valueOf(file.getFileName()),
         () -> {
           String golden = Files.readString(file).strip();
-          T turn = JournalRow.read(golden.getBytes(StandardCharsets.UTF_8), type).turn();
+          T turn = JournalRow.read(golden.getBytes(StandardCharsets.UTF_8), type).batch();
           assertThat(JournalRow.of(turn).bytes()).asString().isEqualTo(golden);
           closedAndErased(turn, type);
           String name = Json.MAPPER.readTree(golden).at("/facts/0/fact").asText();
@@ -83,38 +83,39 @@ class GoldenTurnsTest {
 
   /** Its content is read back with the key alone, and without it the row is read all the same. */
   private static <T extends Stored> void closedAndErased(T turn, Class<T> type) throws IOException {
-    Seal seal = Seal.fresh();
+    ContentCipher seal = ContentCipher.generate();
     JournalRow<T> closed = JournalRow.of(turn, Optional.of(seal));
-    assertThat(JournalRow.read(closed.bytes(), type, Optional.of(seal)).turn()).isEqualTo(turn);
+    assertThat(JournalRow.read(closed.bytes(), type, Optional.of(seal)).batch()).isEqualTo(turn);
     JournalRow<T> erased = JournalRow.read(closed.bytes(), type);
     assertThat(erased.digest()).isEqualTo(closed.digest());
     assertThat(Json.MAPPER.readTree(closed.bytes()).at("/previous"))
         .isEqualTo(Json.MAPPER.readTree(JournalRow.of(turn).bytes()).at("/previous"));
-    if (erased.closed()) {
-      assertThat(JournalRow.of(erased.turn()).bytes()).asString().contains("[erased]");
-      assertThatThrownBy(() -> JournalRow.read(closed.bytes(), type, Optional.of(Seal.fresh())))
+    if (erased.encrypted()) {
+      assertThat(JournalRow.of(erased.batch()).bytes()).asString().contains("[erased]");
+      assertThatThrownBy(
+              () -> JournalRow.read(closed.bytes(), type, Optional.of(ContentCipher.generate())))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
 
   @Test
   void everyFactOfARunHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(Fact.class, "turn");
+    everyFactHasAGoldenFile(RunEvent.class, "turn");
   }
 
   @Test
   void everyFactOfASessionHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(SessionFact.class, "session-turn");
+    everyFactHasAGoldenFile(SessionEvent.class, "session-turn");
   }
 
   @Test
   void everyFactOfQuotasHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(QuotaFact.class, "quota-turn");
+    everyFactHasAGoldenFile(QuotaEvent.class, "quota-turn");
   }
 
   @Test
   void everyFactOfAGateHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(GateFact.class, "gate-turn");
+    everyFactHasAGoldenFile(AuditLogEvent.class, "gate-turn");
   }
 
   private static void everyFactHasAGoldenFile(Class<?> facts, String journalName)

@@ -14,8 +14,8 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ class SentTest {
         "",
         Json.object(),
         Optional.empty(),
-        Risk.WRITE,
+        ToolRisk.WRITE,
         OnUnknownOutcome.PROBE,
         Duration.ofSeconds(3),
         List.of("role:officer"),

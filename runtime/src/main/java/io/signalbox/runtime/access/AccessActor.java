@@ -1,24 +1,24 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
-import io.signalbox.runtime.catalog.Rulebook;
-import io.signalbox.runtime.catalog.Rulebooks;
-import io.signalbox.runtime.definition.Digests;
-import io.signalbox.runtime.judge.Barred;
-import io.signalbox.runtime.judge.Question;
-import io.signalbox.runtime.seal.ContentKeys;
-import io.signalbox.runtime.seal.OpenRows;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.policy.DeniedTools;
+import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
-import io.signalbox.runtime.tokens.Issued;
-import io.signalbox.runtime.tokens.Tokens;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,23 +44,23 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  * answered from one mailbox, which bounds both.
  */
 public final class AccessActor {
-  private static final Duration FORGET_EVERY = Duration.ofHours(1);
-  private static final int MOST_AT_ONCE = 512;
-  private static final int LONGEST_TEXT = 200;
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
+  private static final int MAX_IN_FLIGHT = 512;
+  private static final int MAX_IDEMPOTENCY_KEY_LENGTH = 200;
   private final ActorContext<Object> context;
   private final Database database;
   private final String node;
-  private final Optional<Rulebooks> rulebooks;
-  private final Optional<Tokens> tokens;
-  private final Credentials credentials;
+  private final Optional<TenantRulesCache> tenantRules;
+  private final Optional<OidcAuthenticator> tokens;
+  private final CredentialVerifier credentials;
   private final ActorRef<Topic.Command<KeyRevoked>> revocations;
   private final SecureRandom random;
   private final InstantSource clock;
-  private final Bearers bearers = new Bearers();
-  private int underWay;
+  private final CredentialCache credentialCache = new CredentialCache();
+  private int inFlight;
   private boolean replaying;
 
-  private enum Own {
+  private enum Tick {
     FORGET
   }
 
@@ -78,13 +78,13 @@ public final class AccessActor {
 
   private record Resolved(ActorRef<Reply> replyTo, Reply reply) {}
 
-  private record Checked(AccessCommand.RevokeToken order, Reply holder) {}
+  private record TokenVerified(AccessCommand.RevokeToken order, Reply holder) {}
 
-  private record Done(ActorRef<Reply> replyTo, Reply reply, boolean revoked) {}
+  private record WorkCompleted(ActorRef<Reply> replyTo, Reply reply, boolean revoked) {}
 
   private record Replayed(ActorRef<Reply> replyTo, Reply reply) {}
 
-  private record Forgotten() {}
+  private record CleanupCompleted() {}
 
   private record LookedUp(String hash, Reply reply, long epoch, Instant since) {}
 
@@ -92,15 +92,15 @@ public final class AccessActor {
       ActorContext<Object> context,
       Database database,
       String node,
-      Optional<Rulebooks> rulebooks,
-      Optional<Tokens> tokens,
-      Credentials credentials,
+      Optional<TenantRulesCache> tenantRules,
+      Optional<OidcAuthenticator> tokens,
+      CredentialVerifier credentials,
       SecureRandom random,
       InstantSource clock) {
     this.context = context;
     this.database = database;
     this.node = node;
-    this.rulebooks = rulebooks;
+    this.tenantRules = tenantRules;
     this.tokens = tokens;
     this.credentials = credentials;
     this.revocations =
@@ -126,7 +126,7 @@ public final class AccessActor {
         Optional.empty(),
         Optional.empty(),
         _ -> false,
-        new SessionSettings(Duration.ofMinutes(30), Duration.ofHours(12)),
+        new ConsoleSessionSettings(Duration.ofMinutes(30), Duration.ofHours(12)),
         random,
         clock);
   }
@@ -135,34 +135,39 @@ public final class AccessActor {
    * Creates the actor.
    *
    * @param node this node's id in the database's node registry; empty if it is not registered
-   * @param rulebooks the tenants' role definitions
+   * @param tenantRules the tenants' role definitions
    * @param tokens verifies tokens of accepted issuers
-   * @param elsewhere tests whether a tenant's home is another cluster
+   * @param isHomedElsewhere tests whether a tenant's home is another cluster
    * @param sessions the lifetime of console sessions
    */
   public static Behavior<AccessCommand> create(
       Database database,
       String node,
       Optional<Administrator> administrator,
-      Optional<Rulebooks> rulebooks,
-      Optional<Tokens> tokens,
-      Predicate<String> elsewhere,
-      SessionSettings sessions,
+      Optional<TenantRulesCache> tenantRules,
+      Optional<OidcAuthenticator> tokens,
+      Predicate<String> isHomedElsewhere,
+      ConsoleSessionSettings sessions,
       SecureRandom random,
       InstantSource clock) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(Own.FORGET, FORGET_EVERY);
+                      timers.startTimerWithFixedDelay(Tick.FORGET, CLEANUP_INTERVAL);
                       return new AccessActor(
                               context,
                               database,
                               node,
-                              rulebooks,
+                              tenantRules,
                               tokens,
-                              new Credentials(
-                                  database, administrator, tokens, elsewhere, sessions, random),
+                              new CredentialVerifier(
+                                  database,
+                                  administrator,
+                                  tokens,
+                                  isHomedElsewhere,
+                                  sessions,
+                                  random),
                               random,
                               clock)
                           .behavior();
@@ -172,13 +177,13 @@ public final class AccessActor {
 
   private Behavior<Object> behavior() {
     return Behaviors.receive(Object.class)
-        .onMessage(AccessCommand.class, this::take)
+        .onMessage(AccessCommand.class, this::onCommand)
         .onMessage(
             LookedUp.class,
             it -> {
-              bearers
-                  .answer(it.hash(), it.reply(), it.epoch(), it.since())
-                  .forEach(to -> tell(to, it.reply()));
+              credentialCache
+                  .complete(it.hash(), it.reply(), it.epoch(), it.since())
+                  .forEach(to -> replyWithPermissions(to, it.reply()));
               return Behaviors.same();
             })
         .onMessage(
@@ -188,23 +193,23 @@ public final class AccessActor {
               return Behaviors.same();
             })
         .onMessage(
-            Checked.class,
+            TokenVerified.class,
             it -> {
-              end(it.order(), it.holder());
+              storeRevocation(it.order(), it.holder());
               return Behaviors.same();
             })
         .onMessage(
             KeyRevoked.class,
             _ -> {
-              bearers.forget();
+              credentialCache.invalidateAll();
               return Behaviors.same();
             })
         .onMessage(
-            Done.class,
+            WorkCompleted.class,
             it -> {
-              underWay--;
+              inFlight--;
               if (it.revoked()) {
-                bearers.forget();
+                credentialCache.invalidateAll();
                 revocations.tell(Topic.publish(new KeyRevoked("*")));
               }
               it.replyTo().tell(it.reply());
@@ -217,49 +222,58 @@ public final class AccessActor {
               it.replyTo().tell(it.reply());
               return Behaviors.same();
             })
-        .onMessage(Forgotten.class, _ -> Behaviors.same())
-        .onMessageEquals(Own.FORGET, this::forget)
+        .onMessage(CleanupCompleted.class, _ -> Behaviors.same())
+        .onMessageEquals(Tick.FORGET, this::deleteExpired)
         .build();
   }
 
-  private Behavior<Object> take(AccessCommand command) {
+  private Behavior<Object> onCommand(AccessCommand command) {
     switch (command) {
       case AccessCommand.Authenticate it -> authenticate(it);
       case AccessCommand.CreateKey it -> create(it);
       case AccessCommand.ListKeys it ->
-          work(it.replyTo(), c -> new Reply.Keys(Keys.list(c, it.tenant())));
+          submit(
+              it.replyTo(),
+              connection -> new Reply.Keys(ApiKeyTable.list(connection, it.tenant())));
       case AccessCommand.RevokeKey it -> revoke(it);
       case AccessCommand.RotateKey it -> rotate(it);
       case AccessCommand.RevokeToken it -> revoke(it);
       case AccessCommand.RevokeTokensOf it ->
-          end(
+          storeRevocation(
               it.replyTo(),
               it.tenant(),
               revocation(it.principal(), it.by(), it.reason()),
               Optional.empty());
       case AccessCommand.ListRevocations it ->
-          work(it.replyTo(), c -> new Reply.Ended(Revocations.list(c, it.tenant())));
-      case AccessCommand.OfSessions it -> sessions(it);
+          submit(
+              it.replyTo(),
+              connection ->
+                  new Reply.Revocations(TokenRevocationTable.list(connection, it.tenant())));
+      case AccessCommand.SignInCommand it -> onSignInCommand(it);
       case AccessCommand.ActFor it -> actFor(it);
       case AccessCommand.Simulate it -> simulate(it);
-      case AccessCommand.AskBarred it -> barred(it);
+      case AccessCommand.FindDeniedTools it -> findDeniedTools(it);
       case AccessCommand.ReplayPolicies it -> replay(it);
-      case AccessCommand.Owe it -> work(it.replyTo(), c -> OwedAnswers.owe(c, it));
-      case AccessCommand.FindOwed it -> work(it.replyTo(), c -> OwedAnswers.find(c, it));
-      case AccessCommand.PayOwed it -> work(it.replyTo(), c -> OwedAnswers.pay(c, it));
-      case AccessCommand.Claim it -> claim(it);
-      case AccessCommand.Keep it ->
-          work(
+      case AccessCommand.RecordPendingResult it ->
+          submit(it.replyTo(), connection -> PendingResultTable.record(connection, it));
+      case AccessCommand.FindPendingResult it ->
+          submit(it.replyTo(), connection -> PendingResultTable.find(connection, it));
+      case AccessCommand.DeliverPendingResult it ->
+          submit(it.replyTo(), connection -> PendingResultTable.markDelivered(connection, it));
+      case AccessCommand.ClaimIdempotencyKey it -> claim(it);
+      case AccessCommand.StoreResponse it ->
+          submit(
               it.replyTo(),
-              c -> {
-                Claims.keep(c, node, it.tenant(), it.key(), it.status(), it.body());
+              connection -> {
+                IdempotencyKeyTable.storeResponse(
+                    connection, node, it.tenant(), it.key(), it.status(), it.body());
                 return new Reply.Done();
               });
-      case AccessCommand.Release it ->
-          work(
+      case AccessCommand.ReleaseIdempotencyKey it ->
+          submit(
               it.replyTo(),
-              c -> {
-                Claims.release(c, node, it.tenant(), it.key());
+              connection -> {
+                IdempotencyKeyTable.release(connection, node, it.tenant(), it.key());
                 return new Reply.Done();
               });
     }
@@ -267,78 +281,82 @@ public final class AccessActor {
   }
 
   private void authenticate(AccessCommand.Authenticate it) {
-    String hash = Digests.sha256(it.bearer());
-    Optional<Principal> first = credentials.administrator(hash);
-    if (first.isPresent()) {
-      tell(it.replyTo(), new Reply.Known(first.get()));
+    String hash = DefinitionDigests.sha256(it.bearer());
+    Optional<Principal> admin = credentials.administrator(hash);
+    if (admin.isPresent()) {
+      replyWithPermissions(it.replyTo(), new Reply.Authenticated(admin.get()));
       return;
     }
     Instant now = clock.instant();
-    Optional<Reply> known = bearers.known(hash, now);
-    if (known.isPresent()) {
-      tell(it.replyTo(), known.get());
-    } else if (bearers.waiting() >= MOST_AT_ONCE) {
+    Optional<Reply> cached = credentialCache.find(hash, now);
+    if (cached.isPresent()) {
+      replyWithPermissions(it.replyTo(), cached.get());
+    } else if (credentialCache.pendingLookups() >= MAX_IN_FLIGHT) {
       it.replyTo().tell(busy("Too many keys are being looked up. Retry later."));
-    } else if (bearers.ask(hash, it.replyTo())) {
-      long epoch = bearers.epoch();
+    } else if (credentialCache.addWaiter(hash, it.replyTo())) {
+      long epoch = credentialCache.epoch();
       context.pipeToSelf(
-          credentials.holder(it.bearer(), hash),
+          credentials.authenticate(it.bearer(), hash),
           (reply, failure) ->
-              new LookedUp(hash, failure == null ? reply : away(failure), epoch, now));
+              new LookedUp(hash, failure == null ? reply : unavailable(failure), epoch, now));
     }
   }
 
   /** Replies with the principal and the current permissions of its roles. */
-  private void tell(ActorRef<Reply> replyTo, Reply reply) {
-    if (!(reply instanceof Reply.Known(Principal principal)) || rulebooks.isEmpty()) {
+  private void replyWithPermissions(ActorRef<Reply> replyTo, Reply reply) {
+    if (!(reply instanceof Reply.Authenticated(Principal principal)) || tenantRules.isEmpty()) {
       replyTo.tell(reply);
       return;
     }
-    Rulebook rules = rulebooks.get().current(principal.tenant());
+    TenantRules rules = tenantRules.get().current(principal.tenant());
     if (rules.version() >= 0) {
-      replyTo.tell(new Reply.Known(Standing.of(principal, rules)));
+      replyTo.tell(new Reply.Authenticated(PrincipalResolver.resolve(principal, rules)));
       return;
     }
     context.pipeToSelf(
-        rulebooks.get().load(principal.tenant()),
+        tenantRules.get().load(principal.tenant()),
         (book, failure) ->
             new Resolved(
                 replyTo,
-                failure == null ? new Reply.Known(Standing.of(principal, book)) : away(failure)));
+                failure == null
+                    ? new Reply.Authenticated(PrincipalResolver.resolve(principal, book))
+                    : unavailable(failure)));
   }
 
   private void create(AccessCommand.CreateKey it) {
-    Optional<Reply> wrong = wrong(it);
-    if (wrong.isPresent()) {
-      it.replyTo().tell(wrong.get());
+    Optional<Reply> rejection = validate(it);
+    if (rejection.isPresent()) {
+      it.replyTo().tell(rejection.get());
       return;
     }
-    NewKey fresh = NewKey.draw(random);
+    GeneratedApiKey generated = GeneratedApiKey.generate(random);
     AccessCommand.Key key =
         new AccessCommand.Key(
-            fresh.id(),
+            generated.id(),
             it.principal(),
             it.roles(),
-            Keys.whole(clock.instant()),
-            it.expires().map(Keys::whole),
+            ApiKeyTable.truncateToMicros(clock.instant()),
+            it.expires().map(ApiKeyTable::truncateToMicros),
             it.scopes());
-    work(
+    submit(
         it.replyTo(),
-        c -> {
-          Keys.insert(c, it.tenant(), key, Digests.sha256(fresh.secret()));
-          return new Reply.Created(key, fresh.secret());
+        connection -> {
+          ApiKeyTable.insert(
+              connection, it.tenant(), key, DefinitionDigests.sha256(generated.secret()));
+          return new Reply.Created(key, generated.secret());
         });
   }
 
   private void rotate(AccessCommand.RotateKey it) {
-    NewKey fresh = NewKey.draw(random);
-    Instant now = Keys.whole(clock.instant());
-    work(
+    GeneratedApiKey generated = GeneratedApiKey.generate(random);
+    Instant now = ApiKeyTable.truncateToMicros(clock.instant());
+    submit(
         it.replyTo(),
-        c -> {
-          Optional<AccessCommand.Key> old = Keys.one(c, it.tenant(), it.id());
+        connection -> {
+          Optional<AccessCommand.Key> old =
+              ApiKeyTable.findForUpdate(connection, it.tenant(), it.id());
           if (old.isEmpty()) {
-            return missing(it.id());
+            return keyNotFound(it.id());
           }
           if (old.get().roles().contains(Role.OPERATOR) && !it.operator()) {
             return new Reply.Refused(
@@ -348,90 +366,104 @@ public final class AccessActor {
           }
           AccessCommand.Key key =
               new AccessCommand.Key(
-                  fresh.id(),
+                  generated.id(),
                   old.get().principal(),
                   old.get().roles(),
                   now,
                   old.get().expires(),
                   old.get().scopes());
-          Keys.insert(c, it.tenant(), key, Digests.sha256(fresh.secret()));
-          Keys.replace(c, it.tenant(), it.id(), fresh.id(), now.plus(it.overlap()));
-          return new Reply.Created(key, fresh.secret());
+          ApiKeyTable.insert(
+              connection, it.tenant(), key, DefinitionDigests.sha256(generated.secret()));
+          ApiKeyTable.replace(
+              connection, it.tenant(), it.id(), generated.id(), now.plus(it.overlap()));
+          return new Reply.Created(key, generated.secret());
         },
         true);
   }
 
   private void actFor(AccessCommand.ActFor it) {
-    if (rulebooks.isEmpty()) {
+    if (tenantRules.isEmpty()) {
       it.replyTo().tell(new Reply.Unknown());
       return;
     }
     context.pipeToSelf(
         database
-            .call(c -> Keys.rolesOf(c, it.by().tenant(), it.behalf()))
+            .call(connection -> ApiKeyTable.rolesOf(connection, it.by().tenant(), it.behalf()))
             .thenCombine(
-                rulebooks.get().load(it.by().tenant()),
-                (roles, rules) -> Standing.behalf(it.by(), it.behalf(), roles, rules)),
+                tenantRules.get().load(it.by().tenant()),
+                (roles, rules) -> PrincipalResolver.onBehalfOf(it.by(), it.behalf(), roles, rules)),
         (principal, failure) ->
             new Resolved(
-                it.replyTo(), failure == null ? new Reply.Known(principal) : away(failure)));
+                it.replyTo(),
+                failure == null ? new Reply.Authenticated(principal) : unavailable(failure)));
   }
 
   private void simulate(AccessCommand.Simulate it) {
-    if (rulebooks.isEmpty()) {
+    if (tenantRules.isEmpty()) {
       it.replyTo().tell(new Reply.Unknown());
       return;
     }
     Instant now = clock.instant();
     context.pipeToSelf(
-        rulebooks
+        tenantRules
             .get()
             .load(it.tenant())
-            .thenApplyAsync(rules -> Trial.of(rules, it.call(), now), database.threads()),
-        (reply, failure) -> new Resolved(it.replyTo(), failure == null ? reply : away(failure)));
+            .thenApplyAsync(
+                rules -> PolicySimulator.simulate(rules, it.call(), now), database.threads()),
+        (reply, failure) ->
+            new Resolved(it.replyTo(), failure == null ? reply : unavailable(failure)));
   }
 
-  private void barred(AccessCommand.AskBarred it) {
-    if (rulebooks.isEmpty()) {
+  private void findDeniedTools(AccessCommand.FindDeniedTools it) {
+    if (tenantRules.isEmpty()) {
       it.replyTo().tell(new Reply.Unknown());
       return;
     }
     context.pipeToSelf(
-        rulebooks
+        tenantRules
             .get()
             .load(it.tenant())
             .thenApplyAsync(
                 rules ->
-                    new Reply.Barred(
+                    new Reply.DeniedTools(
                         Set.copyOf(
-                            Barred.among(
-                                rules, it.by(), new Question.Asker.Workflow(), it.tools()))),
+                            DeniedTools.among(
+                                rules,
+                                it.by(),
+                                new PolicyRequest.Requester.Workflow(),
+                                it.tools()))),
                 database.threads()),
-        (reply, failure) -> new Resolved(it.replyTo(), failure == null ? reply : away(failure)));
+        (reply, failure) ->
+            new Resolved(it.replyTo(), failure == null ? reply : unavailable(failure)));
   }
 
   /** Runs one replay at a time, because each reads a large part of the journal. */
   private void replay(AccessCommand.ReplayPolicies it) {
-    if (rulebooks.isEmpty() || replaying) {
+    if (tenantRules.isEmpty() || replaying) {
       it.replyTo().tell(busy("Another policy replay is in progress. Retry later."));
       return;
     }
     replaying = true;
-    ContentKeys keys = ContentKeys.of(Adapter.toClassic(context.getSystem()));
+    ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(context.getSystem()));
     context.pipeToSelf(
-        rulebooks
+        tenantRules
             .get()
             .load(it.tenant())
             .thenCompose(
                 rules ->
                     database.call(
-                        c ->
-                            Trial.replay(
-                                new OpenRows(keys, c), c, it.tenant(), it.wanted(), rules))),
-        (reply, failure) -> new Replayed(it.replyTo(), failure == null ? reply : away(failure)));
+                        connection ->
+                            PolicySimulator.replay(
+                                new DecryptingRowReader(keys, connection),
+                                connection,
+                                it.tenant(),
+                                it.wanted(),
+                                rules))),
+        (reply, failure) ->
+            new Replayed(it.replyTo(), failure == null ? reply : unavailable(failure)));
   }
 
-  private Optional<Reply> wrong(AccessCommand.CreateKey it) {
+  private Optional<Reply> validate(AccessCommand.CreateKey it) {
     if (!it.principal().matches("(user|service|agent|hook):[^\\s|]{1,128}")) {
       return invalid("/principal", "must be user:NAME, service:NAME, agent:NAME or hook:NAME");
     }
@@ -445,21 +477,26 @@ public final class AccessActor {
   }
 
   private void revoke(AccessCommand.RevokeKey it) {
-    work(
+    submit(
         it.replyTo(),
-        c -> Keys.revoke(c, it.tenant(), it.id()) ? new Reply.Done() : missing(it.id()),
+        connection ->
+            ApiKeyTable.revoke(connection, it.tenant(), it.id())
+                ? new Reply.Done()
+                : keyNotFound(it.id()),
         true);
   }
 
-  private void sessions(AccessCommand.OfSessions order) {
-    switch (order) {
-      case AccessCommand.SignIn it -> work(it.replyTo(), () -> credentials.signIn(it.key()), false);
-      case AccessCommand.ListWays it -> it.replyTo().tell(credentials.ways());
-      case AccessCommand.Lead it ->
-          work(it.replyTo(), () -> credentials.lead(it.issuer(), it.back()), false);
-      case AccessCommand.ComeBack it -> work(it.replyTo(), () -> credentials.comeBack(it), false);
+  private void onSignInCommand(AccessCommand.SignInCommand command) {
+    switch (command) {
+      case AccessCommand.SignIn it ->
+          submit(it.replyTo(), () -> credentials.signIn(it.key()), false);
+      case AccessCommand.ListSignInOptions it -> it.replyTo().tell(credentials.signInOptions());
+      case AccessCommand.BeginOidcSignIn it ->
+          submit(it.replyTo(), () -> credentials.beginOidcSignIn(it.issuer(), it.back()), false);
+      case AccessCommand.CompleteOidcSignIn it ->
+          submit(it.replyTo(), () -> credentials.completeOidcSignIn(it), false);
       case AccessCommand.SignOut it ->
-          work(it.replyTo(), () -> credentials.signOut(it.session()), true);
+          submit(it.replyTo(), () -> credentials.signOut(it.session()), true);
     }
   }
 
@@ -469,20 +506,23 @@ public final class AccessActor {
    */
   private void revoke(AccessCommand.RevokeToken it) {
     CompletionStage<Reply> holder =
-        tokens.isPresent() && tokens.get().looksLikeOne(it.token())
-            ? tokens.get().holder(it.token())
+        tokens.isPresent() && tokens.get().looksLikeToken(it.token())
+            ? tokens.get().authenticate(it.token())
             : CompletableFuture.completedStage(new Reply.Unknown());
     context.pipeToSelf(
         holder,
         (reply, failure) ->
-            failure == null ? new Checked(it, reply) : new Resolved(it.replyTo(), away(failure)));
+            failure == null
+                ? new TokenVerified(it, reply)
+                : new Resolved(it.replyTo(), unavailable(failure)));
   }
 
-  private void end(AccessCommand.RevokeToken it, Reply holder) {
-    if (holder instanceof Reply.Known(Principal who) && who.tenant().equals(it.tenant())) {
-      Issued token = Issued.of(it.token());
-      AccessCommand.Revocation ended = revocation(token.subject(), it.by(), it.reason());
-      end(it.replyTo(), it.tenant(), ended, token.expires());
+  private void storeRevocation(AccessCommand.RevokeToken it, Reply holder) {
+    if (holder instanceof Reply.Authenticated(Principal principal)
+        && principal.tenant().equals(it.tenant())) {
+      TokenIdentity token = TokenIdentity.of(it.token());
+      AccessCommand.Revocation revocation = revocation(token.subject(), it.by(), it.reason());
+      storeRevocation(it.replyTo(), it.tenant(), revocation, token.expires());
     } else if (holder instanceof Reply.Refused) {
       it.replyTo().tell(holder);
     } else {
@@ -491,87 +531,92 @@ public final class AccessActor {
   }
 
   private AccessCommand.Revocation revocation(String subject, String by, String reason) {
-    return new AccessCommand.Revocation(subject, Keys.whole(clock.instant()), by, reason);
+    return new AccessCommand.Revocation(
+        subject, ApiKeyTable.truncateToMicros(clock.instant()), by, reason);
   }
 
-  private void end(
+  private void storeRevocation(
       ActorRef<Reply> replyTo,
       String tenant,
-      AccessCommand.Revocation ended,
+      AccessCommand.Revocation revocation,
       Optional<Instant> expires) {
-    work(
+    submit(
         replyTo,
-        c -> {
-          Revocations.keep(c, tenant, ended, expires);
-          return new Reply.Ended(List.of(ended));
+        connection -> {
+          TokenRevocationTable.insert(connection, tenant, revocation, expires);
+          return new Reply.Revocations(List.of(revocation));
         },
         true);
   }
 
-  private static Reply missing(String id) {
+  private static Reply keyNotFound(String id) {
     return new Reply.Refused(new Refusal.NotFound("There is no key '" + id + "'."));
   }
 
-  private void claim(AccessCommand.Claim it) {
-    if (it.key().isBlank() || it.key().length() > LONGEST_TEXT) {
-      invalid("/headers/Idempotency-Key", "must have 1 to " + LONGEST_TEXT + " characters")
+  private void claim(AccessCommand.ClaimIdempotencyKey it) {
+    if (it.key().isBlank() || it.key().length() > MAX_IDEMPOTENCY_KEY_LENGTH) {
+      invalid(
+              "/headers/Idempotency-Key",
+              "must have 1 to " + MAX_IDEMPOTENCY_KEY_LENGTH + " characters")
           .ifPresent(it.replyTo()::tell);
       return;
     }
-    work(it.replyTo(), c -> Claims.claim(c, node, it));
+    submit(it.replyTo(), connection -> IdempotencyKeyTable.claim(connection, node, it));
   }
 
-  private void work(ActorRef<Reply> replyTo, Work<Reply> work) {
-    work(replyTo, work, false);
+  private void submit(ActorRef<Reply> replyTo, Work<Reply> work) {
+    submit(replyTo, work, false);
   }
 
-  private void work(ActorRef<Reply> replyTo, Work<Reply> work, boolean revokes) {
-    work(replyTo, () -> database.call(work), revokes);
+  private void submit(ActorRef<Reply> replyTo, Work<Reply> work, boolean revokes) {
+    submit(replyTo, () -> database.call(work), revokes);
   }
 
-  private void work(
+  private void submit(
       ActorRef<Reply> replyTo, Supplier<CompletionStage<Reply>> work, boolean revokes) {
-    if (underWay >= MOST_AT_ONCE) {
+    if (inFlight >= MAX_IN_FLIGHT) {
       replyTo.tell(busy("Too many requests are in progress. Retry later."));
       return;
     }
-    underWay++;
+    inFlight++;
     context.pipeToSelf(
         work.get(),
-        (reply, failure) -> new Done(replyTo, failure == null ? reply : away(failure), revokes));
+        (reply, failure) ->
+            new WorkCompleted(replyTo, failure == null ? reply : unavailable(failure), revokes));
   }
 
-  private Behavior<Object> forget() {
+  private Behavior<Object> deleteExpired() {
     context.pipeToSelf(
         database.call(
-            c ->
-                Claims.forget(c)
-                    + Revocations.forget(c)
-                    + OwedAnswers.forget(c)
-                    + ConsoleSessions.forget(c)),
+            connection ->
+                IdempotencyKeyTable.deleteExpired(connection)
+                    + TokenRevocationTable.deleteExpired(connection)
+                    + PendingResultTable.deleteExpired(connection)
+                    + ConsoleSessionTable.deleteExpired(connection)),
         (_, failure) -> {
           if (failure != null) {
             context
                 .getLog()
                 .warn("Could not delete expired idempotent responses: {}", failure.toString());
           }
-          return new Forgotten();
+          return new CleanupCompleted();
         });
     return Behaviors.same();
   }
 
-  private Reply away(Throwable failure) {
+  private Reply unavailable(Throwable failure) {
     context.getLog().warn("Could not read API keys or idempotency keys.", failure);
     return busy("The database does not answer. Retry later.");
   }
 
-  private static Reply busy(String why) {
-    return new Reply.Refused(new Refusal.TooBusy(why, Duration.ofSeconds(2)));
+  private static Reply busy(String reason) {
+    return new Reply.Refused(new Refusal.TooBusy(reason, Duration.ofSeconds(2)));
   }
 
   private static Optional<Reply> invalid(String pointer, String message) {
     return Optional.of(
         new Reply.Refused(
-            new Refusal.Invalid("The request is invalid.", List.of(new Fault(pointer, message)))));
+            new Refusal.Invalid(
+                "The request is invalid.", List.of(new ValidationError(pointer, message)))));
   }
 }

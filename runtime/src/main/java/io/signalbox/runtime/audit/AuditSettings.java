@@ -5,24 +5,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** The settings of the audit trail. Each key is described in reference.conf. */
-public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
+public record AuditSettings(Path keyFile, EntitySettings gates, CheckpointSettings ledger) {
   /** The settings of the audit log entities. */
-  public record Gates(
+  public record EntitySettings(
       Duration repeats, int refusalsPerMinute, int held, Duration idle, int snapshotEvery) {
-    public Gates {
-      positive("gates.repeats", repeats);
-      within("gates.refusals-per-minute", refusalsPerMinute, 1, 100_000);
-      within("gates.held", held, 1, 1_000_000);
-      positive("gates.idle", idle);
-      within("gates.snapshot-every", snapshotEvery, 1, 100_000);
+    public EntitySettings {
+      requirePositive("gates.repeats", repeats);
+      requireRange("gates.refusals-per-minute", refusalsPerMinute, 1, 100_000);
+      requireRange("gates.held", held, 1, 1_000_000);
+      requirePositive("gates.idle", idle);
+      requireRange("gates.snapshot-every", snapshotEvery, 1, 100_000);
     }
   }
 
   /** The settings for storing and reading checkpoints. */
-  public record Ledger(Duration statementTimeout, Duration keepCheckpoints) {
-    public Ledger {
-      positive("ledger.statement-timeout", statementTimeout);
-      positive("ledger.keep-checkpoints", keepCheckpoints);
+  public record CheckpointSettings(Duration statementTimeout, Duration keepCheckpoints) {
+    public CheckpointSettings {
+      requirePositive("ledger.statement-timeout", statementTimeout);
+      requirePositive("ledger.keep-checkpoints", keepCheckpoints);
     }
   }
 
@@ -32,29 +32,29 @@ public record AuditSettings(Path keyFile, Gates gates, Ledger ledger) {
     Config ledger = audit.getConfig("ledger");
     return new AuditSettings(
         Path.of(audit.getString("key-file")),
-        new Gates(
+        new EntitySettings(
             gates.getDuration("repeats"),
             gates.getInt("refusals-per-minute"),
             gates.getInt("held"),
             gates.getDuration("idle"),
             gates.getInt("snapshot-every")),
-        new Ledger(
+        new CheckpointSettings(
             ledger.getDuration("statement-timeout"), ledger.getDuration("keep-checkpoints")));
   }
 
-  static void positive(String key, Duration value) {
+  static void requirePositive(String key, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw wrong(key, value, "must be positive");
+      throw invalid(key, value, "must be positive");
     }
   }
 
-  static void within(String key, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw wrong(key, value, "must be from " + least + " to " + most);
+  static void requireRange(String key, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw invalid(key, value, "must be from " + min + " to " + max);
     }
   }
 
-  private static IllegalArgumentException wrong(String key, Object value, String rule) {
+  private static IllegalArgumentException invalid(String key, Object value, String rule) {
     return new IllegalArgumentException(
         "signalbox.runtime.audit." + key + " " + rule + ", but is " + value);
   }

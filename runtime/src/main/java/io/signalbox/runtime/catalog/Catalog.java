@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.Behavior;
  * @param actor handles queries and changes
  */
 public record Catalog(
-    Behavior<CatalogCommand> actor, Definitions definitions, Rulebooks rulebooks) {
+    Behavior<CatalogCommand> actor, DefinitionCache definitions, TenantRulesCache tenantRules) {
   /**
    * Opens the catalog in the given database.
    *
@@ -23,22 +23,22 @@ public record Catalog(
    * @param reader validates definitions against the operator's restrictions
    */
   public static Catalog open(
-      Database database, List<ToolDefinition> builtins, DefinitionReader reader, Stage stage) {
-    BuiltIn builtIn = BuiltIn.read(reader);
-    TenantCatalogs catalogs = new TenantCatalogs(database, reader, builtins);
-    Desk desk =
-        new Desk(
+      Database database, List<ToolDefinition> builtins, DefinitionReader reader, DryRunner stage) {
+    BuiltInWorkflows builtIn = BuiltInWorkflows.load(reader);
+    TenantCatalogCache catalogs = new TenantCatalogCache(database, reader, builtins);
+    CatalogService service =
+        new CatalogService(
             database,
             reader,
             builtIn,
             catalogs,
-            new Lookup(database),
-            new Pages(builtins),
-            new Trials(stage),
+            new WorkflowLookup(database),
+            new CatalogPager(builtins),
+            new DryRunQueue(stage),
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
     return new Catalog(
-        CatalogActor.create(desk),
-        new Definitions(database, reader, builtIn, catalogs),
-        new Rulebooks(catalogs));
+        CatalogActor.create(service),
+        new DefinitionCache(database, reader, builtIn, catalogs),
+        new TenantRulesCache(catalogs));
   }
 }

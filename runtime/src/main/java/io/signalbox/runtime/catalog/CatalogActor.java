@@ -17,63 +17,63 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * every second for changes made by other nodes.
  */
 final class CatalogActor {
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-  private static final int MOST_AT_ONCE = 256;
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_IN_FLIGHT = 256;
 
   private final ActorContext<Object> context;
-  private final Desk desk;
-  private int underWay;
-  private boolean looking;
+  private final CatalogService service;
+  private int inFlight;
+  private boolean refreshing;
   private boolean warmed;
 
-  private enum Own {
+  private enum Internal {
     LOOK,
     LOOKED
   }
 
   private record Answered(ActorRef<CatalogReply> replyTo, CatalogReply reply) {}
 
-  private CatalogActor(ActorContext<Object> context, Desk desk) {
+  private CatalogActor(ActorContext<Object> context, CatalogService service) {
     this.context = context;
-    this.desk = desk;
+    this.service = service;
   }
 
-  static Behavior<CatalogCommand> create(Desk desk) {
+  static Behavior<CatalogCommand> create(CatalogService service) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(Own.LOOK, LOOK_EVERY);
-                      return new CatalogActor(context, desk).behavior();
+                      timers.startTimerWithFixedDelay(Internal.LOOK, REFRESH_INTERVAL);
+                      return new CatalogActor(context, service).behavior();
                     }))
         .narrow();
   }
 
   private Behavior<Object> behavior() {
     return Behaviors.receive(Object.class)
-        .onMessage(CatalogCommand.class, this::take)
-        .onMessage(Answered.class, this::answered)
-        .onMessageEquals(Own.LOOK, this::look)
+        .onMessage(CatalogCommand.class, this::onCommand)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessageEquals(Internal.LOOK, this::refresh)
         .onMessageEquals(
-            Own.LOOKED,
+            Internal.LOOKED,
             () -> {
-              looking = false;
+              refreshing = false;
               return Behaviors.same();
             })
         .build();
   }
 
-  private Behavior<Object> take(CatalogCommand command) {
-    if (underWay >= MOST_AT_ONCE) {
+  private Behavior<Object> onCommand(CatalogCommand command) {
+    if (inFlight >= MAX_IN_FLIGHT) {
       command.replyTo().tell(busy("The catalog has too many requests in progress. Retry later."));
       return Behaviors.same();
     }
-    CompletableFuture<CatalogReply> answer = desk.answer(command).toCompletableFuture();
+    CompletableFuture<CatalogReply> answer = service.handle(command).toCompletableFuture();
     if (answer.state() == Future.State.SUCCESS) {
       command.replyTo().tell(answer.resultNow()); // The reply came from memory.
       return Behaviors.same();
     }
-    underWay++;
+    inFlight++;
     context.pipeToSelf(
         answer,
         (reply, failure) -> {
@@ -87,37 +87,37 @@ final class CatalogActor {
     return Behaviors.same();
   }
 
-  private Behavior<Object> answered(Answered answered) {
-    underWay--;
+  private Behavior<Object> onAnswered(Answered answered) {
+    inFlight--;
     answered.replyTo().tell(answered.reply());
     return Behaviors.same();
   }
 
-  private Behavior<Object> look() {
-    if (!looking) {
-      looking = true;
-      warm();
+  private Behavior<Object> refresh() {
+    if (!refreshing) {
+      refreshing = true;
+      warmUp();
       context.pipeToSelf(
-          desk.catalogs().look(),
+          service.catalogs().refresh(),
           (_, failure) -> {
             if (failure != null) {
               context.getLog().warn("The catalog may be out of date: {}", failure.toString());
             }
-            return Own.LOOKED;
+            return Internal.LOOKED;
           });
     }
     return Behaviors.same();
   }
 
   /** Loads the schema shortly after startup, so that the first deployment does not wait for it. */
-  private void warm() {
+  private void warmUp() {
     if (!warmed) {
       warmed = true;
-      desk.database().threads().execute(DefinitionReader::warm);
+      service.database().threads().execute(DefinitionReader::warmUp);
     }
   }
 
-  private static CatalogReply busy(String why) {
-    return new CatalogReply.Refused(new Refusal.TooBusy(why, Duration.ofSeconds(2)));
+  private static CatalogReply busy(String reason) {
+    return new CatalogReply.Refused(new Refusal.TooBusy(reason, Duration.ofSeconds(2)));
   }
 }

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.conversation;
 
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.conversation.ConversationTurn;
-import io.signalbox.protocol.conversation.Conversations;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Share;
-import io.signalbox.protocol.journal.EntitySeal;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.policy.Policy.Effect;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,25 +26,25 @@ import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 /** Assigns each remark of a conversation its position, exactly once. */
 public final class ConversationEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
-        ConversationEntity.Append, JournalRow<ConversationTurn>, ConversationState> {
+        ConversationEntity.Append, JournalRow<ConversationEventBatch>, ConversationState> {
   public static final EntityTypeKey<Append> KEY =
       EntityTypeKey.create(Append.class, "conversation");
 
   /** The entity has no snapshots, so this limit bounds its recovery. */
-  private static final int MOST = 10_000;
+  private static final int MAX_REMARKS = 10_000;
 
-  private final EntitySeal seal;
+  private final EntityEncryption seal;
 
   /** Appends an event. {@code share} is required with the first event and ignored afterwards. */
   public record Append(
-      ConversationTurn.Fact fact, Optional<Share> share, ActorRef<Appended> replyTo)
+      ConversationEventBatch.Event fact, Optional<Share> share, ActorRef<Appended> replyTo)
       implements Sent {}
 
   /**
    * The result of an append. Both fields are empty if the share is required, or if the event was
    * not a remark.
    */
-  public record Appended(Optional<Conversations.Placed> placed, Optional<String> refused)
+  public record Appended(Optional<ConversationStore.AppendResult> placed, Optional<String> refused)
       implements Sent {}
 
   public static Behavior<Append> create(String id) {
@@ -55,7 +55,7 @@ public final class ConversationEntity
     super(
         PersistenceId.ofUniqueId(KEY.name() + "|" + id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(20), 0.2));
-    this.seal = new EntitySeal(system.classicSystem(), persistenceId().id());
+    this.seal = new EntityEncryption(system.classicSystem(), persistenceId().id());
   }
 
   @Override
@@ -64,25 +64,27 @@ public final class ConversationEntity
   }
 
   @Override
-  public EventHandler<ConversationState, JournalRow<ConversationTurn>> eventHandler() {
-    return (state, row) -> state.after(seal.open(row, ConversationTurn.class).turn(), row.digest());
+  public EventHandler<ConversationState, JournalRow<ConversationEventBatch>> eventHandler() {
+    return (state, row) ->
+        state.apply(seal.decrypt(row, ConversationEventBatch.class).batch(), row.digest());
   }
 
   @Override
-  public CommandHandlerWithReply<Append, JournalRow<ConversationTurn>, ConversationState>
+  public CommandHandlerWithReply<Append, JournalRow<ConversationEventBatch>, ConversationState>
       commandHandler() {
     return this::append;
   }
 
-  private ReplyEffect<JournalRow<ConversationTurn>, ConversationState> append(
+  private ReplyEffect<JournalRow<ConversationEventBatch>, ConversationState> append(
       ConversationState state, Append it) {
     boolean first = state.digest().isEmpty();
-    Appended known = told(state, it);
-    if (known.placed().isPresent() || (first && it.share().isEmpty())) {
-      return Effect().reply(it.replyTo(), known);
+    Appended existing = replyFor(state, it);
+    if (existing.placed().isPresent() || (first && it.share().isEmpty())) {
+      return Effect().reply(it.replyTo(), existing);
     }
     if (state.erased()
-        || (state.placed().size() >= MOST && it.fact() instanceof ConversationTurn.Said)) {
+        || (state.placed().size() >= MAX_REMARKS
+            && it.fact() instanceof ConversationEventBatch.Said)) {
       return Effect()
           .reply(
               it.replyTo(),
@@ -91,22 +93,22 @@ public final class ConversationEntity
                   Optional.of(
                       state.erased()
                           ? "The conversation was erased."
-                          : "A conversation holds " + MOST + " remarks at most.")));
+                          : "A conversation holds " + MAX_REMARKS + " remarks at most.")));
     }
-    var turn =
-        new ConversationTurn(
+    var batch =
+        new ConversationEventBatch(
             Instant.now(),
             state.digest(),
             first ? it.share().orElseThrow() : state.share(),
             List.of(it.fact()));
     return Effect()
-        .persist(seal.close(turn, first))
-        .thenReply(it.replyTo(), after -> told(after, it));
+        .persist(seal.encrypt(batch, first))
+        .thenReply(it.replyTo(), newState -> replyFor(newState, it));
   }
 
-  private static Appended told(ConversationState state, Append it) {
+  private static Appended replyFor(ConversationState state, Append it) {
     return new Appended(
-        it.fact() instanceof ConversationTurn.Said said
+        it.fact() instanceof ConversationEventBatch.Said said
             ? Optional.ofNullable(state.placed().get(said.remark().key()))
             : Optional.empty(),
         Optional.empty());

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.Retry;
-import io.signalbox.protocol.definition.Retry.Growth;
+import io.signalbox.protocol.definition.WorkflowRetryPolicy;
+import io.signalbox.protocol.definition.WorkflowRetryPolicy.BackoffParameters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,72 +20,73 @@ final class BackoffReader {
           "linear", Set.of("increment", "maxDelay"),
           "exponential", Set.of("factor", "maxDelay"));
 
-  private final Compilation in;
+  private final DefinitionCompilation compilation;
 
-  BackoffReader(Compilation in) {
-    this.in = in;
+  BackoffReader(DefinitionCompilation compilation) {
+    this.compilation = compilation;
   }
 
-  Retry.Backoff kind(Place place) {
-    return switch (name(place).orElse("constant")) {
-      case "linear" -> Retry.Backoff.LINEAR;
-      case "exponential" -> Retry.Backoff.EXPONENTIAL;
-      default -> Retry.Backoff.CONSTANT;
+  WorkflowRetryPolicy.Backoff readKind(DefinitionNode location) {
+    return switch (backoffName(location).orElse("constant")) {
+      case "linear" -> WorkflowRetryPolicy.Backoff.LINEAR;
+      case "exponential" -> WorkflowRetryPolicy.Backoff.EXPONENTIAL;
+      default -> WorkflowRetryPolicy.Backoff.CONSTANT;
     };
   }
 
-  Growth growth(Place place, Names names) {
-    if (!place.present()) {
-      return Growth.STANDARD;
+  BackoffParameters readParameters(DefinitionNode location, VariableScope names) {
+    if (!location.isPresent()) {
+      return BackoffParameters.STANDARD;
     }
-    Optional<String> name = name(place);
+    Optional<String> name = backoffName(location);
     if (name.isEmpty()) {
-      in.findings.fault(place, "must be one of {constant: {}}, {linear: {}} and {exponential: {}}");
-      return Growth.STANDARD;
+      compilation.validator.addError(
+          location, "must be one of {constant: {}}, {linear: {}} and {exponential: {}}");
+      return BackoffParameters.STANDARD;
     }
-    Place options = place.at(name.get());
-    if (!in.findings.object(options, "'" + name.get() + "'")) {
-      return Growth.STANDARD;
+    DefinitionNode options = location.at(name.get());
+    if (!compilation.validator.requireObject(options, "'" + name.get() + "'")) {
+      return BackoffParameters.STANDARD;
     }
-    in.findings.only(
+    compilation.validator.allowOnly(
         options, "a " + name.get() + " backoff", OPTIONS.getOrDefault(name.get(), Set.of()));
-    return new Growth(
-        in.findings.duration(options.at("increment"), names),
-        factor(options.at("factor")),
-        in.findings.duration(options.at("maxDelay"), names));
+    return new BackoffParameters(
+        compilation.validator.readDuration(options.at("increment"), names),
+        readFactor(options.at("factor")),
+        compilation.validator.readDuration(options.at("maxDelay"), names));
   }
 
-  private static Optional<String> name(Place place) {
-    return place.node().isObject()
-            && place.node().size() == 1
-            && OPTIONS.containsKey(place.node().fieldNames().next())
-        ? Optional.of(place.node().fieldNames().next())
+  private static Optional<String> backoffName(DefinitionNode location) {
+    return location.node().isObject()
+            && location.node().size() == 1
+            && OPTIONS.containsKey(location.node().fieldNames().next())
+        ? Optional.of(location.node().fieldNames().next())
         : Optional.empty();
   }
 
-  private Optional<Double> factor(Place place) {
-    if (!place.present()) {
+  private Optional<Double> readFactor(DefinitionNode location) {
+    if (!location.isPresent()) {
       return Optional.empty();
     }
-    double factor = place.node().isNumber() ? place.node().doubleValue() : 0;
+    double factor = location.node().isNumber() ? location.node().doubleValue() : 0;
     if (factor < 1 || factor > 100) {
-      in.findings.fault(place, "must be a number from 1 to 100");
+      compilation.validator.addError(location, "must be a number from 1 to 100");
       return Optional.empty();
     }
     return Optional.of(factor);
   }
 
   /** Rejects a jitter range whose start exceeds its end, because it would produce no jitter. */
-  void ordered(Place jitter) {
-    List<Optional<Duration>> ends =
-        List.of(literal(jitter.at("from").node()), literal(jitter.at("to").node()));
-    if (ends.stream().allMatch(Optional::isPresent)
-        && ends.getFirst().get().compareTo(ends.getLast().get()) > 0) {
-      in.findings.fault(jitter.at("to"), "must not be shorter than 'from'");
+  void checkJitterRange(DefinitionNode jitter) {
+    List<Optional<Duration>> bounds =
+        List.of(parseLiteral(jitter.at("from").node()), parseLiteral(jitter.at("to").node()));
+    if (bounds.stream().allMatch(Optional::isPresent)
+        && bounds.getFirst().get().compareTo(bounds.getLast().get()) > 0) {
+      compilation.validator.addError(jitter.at("to"), "must not be shorter than 'from'");
     }
   }
 
-  private static Optional<Duration> literal(JsonNode duration) {
-    return Durations.parse(duration);
+  private static Optional<Duration> parseLiteral(JsonNode duration) {
+    return DslDurations.parse(duration);
   }
 }

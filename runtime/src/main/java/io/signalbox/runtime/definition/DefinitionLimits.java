@@ -13,7 +13,7 @@ import com.typesafe.config.Config;
  * @param branches the maximum number of branches in one fork
  */
 public record DefinitionLimits(int bytes, int nodes, int tasks, int nesting, int branches) {
-  public static final DefinitionLimits STANDARD =
+  public static final DefinitionLimits DEFAULTS =
       new DefinitionLimits(1 << 20, 100_000, 10_000, 16, 10_000);
 
   /**

@@ -2,13 +2,13 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Fault;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.definition.Consumption;
-import io.signalbox.protocol.definition.Definition;
-import io.signalbox.protocol.definition.Extension;
-import io.signalbox.protocol.definition.Steps;
-import io.signalbox.runtime.definition.SourceText.Unreadable;
+import io.signalbox.protocol.definition.EventConsumption;
+import io.signalbox.protocol.definition.StepList;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowExtension;
+import io.signalbox.runtime.definition.DefinitionSourceParser.UnreadableSourceException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.Set;
  * features are errors.
  */
 public final class DefinitionReader {
-  private static final Set<String> PARTS =
+  private static final Set<String> TOP_LEVEL_PROPERTIES =
       Set.of("document", "input", "use", "do", "timeout", "output", "schedule", "evaluate");
 
   private static final String SAMPLE =
@@ -30,34 +30,37 @@ public final class DefinitionReader {
       """;
 
   private final DefinitionLimits limits;
-  private final Resources resources;
-  private final Allowed allowed;
+  private final SchemaResources resources;
+  private final DefinitionPermissions permissions;
 
   /**
    * Loads the DSL schema when the first definition is read, because loading takes a second or more.
    */
-  private static final class Schema {
-    static final SchemaCheck CHECK = SchemaCheck.load();
+  private static final class DslSchemaHolder {
+    static final DslSchemaValidator CHECK = DslSchemaValidator.load();
   }
 
   public DefinitionReader() {
-    this(DefinitionLimits.STANDARD, Resources.NONE, Allowed.LITTLE);
+    this(DefinitionLimits.DEFAULTS, SchemaResources.NONE, DefinitionPermissions.MINIMAL);
   }
 
   /** Creates a reader with the operator's limits, schemas and permissions. */
-  public DefinitionReader(DefinitionLimits limits, Resources resources, Allowed allowed) {
+  public DefinitionReader(
+      DefinitionLimits limits, SchemaResources resources, DefinitionPermissions permissions) {
     this.limits = limits;
     this.resources = resources;
-    this.allowed = allowed;
+    this.permissions = permissions;
   }
 
   /** Parses and validates the text of a definition. */
-  public Reading read(String text) {
+  public DefinitionReadResult read(String text) {
     try {
-      JsonNode source = SourceText.parse(text, limits.bytes(), limits.nodes());
-      return read(resources.into(source), limits, Optional.of(Schema.CHECK), allowed);
-    } catch (Unreadable e) {
-      return new Reading.Faulty(List.of(new Fault(e.pointer(), e.reason())));
+      JsonNode source = DefinitionSourceParser.parse(text, limits.bytes(), limits.nodes());
+      return read(
+          resources.inlineInto(source), limits, Optional.of(DslSchemaHolder.CHECK), permissions);
+    } catch (UnreadableSourceException e) {
+      return new DefinitionReadResult.Invalid(
+          List.of(new ValidationError(e.pointer(), e.reason())));
     }
   }
 
@@ -65,71 +68,83 @@ public final class DefinitionReader {
    * Reads the JSON of a definition that was valid at deployment, without checking it against the
    * DSL schema again.
    */
-  public Reading readAgain(JsonNode source) {
-    return read(source, DefinitionLimits.DEPLOYED, Optional.empty(), Allowed.ALREADY);
+  public DefinitionReadResult readStored(JsonNode source) {
+    return read(
+        source,
+        DefinitionLimits.DEPLOYED,
+        Optional.empty(),
+        DefinitionPermissions.ALREADY_VALIDATED);
   }
 
   /** Loads everything that would otherwise delay the first read. */
-  public static void warm() {
+  public static void warmUp() {
     new DefinitionReader().read(SAMPLE);
   }
 
-  private static Reading read(
-      JsonNode source, DefinitionLimits limits, Optional<SchemaCheck> check, Allowed allowed) {
-    Place root = new Place("", source);
-    Compilation in = new Compilation(root, limits, check, allowed);
-    in.findings.again = check.isEmpty();
-    in.findings.only(root, "a definition", PARTS);
-    HeadReader head = new HeadReader(in, root);
-    WorkflowRef ref = head.document();
-    head.evaluate();
-    head.schedule();
-    var inputFrom = in.data.read(root, "input", "from", Names.WORKFLOW_INPUT);
-    var outputAs = in.data.read(root, "output", "as", Names.WORKFLOW_OUTPUT);
-    var timeout = in.timeout(root.at("timeout"), Names.EVERYWHERE);
-    Steps steps = new Steps("/do", List.of());
-    if (root.at("do").present()) {
-      steps = in.lists.sequence(root.at("do"), Names.EVERYWHERE, 1);
+  private static DefinitionReadResult read(
+      JsonNode source,
+      DefinitionLimits limits,
+      Optional<DslSchemaValidator> check,
+      DefinitionPermissions permissions) {
+    DefinitionNode root = new DefinitionNode("", source);
+    DefinitionCompilation compilation = new DefinitionCompilation(root, limits, check, permissions);
+    compilation.validator.alreadyValidated = check.isEmpty();
+    compilation.validator.allowOnly(root, "a definition", TOP_LEVEL_PROPERTIES);
+    DefinitionHeaderReader head = new DefinitionHeaderReader(compilation, root);
+    WorkflowRef ref = head.readDocument();
+    head.readEvaluate();
+    head.readSchedule();
+    var inputFrom = compilation.data.read(root, "input", "from", VariableScope.WORKFLOW_INPUT);
+    var outputAs = compilation.data.read(root, "output", "as", VariableScope.WORKFLOW_OUTPUT);
+    var timeout = compilation.readTimeout(root.at("timeout"), VariableScope.EVERYWHERE);
+    StepList steps = new StepList("/do", List.of());
+    if (root.at("do").isPresent()) {
+      steps = compilation.stepLists.readSequence(root.at("do"), VariableScope.EVERYWHERE, 1);
     } else {
-      in.findings.fault(root, "a definition needs 'do', its list of tasks");
+      compilation.validator.addError(root, "a definition needs 'do', its list of tasks");
     }
-    List<Extension> extensions = in.extensions.read(root.at("use").at("extensions"));
-    head.reusables();
-    in.schema.ifPresent(schema -> schema.head(root, in.findings));
-    if (!in.findings.isEmpty()) {
-      return new Reading.Faulty(in.findings.all());
+    List<WorkflowExtension> extensions =
+        compilation.extensions.read(root.at("use").at("extensions"));
+    head.validateComponents();
+    compilation.schema.ifPresent(schema -> schema.validateHeader(root, compilation.validator));
+    if (!compilation.validator.isValid()) {
+      return new DefinitionReadResult.Invalid(compilation.validator.errors());
     }
-    JsonNode kept = pinned(source, in.functions.pinned());
-    return new Reading.Valid(
-        new Definition(
+    JsonNode pinnedSource = withPinnedFunctions(source, compilation.functions.pinnedFunctions());
+    return new DefinitionReadResult.Valid(
+        new WorkflowDefinition(
             ref,
-            Digests.of(kept),
-            kept,
+            DefinitionDigests.of(pinnedSource),
+            pinnedSource,
             inputFrom,
             outputAs,
             timeout,
-            in.findings.secrets.all(),
+            compilation.validator.secrets.secretFields(),
             steps,
-            in.steps,
+            compilation.steps,
             extensions));
   }
 
   /** Inlines the functions loaded from catalogs, so that no run depends on a catalog. */
-  private static JsonNode pinned(JsonNode source, Map<String, JsonNode> functions) {
+  private static JsonNode withPinnedFunctions(JsonNode source, Map<String, JsonNode> functions) {
     if (functions.isEmpty()) {
       return source;
     }
-    ObjectNode kept = source.deepCopy();
-    ObjectNode declared = kept.withObjectProperty("use").withObjectProperty("functions");
+    ObjectNode pinnedSource = source.deepCopy();
+    ObjectNode declared = pinnedSource.withObjectProperty("use").withObjectProperty("functions");
     functions.forEach(declared::set);
-    return kept;
+    return pinnedSource;
   }
 
   /** Returns the events that start a run of this workflow, if it has an event schedule. */
-  public static Optional<Consumption> scheduledOn(Definition definition) {
-    Place root = new Place("", definition.source());
-    Compilation in =
-        new Compilation(root, DefinitionLimits.DEPLOYED, Optional.empty(), Allowed.ALREADY);
-    return new HeadReader(in, root).schedule();
+  public static Optional<EventConsumption> scheduledOn(WorkflowDefinition definition) {
+    DefinitionNode root = new DefinitionNode("", definition.source());
+    DefinitionCompilation compilation =
+        new DefinitionCompilation(
+            root,
+            DefinitionLimits.DEPLOYED,
+            Optional.empty(),
+            DefinitionPermissions.ALREADY_VALIDATED);
+    return new DefinitionHeaderReader(compilation, root).readSchedule();
   }
 }

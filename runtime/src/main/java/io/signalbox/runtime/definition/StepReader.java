@@ -3,10 +3,10 @@ package io.signalbox.runtime.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.definition.Flow;
-import io.signalbox.protocol.definition.Step;
-import io.signalbox.protocol.definition.Task;
-import io.signalbox.runtime.definition.StepLists.Surroundings;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.runtime.definition.StepListReader.TaskContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +16,16 @@ import java.util.TreeSet;
 
 /** Reads one task: its kind and the properties that all kinds share. */
 final class StepReader {
-  private static final Set<String> COMMON =
+  private static final Set<String> COMMON_PROPERTIES =
       Set.of("if", "input", "output", "export", "timeout", "then", "metadata");
 
   /** The properties of each kind of task, by the property that identifies the kind. */
   private static final Map<String, Set<String>> KINDS = kinds();
 
-  private final Compilation in;
+  private final DefinitionCompilation compilation;
 
-  StepReader(Compilation in) {
-    this.in = in;
+  StepReader(DefinitionCompilation compilation) {
+    this.compilation = compilation;
   }
 
   private static Map<String, Set<String>> kinds() {
@@ -46,130 +46,145 @@ final class StepReader {
     return kinds;
   }
 
-  Optional<Step> read(Place task, String name, Surroundings around) {
-    if (!in.findings.object(task, "a task")) {
+  Optional<WorkflowStep> read(DefinitionNode task, String name, TaskContext context) {
+    if (!compilation.validator.requireObject(task, "a task")) {
       return Optional.empty();
     }
     List<String> kinds = KINDS.keySet().stream().filter(task.node()::has).toList();
     if (kinds.isEmpty()) {
-      in.findings.fault(
+      compilation.validator.addError(
           task,
           "is not a task: it needs one of " + String.join(", ", new TreeSet<>(KINDS.keySet())));
       return Optional.empty();
     }
     String kind = kinds.getFirst();
-    Set<String> properties = new TreeSet<>(COMMON);
+    Set<String> properties = new TreeSet<>(COMMON_PROPERTIES);
     properties.addAll(KINDS.getOrDefault(kind, Set.of()));
     for (String other : kinds) {
       if (!properties.contains(other)) {
-        in.findings.fault(
+        compilation.validator.addError(
             task.at(other),
             "a task can have only one kind, and this one already has '" + kind + "'");
       }
     }
-    Set<String> told = new TreeSet<>(properties);
-    told.addAll(kinds);
-    in.findings.only(task, "a '" + kind + "' task", told);
-    Optional<Step> step = task(kind, task, around).map(read -> step(task, name, read, around));
-    in.schema.ifPresent(schema -> schema.task(task, kind, in.findings));
-    step.ifPresent(read -> in.steps.put(read.pointer(), read));
+    Set<String> accepted = new TreeSet<>(properties);
+    accepted.addAll(kinds);
+    compilation.validator.allowOnly(task, "a '" + kind + "' task", accepted);
+    Optional<WorkflowStep> step =
+        readTask(kind, task, context).map(parsed -> buildStep(task, name, parsed, context));
+    compilation.schema.ifPresent(schema -> schema.validateTask(task, kind, compilation.validator));
+    step.ifPresent(parsed -> compilation.steps.put(parsed.pointer(), parsed));
     return step;
   }
 
-  private Step step(Place task, String name, Task read, Surroundings around) {
-    Names names = around.names();
-    Names after = (HttpCall.authenticates(read) ? names.authorized() : names).plus("output");
-    return new Step(
+  private WorkflowStep buildStep(
+      DefinitionNode task, String name, WorkflowTask parsed, TaskContext context) {
+    VariableScope variables = context.names();
+    VariableScope outputVariables =
+        (HttpCallReader.authenticates(parsed) ? variables.withAuthorization() : variables)
+            .plus("output");
+    return new WorkflowStep(
         task.pointer(),
         name,
-        read,
-        in.findings.expression(task.at("if"), names),
-        in.data.read(task, "input", "from", names),
-        in.data.read(task, "output", "as", after),
-        in.data.read(task, "export", "as", after),
-        in.timeout(task.at("timeout"), names),
-        flow(task.at("then"), around.siblings()),
+        parsed,
+        compilation.validator.readExpression(task.at("if"), variables),
+        compilation.data.read(task, "input", "from", variables),
+        compilation.data.read(task, "output", "as", outputVariables),
+        compilation.data.read(task, "export", "as", outputVariables),
+        compilation.readTimeout(task.at("timeout"), variables),
+        readFlowDirective(task.at("then"), context.siblings()),
         task.node(),
-        in.beyond.metadata(task, around));
+        compilation.additions.readMetadata(task, context));
   }
 
-  private Optional<Task> task(String kind, Place task, Surroundings around) {
+  private Optional<WorkflowTask> readTask(String kind, DefinitionNode task, TaskContext context) {
     return switch (kind) {
-      case "do" -> Optional.of(in.flow.sequence(task, around));
-      case "for" -> in.flow.loop(task, around);
-      case "fork" -> in.flow.fork(task, around);
-      case "try" -> in.flow.attempt(task, around);
-      case "switch" -> in.flow.choice(task, around);
-      case "set" -> in.plain.set(task, around.names());
-      case "raise" -> in.plain.raise(task, around.names());
-      case "wait" -> in.plain.pause(task, around.names());
-      case "emit" -> in.plain.emit(task, around.names());
-      case "listen" -> in.listening.listen(task, around);
+      case "do" -> Optional.of(compilation.flowTasks.readDo(task, context));
+      case "for" -> compilation.flowTasks.readFor(task, context);
+      case "fork" -> compilation.flowTasks.readFork(task, context);
+      case "try" -> compilation.flowTasks.readTry(task, context);
+      case "switch" -> compilation.flowTasks.readSwitch(task, context);
+      case "set" -> compilation.simpleTasks.readSet(task, context.names());
+      case "raise" -> compilation.simpleTasks.readRaise(task, context.names());
+      case "wait" -> compilation.simpleTasks.readWait(task, context.names());
+      case "emit" -> compilation.simpleTasks.readEmit(task, context.names());
+      case "listen" -> compilation.listenTasks.readListen(task, context);
       case "call" ->
-          (in.beyond.knows(task) ? in.beyond.call(task, around) : call(task, around))
-              .map(it -> loosened(it, around.names()));
-      case "run" -> in.runs.read(task, around.names()).map(it -> loosened(it, around.names()));
+          (compilation.additions.supports(task)
+                  ? compilation.additions.readCall(task, context)
+                  : readCall(task, context))
+              .map(it -> toStrictCall(it, context.names()));
+      case "run" ->
+          compilation
+              .runTasks
+              .read(task, context.names())
+              .map(it -> toStrictCall(it, context.names()));
       default -> {
-        in.findings.notBuilt(task.at(kind), "'" + kind + "' tasks are");
+        compilation.validator.addUnsupported(task.at(kind), "'" + kind + "' tasks are");
         yield Optional.empty();
       }
     };
   }
 
-  private Task loosened(Task task, Names names) {
-    if (!(task instanceof Task.Call call)) {
+  private WorkflowTask toStrictCall(WorkflowTask task, VariableScope variables) {
+    if (!(task instanceof WorkflowTask.Call call)) {
       return task;
     }
-    JsonNode with = in.findings.loosened(call.with(), names);
-    if (call.kind() == CallKind.PROCESS && !in.findings.loose) {
-      ProcessTasks.keepPrograms(call.with(), (ObjectNode) with);
+    JsonNode with = compilation.validator.toStrictTemplate(call.with(), variables);
+    if (call.kind() == CallKind.PROCESS && !compilation.validator.loose) {
+      ProcessTaskReader.restorePrograms(call.with(), (ObjectNode) with);
     }
-    return new Task.Call(call.kind(), with);
+    return new WorkflowTask.Call(call.kind(), with);
   }
 
-  private Optional<Task> call(Place task, Surroundings around) {
-    Names names = around.names();
+  private Optional<WorkflowTask> readCall(DefinitionNode task, TaskContext context) {
+    VariableScope variables = context.names();
     JsonNode function = task.at("call").node();
     if (!function.isTextual()) {
-      in.findings.fault(task.at("call"), "must be the name of the function to call");
+      compilation.validator.addError(task.at("call"), "must be the name of the function to call");
       return Optional.empty();
     }
     return switch (function.textValue()) {
-      case "http" -> in.http.read(task, names.authorized());
-      case "openapi" -> in.openapi.read(task, names.authorized());
-      case "agent" -> in.gateway.agent(task, names);
-      case "tool" -> in.gateway.tool(task, names);
-      case "approval" -> in.gateway.approval(task, names);
+      case "http" -> compilation.http.read(task, variables.withAuthorization());
+      case "openapi" -> compilation.openapi.read(task, variables.withAuthorization());
+      case "agent" -> compilation.gatewayCalls.readAgent(task, variables);
+      case "tool" -> compilation.gatewayCalls.readTool(task, variables);
+      case "approval" -> compilation.gatewayCalls.readApproval(task, variables);
       case "grpc", "asyncapi" -> {
-        in.findings.fault(task.at("call"), NotOurs.why(function.textValue()));
+        compilation.validator.addError(
+            task.at("call"), UnsupportedCalls.explain(function.textValue()));
         yield Optional.empty();
       }
-      case "mcp" -> McpCall.read(in, task, names);
+      case "mcp" -> McpCallReader.read(compilation, task, variables);
       // A function of the same name in the definition takes precedence.
       case "say", "memory", "crew" ->
-          in.use.place("functions", function.textValue()).present()
-              ? in.functions.call(task, around)
-              : in.gateway.own(task, names);
+          compilation.components.declaration("functions", function.textValue()).isPresent()
+              ? compilation.functions.readCall(task, context)
+              : compilation.gatewayCalls.readShorthand(task, variables);
       case "model" ->
-          in.use.place("functions", "model").present()
-              ? in.functions.call(task, around)
-              : in.gateway.model(task, names);
-      case "job" -> in.builtIn ? in.gateway.job(task, names) : in.functions.call(task, around);
-      case "a2a" -> A2aCall.read(in, task, names.authorized());
-      default -> in.functions.call(task, around);
+          compilation.components.declaration("functions", "model").isPresent()
+              ? compilation.functions.readCall(task, context)
+              : compilation.gatewayCalls.readModel(task, variables);
+      case "job" ->
+          compilation.builtIn
+              ? compilation.gatewayCalls.readJob(task, variables)
+              : compilation.functions.readCall(task, context);
+      case "a2a" -> A2aCallReader.read(compilation, task, variables.withAuthorization());
+      default -> compilation.functions.readCall(task, context);
     };
   }
 
   /** Reads a flow directive. A jump must name a task in the same list. */
-  Flow flow(Place place, Set<String> siblings) {
-    return in.findings
-        .text(place)
-        .map(Flow::parse)
+  FlowDirective readFlowDirective(DefinitionNode location, Set<String> siblings) {
+    return compilation
+        .validator
+        .optionalText(location)
+        .map(FlowDirective::parse)
         .map(
             flow -> {
-              if (flow instanceof Flow.Goto(String name) && !siblings.contains(name)) {
-                in.findings.fault(
-                    place,
+              if (flow instanceof FlowDirective.Goto(String name) && !siblings.contains(name)) {
+                compilation.validator.addError(
+                    location,
                     "there is no task '%s' in this list; 'then' may be continue, exit, end%s"
                         .formatted(
                             name,
@@ -179,6 +194,6 @@ final class StepReader {
               }
               return flow;
             })
-        .orElseGet(Flow.Continue::new);
+        .orElseGet(FlowDirective.Continue::new);
   }
 }

@@ -21,16 +21,17 @@ import java.util.regex.Pattern;
  * every hour.
  */
 record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
-  private static final Pattern NAMED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
+  private static final Pattern WITH_ZONE = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
 
   /** Parses the expression. Throws {@link IllegalArgumentException} if it is invalid. */
   static ZonedCron parse(String text) {
-    Matcher named = NAMED.matcher(text.strip());
-    String expression = named.matches() ? named.group(2) : text;
+    Matcher withZone = WITH_ZONE.matcher(text.strip());
+    String expression = withZone.matches() ? withZone.group(2) : text;
     var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
     ExecutionTime times = ExecutionTime.forCron(parser.parse(expression));
     boolean hourly = expression.strip().matches("\\S+\\s+\\*\\s.*");
-    return new ZonedCron(times, named.matches() ? zone(named.group(1)) : ZoneOffset.UTC, hourly);
+    return new ZonedCron(
+        times, withZone.matches() ? zone(withZone.group(1)) : ZoneOffset.UTC, hourly);
   }
 
   static ZoneId zone(String name) {
@@ -42,21 +43,21 @@ record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
   }
 
   Optional<Instant> next(Instant after) {
-    Optional<Instant> soon = hourly ? withinTheHour(after) : Optional.empty();
+    Optional<Instant> candidate = hourly ? nextWithinHour(after) : Optional.empty();
     LocalDateTime local = after.atZone(zone).toLocalDateTime();
-    while (soon.isEmpty()) {
+    while (candidate.isEmpty()) {
       Optional<ZonedDateTime> next = times.nextExecution(local.atZone(ZoneOffset.UTC));
       if (next.isEmpty()) {
         return Optional.empty();
       }
       local = next.get().toLocalDateTime();
-      soon = Optional.of(local.atZone(zone).toInstant()).filter(it -> it.isAfter(after));
+      candidate = Optional.of(local.atZone(zone).toInstant()).filter(it -> it.isAfter(after));
     }
-    return soon;
+    return candidate;
   }
 
   /** Finds the next time within an hour of elapsed time, ignoring clock changes. */
-  private Optional<Instant> withinTheHour(Instant after) {
+  private Optional<Instant> nextWithinHour(Instant after) {
     ZoneOffset offset = zone.getRules().getOffset(after);
     return times
         .nextExecution(after.atZone(offset))

@@ -1,14 +1,14 @@
 package io.signalbox.runtime.event;
 
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.blob.Blobs;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
-import io.signalbox.runtime.catalog.Definitions;
-import io.signalbox.runtime.event.Publishing.Published;
-import io.signalbox.runtime.event.Subscriptions.Wish;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.event.PublicationWriter.Published;
+import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.storage.Database;
 import java.time.Duration;
 import java.util.List;
@@ -30,77 +30,78 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * consequences.
  */
 public final class EventRouter {
-  private static final Duration LATER = Duration.ofSeconds(1);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   /** Writes that no caller waits for are batched for at most this long. */
-  private static final Duration GATHER = Duration.ofMillis(50);
+  private static final Duration FLUSH_DELAY = Duration.ofMillis(50);
 
   private final ActorContext<Object> context;
   private final TimerScheduler<Object> timers;
   private final EventSettings settings;
-  private final EventTables tables;
-  private final DeliveryDesk desk;
-  private final Batches<EventCommand.Publish> publications;
-  private final Batches<Subscribing> subscriptions;
-  private final Batches<Delivery> taken;
-  private final Batches<Delivery> unwanted;
-  private boolean looking;
+  private final EventStore tables;
+  private final EventDispatcher dispatcher;
+  private final WriteBatcher<EventCommand.Publish> publications;
+  private final WriteBatcher<PendingSubscription> subscriptions;
+  private final WriteBatcher<EventDelivery> accepted;
+  private final WriteBatcher<EventDelivery> unmatched;
+  private boolean polling;
 
   /** A subscription change and the actor to reply to. An unsubscribe has no reply. */
-  private record Subscribing(Wish wish, Optional<ActorRef<Reply>> replyTo) {}
+  private record PendingSubscription(Subscription wish, Optional<ActorRef<Reply>> replyTo) {}
 
   /** Triggers a poll for deliveries that are due. */
-  private record Look() {}
+  private record Poll() {}
 
   /** Triggers the batched writes that no caller waits for. */
-  private record Gathered() {}
+  private record Flush() {}
 
   /** Triggers the deletion of expired rows. */
   private record Trim() {}
 
-  private record Found(List<Delivery> deliveries) {}
+  private record DueDeliveries(List<EventDelivery> deliveries) {}
 
-  private record Publications(
-      List<EventCommand.Publish> batch, List<EventTables.Outcome<Published>> outcomes) {}
+  private record PublicationsWritten(
+      List<EventCommand.Publish> batch, List<EventStore.Outcome<Published>> outcomes) {}
 
-  private record Subscribed(
-      List<Subscribing> batch, List<EventTables.Outcome<List<Delivery>>> outcomes) {}
+  private record SubscriptionsWritten(
+      List<PendingSubscription> batch, List<EventStore.Outcome<List<EventDelivery>>> outcomes) {}
 
-  private record Noted(List<Delivery> batch) {}
+  private record AcceptancesWritten(List<EventDelivery> batch) {}
 
-  private record Elsewhere(List<Delivery> batch, List<Delivery> found) {}
+  private record Rerouted(List<EventDelivery> batch, List<EventDelivery> found) {}
 
-  private record Told(ActorRef<Reply> replyTo, Reply reply) {}
+  private record ReplyReady(ActorRef<Reply> replyTo, Reply reply) {}
 
-  private record Done(String what, Optional<Throwable> failure) {}
+  private record WorkFinished(String what, Optional<Throwable> failure) {}
 
   private EventRouter(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       Database database,
-      Definitions definitions,
-      Blobs blobs,
+      DefinitionCache definitions,
+      BlobStore blobs,
       EventSettings settings) {
     this.context = context;
     this.timers = timers;
     this.settings = settings;
-    this.tables = new EventTables(database, definitions, settings);
-    this.desk = new DeliveryDesk(context, definitions, blobs, settings);
+    this.tables = new EventStore(database, definitions, settings);
+    this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
     this.publications =
-        new Batches<>(settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
+        new WriteBatcher<>(
+            settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
     // A single writer keeps the order, so that a run's latest change wins.
-    this.subscriptions = new Batches<>(settings.batch(), 1, _ -> 1);
-    this.taken = new Batches<>(settings.batch(), 1, _ -> 1);
-    this.unwanted = new Batches<>(settings.batch(), 1, _ -> 1);
+    this.subscriptions = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.accepted = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.unmatched = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
   }
 
   public static Behavior<EventCommand> create(
-      Database database, Definitions definitions, Blobs blobs, EventSettings settings) {
+      Database database, DefinitionCache definitions, BlobStore blobs, EventSettings settings) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(new Look(), settings.lookInterval());
+                      timers.startTimerWithFixedDelay(new Poll(), settings.lookInterval());
                       timers.startTimerWithFixedDelay(new Trim(), settings.trimInterval());
                       return new EventRouter(
                               context, timers, database, definitions, blobs, settings)
@@ -113,35 +114,37 @@ public final class EventRouter {
     return Behaviors.receiveMessage(
         message -> {
           switch (message) {
-            case EventCommand command -> on(command);
-            case DeliveryDesk.Attempt attempt -> attempted(attempt);
-            case Publications p -> published(p);
-            case Subscribed s -> subscribed(s);
-            case Noted n -> {
-              taken.done(n.batch());
-              note();
+            case EventCommand command -> onCommand(command);
+            case EventDispatcher.Attempt attempt -> onAttempt(attempt);
+            case PublicationsWritten p -> onPublished(p);
+            case SubscriptionsWritten s -> onSubscribed(s);
+            case AcceptancesWritten n -> {
+              accepted.complete(n.batch());
+              writeAcceptances();
             }
-            case Elsewhere e -> {
-              unwanted.done(e.batch());
-              desk.deliver(e.found());
-              offer();
+            case Rerouted e -> {
+              unmatched.complete(e.batch());
+              dispatcher.deliver(e.found());
+              rerouteUnmatched();
             }
-            case Gathered _ -> {
-              change();
-              note();
-              offer();
+            case Flush _ -> {
+              writeSubscriptions();
+              writeAcceptances();
+              rerouteUnmatched();
             }
-            case Look _ -> look();
-            case Found f -> {
-              looking = false;
-              desk.deliver(f.deliveries());
+            case Poll _ -> poll();
+            case DueDeliveries f -> {
+              polling = false;
+              dispatcher.deliver(f.deliveries());
               if (f.deliveries().size() == settings.deliveries()) {
-                look();
+                poll();
               }
             }
-            case Trim _ -> ask(tables.trim(), _ -> new Done("trimmed", Optional.empty()), "trim");
-            case Told t -> t.replyTo().tell(t.reply());
-            case Done d -> done(d);
+            case Trim _ ->
+                runInBackground(
+                    tables.trim(), _ -> new WorkFinished("trimmed", Optional.empty()), "trim");
+            case ReplyReady t -> t.replyTo().tell(t.reply());
+            case WorkFinished d -> onFinished(d);
             default ->
                 throw new IllegalArgumentException(
                     "The event router received an unknown message: " + message);
@@ -150,66 +153,70 @@ public final class EventRouter {
         });
   }
 
-  private void on(EventCommand command) {
+  private void onCommand(EventCommand command) {
     switch (command) {
       case EventCommand.Publish p -> publish(p);
       case EventCommand.Subscribe s ->
           subscribe(
-              new Subscribing(
-                  new Wish(s.run(), s.subscription(), s.filters()), Optional.of(s.replyTo())));
+              new PendingSubscription(
+                  new Subscription(s.run(), s.subscription(), s.filters()),
+                  Optional.of(s.replyTo())));
       case EventCommand.Unsubscribe u -> {
         subscriptions.add(
-            new Subscribing(new Wish(u.run(), u.subscription(), List.of()), Optional.empty()));
-        gather(subscriptions);
+            new PendingSubscription(
+                new Subscription(u.run(), u.subscription(), List.of()), Optional.empty()));
+        scheduleFlush(subscriptions);
       }
       case EventCommand.ListDeadLetters l ->
           context.pipeToSelf(
               tables.deadLetters(l),
-              (page, failure) -> new Told(l.replyTo(), failure == null ? page : refused(failure)));
+              (page, failure) ->
+                  new ReplyReady(l.replyTo(), failure == null ? page : refused(failure)));
       case EventCommand.Resend r ->
           context.pipeToSelf(
               tables.resend(r),
               (reply, failure) ->
-                  new Told(r.replyTo(), failure == null ? reply : refused(failure)));
+                  new ReplyReady(r.replyTo(), failure == null ? reply : refused(failure)));
     }
   }
 
   // -- publications ------------------------------------------------------------------------------
 
   private void publish(EventCommand.Publish p) {
-    if (publications.held() + p.events().size() > settings.publications()
-        && publications.held() > 0) {
+    if (publications.pendingSize() + p.events().size() > settings.publications()
+        && publications.pendingSize() > 0) {
       p.replyTo()
           .tell(
               new Reply.Refused(
-                  new Refusal.TooBusy("Too many events are being published. Retry later.", LATER)
+                  new Refusal.TooBusy(
+                          "Too many events are being published. Retry later.", RETRY_AFTER)
                       .withCode(ErrorCode.OVERLOADED)));
       return;
     }
     publications.add(p);
-    write();
+    writePublications();
   }
 
-  private void write() {
+  private void writePublications() {
     for (var batch = publications.next(); !batch.isEmpty(); batch = publications.next()) {
       List<EventCommand.Publish> writing = batch;
       context.pipeToSelf(
           tables.publish(writing),
           (outcomes, failure) ->
-              new Publications(
+              new PublicationsWritten(
                   writing,
                   failure == null
                       ? outcomes
-                      : List.of(EventTables.Outcome.failed(writing.size(), failure))));
+                      : List.of(EventStore.Outcome.failed(writing.size(), failure))));
     }
   }
 
-  private void published(Publications p) {
-    publications.done(p.batch());
-    int at = 0;
-    for (EventTables.Outcome<Published> outcome : p.outcomes()) {
-      List<EventCommand.Publish> part = p.batch().subList(at, at + outcome.items());
-      at += outcome.items();
+  private void onPublished(PublicationsWritten p) {
+    publications.complete(p.batch());
+    int offset = 0;
+    for (EventStore.Outcome<Published> outcome : p.outcomes()) {
+      List<EventCommand.Publish> part = p.batch().subList(offset, offset + outcome.items());
+      offset += outcome.items();
       outcome.failure().ifPresent(it -> warn("Could not store events", it));
       for (int i = 0; i < part.size(); i++) {
         int index = i;
@@ -221,88 +228,88 @@ public final class EventRouter {
                     .<Reply>map(it -> new Reply.Accepted(it.fresh().get(index)))
                     .orElseGet(() -> refused(outcome.failure().orElseThrow())));
       }
-      outcome.result().ifPresent(it -> desk.deliver(it.deliveries()));
+      outcome.result().ifPresent(it -> dispatcher.deliver(it.deliveries()));
       if (outcome.result().map(Published::more).orElse(false)) {
-        look();
+        poll();
       }
     }
-    write();
+    writePublications();
   }
 
   private Reply refused(Throwable failure) {
-    return EventTables.invalid(failure)
+    return EventStore.isDataError(failure)
         ? new Reply.Refused(
             new Refusal.Invalid(
-                "The database cannot store this: " + EventTables.reason(failure),
-                List.of(new Fault("", EventTables.reason(failure)))))
+                "The database cannot store this: " + EventStore.reason(failure),
+                List.of(new ValidationError("", EventStore.reason(failure)))))
         : new Reply.Refused(
             new Refusal.TooBusy(
                     "The database does not accept events at the moment. Retry later.",
-                    LATER.multipliedBy(2))
+                    RETRY_AFTER.multipliedBy(2))
                 .withCode(ErrorCode.DATABASE_UNAVAILABLE));
   }
 
   // -- subscriptions -----------------------------------------------------------------------------
 
-  private void subscribe(Subscribing s) {
+  private void subscribe(PendingSubscription s) {
     subscriptions.add(s);
-    change();
+    writeSubscriptions();
   }
 
-  private void change() {
-    List<Subscribing> batch = subscriptions.next();
+  private void writeSubscriptions() {
+    List<PendingSubscription> batch = subscriptions.next();
     if (batch.isEmpty()) {
       return;
     }
     context.pipeToSelf(
-        tables.subscribe(batch.stream().map(Subscribing::wish).toList()),
+        tables.subscribe(batch.stream().map(PendingSubscription::wish).toList()),
         (outcomes, failure) ->
-            new Subscribed(
+            new SubscriptionsWritten(
                 batch,
                 failure == null
                     ? outcomes
-                    : List.of(EventTables.Outcome.failed(batch.size(), failure))));
+                    : List.of(EventStore.Outcome.failed(batch.size(), failure))));
   }
 
-  private void subscribed(Subscribed s) {
-    subscriptions.done(s.batch());
-    int at = 0;
-    for (EventTables.Outcome<List<Delivery>> outcome : s.outcomes()) {
-      Optional<Reply> no = outcome.failure().map(this::refused);
+  private void onSubscribed(SubscriptionsWritten s) {
+    subscriptions.complete(s.batch());
+    int offset = 0;
+    for (EventStore.Outcome<List<EventDelivery>> outcome : s.outcomes()) {
+      Optional<Reply> refusal = outcome.failure().map(this::refused);
       outcome.failure().ifPresent(it -> warn("Could not store subscriptions", it));
-      for (Subscribing one : s.batch().subList(at, at + outcome.items())) {
-        one.replyTo().ifPresent(it -> it.tell(no.orElseGet(() -> new Reply.Accepted(1))));
+      for (PendingSubscription pending : s.batch().subList(offset, offset + outcome.items())) {
+        pending.replyTo().ifPresent(it -> it.tell(refusal.orElseGet(() -> new Reply.Accepted(1))));
       }
-      at += outcome.items();
-      outcome.result().ifPresent(desk::deliver);
+      offset += outcome.items();
+      outcome.result().ifPresent(dispatcher::deliver);
     }
-    change();
+    writeSubscriptions();
   }
 
   // -- deliveries --------------------------------------------------------------------------------
 
-  private void attempted(DeliveryDesk.Attempt attempt) {
+  private void onAttempt(EventDispatcher.Attempt attempt) {
     switch (attempt) {
-      case DeliveryDesk.Taken t -> {
-        taken.add(t.delivery());
-        gather(taken);
+      case EventDispatcher.Accepted t -> {
+        accepted.add(t.delivery());
+        scheduleFlush(accepted);
       }
-      case DeliveryDesk.Unwanted u when settings.lateSubscribers() -> {
-        unwanted.add(u.delivery()); // They are rerouted together so that they keep their order.
-        gather(unwanted);
+      case EventDispatcher.Unmatched u when settings.lateSubscribers() -> {
+        unmatched.add(u.delivery()); // They are rerouted together so that they keep their order.
+        scheduleFlush(unmatched);
       }
-      case DeliveryDesk.Unwanted u -> {
-        taken.add(u.delivery());
-        gather(taken);
+      case EventDispatcher.Unmatched u -> {
+        accepted.add(u.delivery());
+        scheduleFlush(accepted);
       }
-      case DeliveryDesk.NotTaken n -> {
+      case EventDispatcher.RetryableFailure n -> {
         context.getLog().debug("A delivery failed and will be retried: {}", n);
-        ask(
-            tables.failed(n.delivery(), n.reason()),
-            _ -> quiet(),
+        runInBackground(
+            tables.recordFailure(n.delivery(), n.reason()),
+            _ -> success(),
             "Could not store the reason for a failed delivery");
       }
-      case DeliveryDesk.Hopeless h -> {
+      case EventDispatcher.PermanentFailure h -> {
         context
             .getLog()
             .warn(
@@ -310,20 +317,20 @@ public final class EventRouter {
                 h.delivery().event().id(),
                 h.delivery().run(),
                 h.reason());
-        ask(
-            tables.bury(h.delivery(), h.reason()),
-            _ -> quiet(),
+        runInBackground(
+            tables.moveToDeadLetters(h.delivery(), h.reason()),
+            _ -> success(),
             "Could not move a delivery to the dead letters");
       }
     }
-    desk.over();
+    dispatcher.attemptFinished();
   }
 
-  private void note() {
-    List<Delivery> batch = taken.next();
+  private void writeAcceptances() {
+    List<EventDelivery> batch = accepted.next();
     if (!batch.isEmpty()) {
       context.pipeToSelf(
-          tables.taken(batch),
+          tables.markDelivered(batch),
           (_, failure) -> {
             if (failure != null) {
               context
@@ -332,60 +339,63 @@ public final class EventRouter {
                       "Could not mark deliveries as accepted, so they will be retried: {}",
                       failure.toString());
             }
-            return new Noted(batch);
+            return new AcceptancesWritten(batch);
           });
     }
   }
 
-  private void offer() {
-    List<Delivery> batch = unwanted.next();
+  private void rerouteUnmatched() {
+    List<EventDelivery> batch = unmatched.next();
     if (!batch.isEmpty()) {
       context.pipeToSelf(
-          tables.unwanted(batch),
-          (found, failure) -> new Elsewhere(batch, failure == null ? found : List.of()));
+          tables.reroute(batch),
+          (found, failure) -> new Rerouted(batch, failure == null ? found : List.of()));
     }
   }
 
-  private void gather(Batches<?> batches) {
-    if (batches.held() >= settings.batch()) {
-      timers.cancel(GATHER);
-      context.getSelf().tell(new Gathered());
-    } else if (!timers.isTimerActive(GATHER)) {
-      timers.startSingleTimer(GATHER, new Gathered(), GATHER);
+  private void scheduleFlush(WriteBatcher<?> batches) {
+    if (batches.pendingSize() >= settings.batch()) {
+      timers.cancel(FLUSH_DELAY);
+      context.getSelf().tell(new Flush());
+    } else if (!timers.isTimerActive(FLUSH_DELAY)) {
+      timers.startSingleTimer(FLUSH_DELAY, new Flush(), FLUSH_DELAY);
     }
   }
 
-  private void look() {
+  private void poll() {
     // Polling counts as an attempt, so poll only if the dispatcher can queue the results.
-    if (!looking && desk.roomy()) {
-      looking = true;
+    if (!polling && dispatcher.hasCapacity()) {
+      polling = true;
       context.pipeToSelf(
-          tables.due(),
+          tables.claimDue(),
           (found, failure) -> {
             if (failure != null) {
               context.getLog().debug("Could not read the due deliveries: {}", failure.toString());
             }
-            return new Found(failure == null ? found : List.of());
+            return new DueDeliveries(failure == null ? found : List.of());
           });
     }
   }
 
-  private static Done quiet() {
-    return new Done("", Optional.empty());
+  private static WorkFinished success() {
+    return new WorkFinished("", Optional.empty());
   }
 
-  private <T> void ask(CompletionStage<T> work, Function<T, Object> then, String otherwise) {
+  private <T> void runInBackground(
+      CompletionStage<T> work, Function<T, Object> then, String failureMessage) {
     context.pipeToSelf(
         work,
         (result, failure) ->
-            failure == null ? then.apply(result) : new Done(otherwise, Optional.of(failure)));
+            failure == null
+                ? then.apply(result)
+                : new WorkFinished(failureMessage, Optional.of(failure)));
   }
 
-  private void done(Done d) {
+  private void onFinished(WorkFinished d) {
     d.failure().ifPresent(it -> warn(d.what(), it));
   }
 
-  private void warn(String what, Throwable why) {
-    context.getLog().warn("{}: {}", what, why.toString());
+  private void warn(String description, Throwable failure) {
+    context.getLog().warn("{}: {}", description, failure.toString());
   }
 }

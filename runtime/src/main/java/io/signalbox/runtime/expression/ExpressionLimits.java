@@ -7,29 +7,40 @@ import com.typesafe.config.Config;
  * and limits give the same result on every machine. Exceeding a limit raises an error of the DSL
  * type {@code expression}.
  *
- * @param length the maximum length of the expression in characters
- * @param steps the maximum number of evaluation steps
- * @param lookedAt the maximum number of data nodes visited while measuring sizes
- * @param made the maximum total bytes of intermediate data
- * @param value the maximum size in bytes of the input and of each intermediate value
- * @param result the maximum size of the result in bytes
- * @param depth the maximum nesting depth of values
+ * @param maxLength the maximum length of the expression in characters
+ * @param maxSteps the maximum number of evaluation steps
+ * @param maxNodesVisited the maximum number of data nodes visited while measuring sizes
+ * @param maxBytesAllocated the maximum total bytes of intermediate data
+ * @param maxValueBytes the maximum size in bytes of the input and of each intermediate value
+ * @param maxResultBytes the maximum size of the result in bytes
+ * @param maxDepth the maximum nesting depth of values
  */
 public record ExpressionLimits(
-    int length, int steps, long lookedAt, long made, long value, long result, int depth) {
-  public static final ExpressionLimits STANDARD =
+    int maxLength,
+    int maxSteps,
+    long maxNodesVisited,
+    long maxBytesAllocated,
+    long maxValueBytes,
+    long maxResultBytes,
+    int maxDepth) {
+  public static final ExpressionLimits DEFAULTS =
       new ExpressionLimits(16 * 1024, 5_000_000, 100_000_000, 256L << 20, 16L << 20, 4L << 20, 500);
 
   public ExpressionLimits {
-    if (length < 1 || steps < 1 || lookedAt < 1 || made < 1 || value < 1 || result < 1) {
+    if (maxLength < 1
+        || maxSteps < 1
+        || maxNodesVisited < 1
+        || maxBytesAllocated < 1
+        || maxValueBytes < 1
+        || maxResultBytes < 1) {
       throw new IllegalArgumentException(
           "Every limit in signalbox.runtime.expressions must be 1 or more.");
     }
-    if (depth < 1 || depth > 500) {
+    if (maxDepth < 1 || maxDepth > 500) {
       throw new IllegalArgumentException(
           "The expression limit depth must be from 1 to 500, because values are traversed"
               + " recursively, but is "
-              + depth
+              + maxDepth
               + ".");
     }
   }

@@ -13,24 +13,24 @@ import java.util.function.Supplier;
 
 /**
  * Evaluates jq expressions deterministically: the same text, input and variables always give the
- * same value or the same {@link ExpressionFailed}. Variable names are given without {@code $}.
+ * same value or the same {@link ExpressionException}. Variable names are given without {@code $}.
  */
 public final class Expressions {
-  private static final int DEEPEST = 200;
+  private static final int MAX_TEMPLATE_DEPTH = 200;
 
   /**
    * The limits are process-wide, like the memory they protect. They are set at startup, before the
    * first evaluation.
    */
-  private static volatile ExpressionLimits limits = ExpressionLimits.STANDARD;
+  private static volatile ExpressionLimits limits = ExpressionLimits.DEFAULTS;
 
   private static final ScopedValue<Instant> NOW = ScopedValue.newInstance();
 
   private Expressions() {}
 
   /** Sets the limits for all later evaluations. */
-  public static void bound(ExpressionLimits by) {
-    limits = by;
+  public static void setLimits(ExpressionLimits effectiveLimits) {
+    limits = effectiveLimits;
   }
 
   static ExpressionLimits limits() {
@@ -41,50 +41,55 @@ public final class Expressions {
    * Runs the work with {@code now} fixed to the time of the event batch, so that expressions never
    * read the clock.
    */
-  public static <T> T during(Instant turn, Supplier<T> work) {
-    return ScopedValue.where(NOW, turn).call(work::get);
+  public static <T> T withNow(Instant batchTime, Supplier<T> work) {
+    return ScopedValue.where(NOW, batchTime).call(work::get);
   }
 
   /**
    * Returns the template with every string of the form <code>${ ... }</code> replaced by its value.
    */
-  public static JsonNode evaluate(
-      JsonNode template, JsonNode dot, Map<String, JsonNode> variables) {
+  public static JsonNode evaluateTemplate(
+      JsonNode template, JsonNode input, Map<String, JsonNode> variables) {
     String text = template.isTextual() ? template.textValue() : "template";
-    return result(text, variables, evaluation -> fill(template, dot, evaluation, 0));
+    return evaluateChecked(
+        text, variables, evaluation -> fillTemplate(template, input, evaluation, 0));
   }
 
   /** Evaluates a string that is always an expression, with or without <code>${ }</code>. */
-  public static JsonNode expression(String text, JsonNode dot, Map<String, JsonNode> variables) {
-    return result(text, variables, evaluation -> Query.of(bare(text)).run(dot, evaluation));
+  public static JsonNode evaluateExpression(
+      String text, JsonNode input, Map<String, JsonNode> variables) {
+    return evaluateChecked(
+        text, variables, evaluation -> JqQuery.of(unwrap(text)).run(input, evaluation));
   }
 
   /**
    * Evaluates a {@code from} or {@code as} filter. A string is an expression, and any other value
    * is a template.
    */
-  public static JsonNode filter(JsonNode filter, JsonNode dot, Map<String, JsonNode> variables) {
+  public static JsonNode evaluateFilter(
+      JsonNode filter, JsonNode input, Map<String, JsonNode> variables) {
     return filter.isTextual()
-        ? expression(filter.textValue(), dot, variables)
-        : evaluate(filter, dot, variables);
+        ? evaluateExpression(filter.textValue(), input, variables)
+        : evaluateTemplate(filter, input, variables);
   }
 
   /** Returns whether the expression's value is neither false nor null. */
-  public static boolean holds(String text, JsonNode dot, Map<String, JsonNode> variables) {
-    return Values.holds(
-        apart(
+  public static boolean isTrue(String text, JsonNode input, Map<String, JsonNode> variables) {
+    return JqValues.isTruthy(
+        evaluateWithStackFallback(
             text,
             variables,
-            evaluation -> Values.bool(Values.holds(Query.of(bare(text)).run(dot, evaluation)))));
+            evaluation ->
+                JqValues.bool(JqValues.isTruthy(JqQuery.of(unwrap(text)).run(input, evaluation)))));
   }
 
   /**
    * Returns the reason why the expression cannot be deployed with these variables, if there is one.
    */
-  public static Optional<String> fault(String text, Set<String> variables) {
+  public static Optional<String> validate(String text, Set<String> variables) {
     try {
-      Query query = Query.of(bare(text));
-      if (query.timed() && !variables.contains("runtime")) {
+      JqQuery query = JqQuery.of(unwrap(text));
+      if (query.usesNow() && !variables.contains("runtime")) {
         return Optional.of(
             "'now' is available within a run only, and this expression is evaluated outside a run");
       }
@@ -92,8 +97,8 @@ public final class Expressions {
           .filter(name -> !variables.contains(name))
           .sorted()
           .findFirst()
-          .map(name -> "there is no variable $" + name + " here; " + known(variables));
-    } catch (ExpressionFailed e) {
+          .map(name -> "there is no variable $" + name + " here; " + describeAvailable(variables));
+    } catch (ExpressionException e) {
       return Optional.of(e.reason());
     }
   }
@@ -105,35 +110,35 @@ public final class Expressions {
   }
 
   /** Returns the expression without <code>${ }</code>. */
-  public static String bare(String text) {
+  public static String unwrap(String text) {
     String stripped = text.strip();
     return isExpression(stripped) ? stripped.substring(2, stripped.length() - 1).strip() : stripped;
   }
 
-  private static String known(Set<String> variables) {
+  private static String describeAvailable(Set<String> variables) {
     return variables.isEmpty()
         ? "no variables are available"
-        : "the available variables are " + list(variables);
+        : "the available variables are " + formatNames(variables);
   }
 
-  private static String list(Set<String> variables) {
+  private static String formatNames(Set<String> variables) {
     return String.join(", ", variables.stream().sorted().map(name -> "$" + name).toList());
   }
 
-  private static JsonNode result(
-      String text, Map<String, JsonNode> variables, Function<Evaluation, JsonNode> work) {
-    return apart(
+  private static JsonNode evaluateChecked(
+      String text, Map<String, JsonNode> variables, Function<JqEvaluationContext, JsonNode> work) {
+    return evaluateWithStackFallback(
         text,
         variables,
         evaluation -> {
           JsonNode value = work.apply(evaluation);
-          Budget budget = evaluation.budget();
+          JqBudget budget = evaluation.budget();
           try {
-            budget.requireResult(value);
-          } catch (Budget.Exceeded e) {
-            throw new ExpressionFailed(text, String.valueOf(e.getMessage()));
+            budget.checkResult(value);
+          } catch (JqBudget.LimitExceededException e) {
+            throw new ExpressionException(text, String.valueOf(e.getMessage()));
           }
-          return budget.isStrange() ? Result.plain(value) : value;
+          return budget.hasNonFinite() ? JqResultSanitizer.replaceNonFinite(value) : value;
         });
   }
 
@@ -141,45 +146,50 @@ public final class Expressions {
    * Evaluates on the calling thread, which nearly always suffices, and otherwise restarts on a
    * dedicated thread.
    */
-  private static JsonNode apart(
-      String text, Map<String, JsonNode> variables, Function<Evaluation, JsonNode> work) {
+  private static JsonNode evaluateWithStackFallback(
+      String text, Map<String, JsonNode> variables, Function<JqEvaluationContext, JsonNode> work) {
     Optional<Instant> now = NOW.isBound() ? Optional.of(NOW.get()) : Optional.empty();
-    ExpressionLimits by = limits;
+    ExpressionLimits effectiveLimits = limits;
     try {
-      return work.apply(new Evaluation(new Budget(by, Room.HERE), variables, now));
-    } catch (Room.TooSmall | StackOverflowError e) {
-      return Apart.run(
+      return work.apply(
+          new JqEvaluationContext(
+              new JqBudget(effectiveLimits, JqStackLimits.INLINE), variables, now));
+    } catch (JqStackLimits.RestartRequiredException | StackOverflowError e) {
+      return JqEvaluationThread.run(
           () -> {
             try {
-              return work.apply(new Evaluation(new Budget(by, Room.APART), variables, now));
-            } catch (StackOverflowError again) {
-              throw new ExpressionFailed(text, "calls itself too deeply");
+              return work.apply(
+                  new JqEvaluationContext(
+                      new JqBudget(effectiveLimits, JqStackLimits.DEDICATED), variables, now));
+            } catch (StackOverflowError overflow) {
+              throw new ExpressionException(text, "calls itself too deeply");
             }
           });
     }
   }
 
-  private static JsonNode fill(JsonNode template, JsonNode dot, Evaluation evaluation, int depth) {
-    if (depth > DEEPEST) {
-      throw new ExpressionFailed("template", "is nested deeper than " + DEEPEST);
+  private static JsonNode fillTemplate(
+      JsonNode template, JsonNode input, JqEvaluationContext evaluation, int depth) {
+    if (depth > MAX_TEMPLATE_DEPTH) {
+      throw new ExpressionException("template", "is nested deeper than " + MAX_TEMPLATE_DEPTH);
     }
     return switch (template) {
       case ObjectNode object -> {
         ObjectNode filled = JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
-          filled.set(entry.getKey(), fill(entry.getValue(), dot, evaluation, depth + 1));
+          filled.set(entry.getKey(), fillTemplate(entry.getValue(), input, evaluation, depth + 1));
         }
         yield filled;
       }
       case ArrayNode array -> {
         ArrayNode filled = JsonNodeFactory.instance.arrayNode(array.size());
         for (JsonNode element : array) {
-          filled.add(fill(element, dot, evaluation, depth + 1));
+          filled.add(fillTemplate(element, input, evaluation, depth + 1));
         }
         yield filled;
       }
       case JsonNode text when text.isTextual() && isExpression(text.textValue()) ->
-          Query.of(bare(text.textValue())).run(dot, evaluation);
+          JqQuery.of(unwrap(text.textValue())).run(input, evaluation);
       case JsonNode literal -> literal;
     };
   }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.lifecycle;
 
-import io.signalbox.protocol.Backoff;
+import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.lifecycle.LifecycleSettings.Sink;
-import io.signalbox.runtime.seal.ContentKeys;
 import io.signalbox.runtime.storage.Database;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,23 +30,24 @@ public final class LifecyclePublisher {
   /** The messages that the publisher sends to itself. */
   public sealed interface Command {}
 
-  private record Go(Sink sink) implements Command {}
+  private record Poll(Sink sink) implements Command {}
 
-  private record Came(Sink sink, Round.Result result) implements Command {}
+  private record RoundFinished(Sink sink, LifecycleDeliveryRound.Result result)
+      implements Command {}
 
   private record Failed(Sink sink, Throwable why) implements Command {}
 
   /** The event that a sink is currently retrying. */
-  private record Stuck(String event, int attempts, int skip) {}
+  private record RetryState(String event, int attempts, int skip) {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Database database;
   private final LifecycleSettings settings;
-  private final Post post = new Post();
+  private final LifecycleSinkClient client = new LifecycleSinkClient();
   private final String holder = UUID.randomUUID().toString();
 
-  private final Map<String, Stuck> stuck = new HashMap<>();
+  private final Map<String, RetryState> retries = new HashMap<>();
 
   private LifecyclePublisher(
       ActorContext<Command> context,
@@ -64,59 +65,60 @@ public final class LifecyclePublisher {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new LifecyclePublisher(context, timers, database, settings).begin()));
+                timers -> new LifecyclePublisher(context, timers, database, settings).start()));
   }
 
-  private Behavior<Command> begin() {
-    settings.sinks().forEach(this::go);
+  private Behavior<Command> start() {
+    settings.sinks().forEach(this::startRound);
     return Behaviors.receive(Command.class)
-        .onMessage(Command.class, this::on)
+        .onMessage(Command.class, this::onCommand)
         .onSignal(PreRestart.class, _ -> stop())
         .onSignal(PostStop.class, _ -> stop())
         .build();
   }
 
   private Behavior<Command> stop() {
-    post.close();
+    client.close();
     return Behaviors.same();
   }
 
-  private Behavior<Command> on(Command command) {
+  private Behavior<Command> onCommand(Command command) {
     switch (command) {
-      case Go it -> go(it.sink());
-      case Came it -> came(it.sink(), it.result());
+      case Poll it -> startRound(it.sink());
+      case RoundFinished it -> onRoundFinished(it.sink(), it.result());
       case Failed it -> {
         // Progress within the row is now unknown, so repeat the row rather than lose events.
-        stuck.remove(it.sink().name());
+        retries.remove(it.sink().name());
         context
             .getLog()
             .warn("Delivery to {} failed and will be retried: {}", it.sink(), it.why().toString());
-        later(it.sink(), it.sink().longest());
+        schedulePoll(it.sink(), it.sink().longest());
       }
     }
     return Behaviors.same();
   }
 
-  private void go(Sink sink) {
-    Optional<Stuck> at = Optional.ofNullable(stuck.get(sink.name()));
-    Round round =
-        new Round(
+  private void startRound(Sink sink) {
+    Optional<RetryState> retry = Optional.ofNullable(retries.get(sink.name()));
+    LifecycleDeliveryRound round =
+        new LifecycleDeliveryRound(
             database,
-            ContentKeys.of(Adapter.toClassic(context.getSystem())),
+            ContentKeyStore.of(Adapter.toClassic(context.getSystem())),
             settings,
             sink,
-            post,
+            client,
             holder,
-            at.map(Stuck::skip).orElse(0),
-            at.filter(it -> it.attempts() + 1 >= sink.attempts()).map(Stuck::event));
+            retry.map(RetryState::skip).orElse(0),
+            retry.filter(it -> it.attempts() + 1 >= sink.attempts()).map(RetryState::event));
     context.pipeToSelf(
-        CompletableFuture.supplyAsync(() -> blocking(round), database.threads()),
-        (result, failure) -> failure == null ? new Came(sink, result) : new Failed(sink, failure));
+        CompletableFuture.supplyAsync(() -> runRound(round), database.threads()),
+        (result, failure) ->
+            failure == null ? new RoundFinished(sink, result) : new Failed(sink, failure));
   }
 
-  private static Round.Result blocking(Round round) {
+  private static LifecycleDeliveryRound.Result runRound(LifecycleDeliveryRound round) {
     try {
-      return round.go();
+      return round.execute();
     } catch (SQLException e) {
       throw new CompletionException(e);
     } catch (InterruptedException e) {
@@ -125,45 +127,47 @@ public final class LifecyclePublisher {
     }
   }
 
-  private void came(Sink sink, Round.Result result) {
+  private void onRoundFinished(Sink sink, LifecycleDeliveryRound.Result result) {
     switch (result) {
-      case Round.Result.Told told -> {
-        stuck.remove(sink.name());
-        later(sink, told.more() ? Duration.ofMillis(1) : settings.interval());
+      case LifecycleDeliveryRound.Result.Delivered delivered -> {
+        retries.remove(sink.name());
+        schedulePoll(sink, delivered.more() ? Duration.ofMillis(1) : settings.interval());
       }
-      case Round.Result.NotOurs _ -> {
+      case LifecycleDeliveryRound.Result.LeaseLost _ -> {
         // The node that now holds the lease restarts that row.
-        stuck.remove(sink.name());
-        later(sink, settings.lease().dividedBy(2));
+        retries.remove(sink.name());
+        schedulePoll(sink, settings.lease().dividedBy(2));
       }
-      case Round.Result.Refused no when no.forGood() -> {
+      case LifecycleDeliveryRound.Result.Refused refusal when refusal.forGood() -> {
         context
             .getLog()
-            .error("{} will never receive event {}: {}", sink, no.event().id(), no.why());
-        stuck.put(sink.name(), new Stuck("", 0, no.skip()));
-        later(sink, Duration.ofMillis(1));
+            .error("{} will never receive event {}: {}", sink, refusal.event().id(), refusal.why());
+        retries.put(sink.name(), new RetryState("", 0, refusal.skip()));
+        schedulePoll(sink, Duration.ofMillis(1));
       }
-      case Round.Result.Refused no -> refused(sink, no);
+      case LifecycleDeliveryRound.Result.Refused refusal -> onRefused(sink, refusal);
     }
   }
 
-  private void refused(Sink sink, Round.Result.Refused no) {
-    Stuck before = stuck.get(sink.name());
+  private void onRefused(Sink sink, LifecycleDeliveryRound.Result.Refused refusal) {
+    RetryState previous = retries.get(sink.name());
     int attempts =
-        before != null && before.event().equals(no.event().id()) ? before.attempts() + 1 : 1;
-    stuck.put(sink.name(), new Stuck(no.event().id(), attempts, no.skip()));
+        previous != null && previous.event().equals(refusal.event().id())
+            ? previous.attempts() + 1
+            : 1;
+    retries.put(sink.name(), new RetryState(refusal.event().id(), attempts, refusal.skip()));
     context
         .getLog()
         .warn(
             "{} did not accept event {} (attempt {}): {}",
             sink,
-            no.event().id(),
+            refusal.event().id(),
             attempts,
-            no.why());
-    later(sink, new Backoff(sink.shortest(), sink.longest()).after(attempts));
+            refusal.why());
+    schedulePoll(sink, new ExponentialBackoff(sink.shortest(), sink.longest()).after(attempts));
   }
 
-  private void later(Sink sink, Duration pause) {
-    timers.startSingleTimer(sink.name(), new Go(sink), pause);
+  private void schedulePoll(Sink sink, Duration pause) {
+    timers.startSingleTimer(sink.name(), new Poll(sink), pause);
   }
 }

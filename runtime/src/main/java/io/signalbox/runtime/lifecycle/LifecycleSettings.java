@@ -54,7 +54,7 @@ public record LifecycleSettings(
      * Returns whether the sink receives this event type, given without the DSL's prefix and
      * version.
      */
-    boolean wants(String type) {
+    boolean accepts(String type) {
       return types.isEmpty()
           || types.stream()
               .anyMatch(

@@ -29,12 +29,12 @@ public record MemorySettings(
     }
   }
 
-  public static MemorySettings from(Config c) {
-    Config folders = c.getConfig("folders");
+  public static MemorySettings from(Config config) {
+    Config folders = config.getConfig("folders");
     return new MemorySettings(
-        c.getBytes("scope-size"),
-        c.getBytes("cache"),
-        Optional.of(c.getDuration("keep")).filter(Duration::isPositive),
+        config.getBytes("scope-size"),
+        config.getBytes("cache"),
+        Optional.of(config.getDuration("keep")).filter(Duration::isPositive),
         folders.root().keySet().stream()
             .collect(
                 Collectors.toMap(
@@ -43,7 +43,7 @@ public record MemorySettings(
                         folders.getStringList(ConfigUtil.joinPath(it)).stream()
                             .map(name -> Path.of(name).toAbsolutePath().normalize())
                             .toList())),
-        c.getBytes("reader-heap"),
-        c.getDuration("reader-time"));
+        config.getBytes("reader-heap"),
+        config.getDuration("reader-time"));
   }
 }

@@ -35,24 +35,24 @@ public record NotifySettings(
   }
 
   /** Reads {@code signalbox.runtime.notifications}. */
-  public static NotifySettings from(Config c) {
+  public static NotifySettings from(Config config) {
     return new NotifySettings(
-        c.getString("public-url").replaceAll("/+$", ""),
-        c.getString("link-key"),
-        c.getDuration("link-lifetime"),
-        c.getDuration("look-interval"),
-        c.getInt("at-once"),
-        c.getDuration("lease"),
-        c.getDuration("retry-shortest"),
-        c.getDuration("retry-longest"),
-        c.getInt("attempts"),
-        c.getDuration("keep"),
-        c.getInt("show-most"));
+        config.getString("public-url").replaceAll("/+$", ""),
+        config.getString("link-key"),
+        config.getDuration("link-lifetime"),
+        config.getDuration("look-interval"),
+        config.getInt("at-once"),
+        config.getDuration("lease"),
+        config.getDuration("retry-shortest"),
+        config.getDuration("retry-longest"),
+        config.getInt("attempts"),
+        config.getDuration("keep"),
+        config.getInt("show-most"));
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("signalbox.runtime.notifications: " + what);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException("signalbox.runtime.notifications: " + message);
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Compiles the CEL conditions of policies and evaluates which rules apply to a call. All code is
- * pure.
+ * The policy engine, which decides whether a call is allowed, denied or needs approval. All
+ * decisions are pure.
  */
 @NullMarked
 package io.signalbox.runtime.policy;

@@ -2,11 +2,11 @@ package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.QuotaReply.Gauge;
-import io.signalbox.protocol.quota.QuotaTurn;
-import io.signalbox.runtime.catalog.Rulebook;
-import io.signalbox.runtime.catalog.Rulebooks;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.catalog.TenantRulesCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,13 +35,13 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  */
 public final class QuotaEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
-        QuotaCommand, JournalRow<QuotaTurn>, QuotaEntity.Kept> {
-  private static final Duration SETTLES_WAIT = Duration.ofMillis(20);
+        QuotaCommand, JournalRow<QuotaEventBatch>, QuotaEntity.Kept> {
+  private static final Duration SETTLE_DELAY = Duration.ofMillis(20);
 
   /** The state and the digest of the last stored row. */
   public record Kept(QuotaState state, String head) {}
 
-  private record Owed(ActorRef<QuotaReply> to, QuotaReply reply) {}
+  private record PendingReply(ActorRef<QuotaReply> replyTo, QuotaReply reply) {}
 
   private record Ready() implements QuotaCommand {}
 
@@ -54,12 +54,12 @@ public final class QuotaEntity
   }
 
   private final String tenant;
-  private final Rulebooks rulebooks;
+  private final TenantRulesCache rulebooks;
   private final QuotaSettings settings;
   private final InstantSource clock;
   private final ActorContext<QuotaCommand> context;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
-  private final List<QuotaCommand> arrived = new ArrayList<>();
+  private final List<QuotaCommand> queue = new ArrayList<>();
   private boolean ready;
   private boolean loading;
   private boolean flushing;
@@ -68,7 +68,7 @@ public final class QuotaEntity
   /** Creates the quota entity of one tenant. */
   public static Behavior<QuotaCommand> create(
       String tenant,
-      Rulebooks rulebooks,
+      TenantRulesCache rulebooks,
       QuotaSettings settings,
       InstantSource clock,
       ActorRef<ClusterSharding.ShardCommand> shard) {
@@ -83,7 +83,7 @@ public final class QuotaEntity
 
   private QuotaEntity(
       String tenant,
-      Rulebooks rulebooks,
+      TenantRulesCache rulebooks,
       QuotaSettings settings,
       InstantSource clock,
       ActorContext<QuotaCommand> context,
@@ -106,8 +106,8 @@ public final class QuotaEntity
   }
 
   @Override
-  public EventHandler<Kept, JournalRow<QuotaTurn>> eventHandler() {
-    return (kept, row) -> new Kept(kept.state().after(row.turn()), row.digest());
+  public EventHandler<Kept, JournalRow<QuotaEventBatch>> eventHandler() {
+    return (stored, row) -> new Kept(stored.state().apply(row.batch()), row.digest());
   }
 
   @Override
@@ -124,23 +124,23 @@ public final class QuotaEntity
   }
 
   @Override
-  public CommandHandlerWithReply<QuotaCommand, JournalRow<QuotaTurn>, Kept> commandHandler() {
+  public CommandHandlerWithReply<QuotaCommand, JournalRow<QuotaEventBatch>, Kept> commandHandler() {
     return this::handle;
   }
 
-  private ReplyEffect<JournalRow<QuotaTurn>, Kept> handle(Kept kept, QuotaCommand command) {
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> handle(Kept stored, QuotaCommand command) {
     return switch (command) {
-      case QuotaCommand.Reserve it -> take(it, it.replyTo());
-      case QuotaCommand.Settle it -> later(it);
-      case QuotaCommand.Drop it -> take(it, it.replyTo());
-      case QuotaCommand.Show it -> take(it, it.replyTo());
+      case QuotaCommand.Reserve it -> enqueue(it, it.replyTo());
+      case QuotaCommand.Settle it -> enqueueSettle(it);
+      case QuotaCommand.Drop it -> enqueue(it, it.replyTo());
+      case QuotaCommand.Show it -> enqueue(it, it.replyTo());
       case Ready _ -> {
         ready = true;
         loading = false;
-        yield flush(kept);
+        yield flush(stored);
       }
-      case NotReady it -> notReady(it);
-      case Own.FLUSH -> flush(kept);
+      case NotReady it -> onLoadFailed(it);
+      case Own.FLUSH -> flush(stored);
       case Own.IDLE -> {
         shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
         yield Effect().noReply();
@@ -154,12 +154,12 @@ public final class QuotaEntity
    * Queues a request. Requests that arrive before the flush are decided together, and later ones
    * form the next batch.
    */
-  private ReplyEffect<JournalRow<QuotaTurn>, Kept> take(
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueue(
       QuotaCommand command, ActorRef<QuotaReply> replyTo) {
-    if (arrived.size() >= settings.maxArrived()) {
+    if (queue.size() >= settings.maxArrived()) {
       return Effect().reply(replyTo, new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
-    arrived.add(command);
+    queue.add(command);
     if (!flushing) {
       flushing = true;
       context.getSelf().tell(Own.FLUSH);
@@ -168,18 +168,19 @@ public final class QuotaEntity
   }
 
   /** Queues a settlement. No caller waits for it, so it can share a row with the next request. */
-  private ReplyEffect<JournalRow<QuotaTurn>, Kept> later(QuotaCommand.Settle command) {
-    if (arrived.size() >= settings.maxArrived()) {
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueueSettle(
+      QuotaCommand.Settle command) {
+    if (queue.size() >= settings.maxArrived()) {
       return Effect().reply(command.replyTo(), new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
-    if (arrived.isEmpty() && !flushing) {
-      context.scheduleOnce(SETTLES_WAIT, context.getSelf(), Own.FLUSH);
+    if (queue.isEmpty() && !flushing) {
+      context.scheduleOnce(SETTLE_DELAY, context.getSelf(), Own.FLUSH);
     }
-    arrived.add(command);
+    queue.add(command);
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<QuotaTurn>, Kept> flush(Kept kept) {
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> flush(Kept stored) {
     if (!ready) {
       if (!loading) {
         loading = true;
@@ -191,51 +192,51 @@ public final class QuotaEntity
     }
     flushing = false;
     Instant now = clock.instant();
-    Rulebook rules = rulebooks.current(tenant);
-    var deciding = new Deciding(rules.curbs().budgets(), settings.bounds(), kept.state(), now);
-    List<Owed> owed = new ArrayList<>(arrived.size());
-    for (QuotaCommand command : arrived) {
-      decide(deciding, command).ifPresent(owed::add);
+    TenantRules rules = rulebooks.current(tenant);
+    var decider = new QuotaDecider(rules.curbs().budgets(), settings.bounds(), stored.state(), now);
+    List<PendingReply> replies = new ArrayList<>(queue.size());
+    for (QuotaCommand command : queue) {
+      decide(decider, command).ifPresent(replies::add);
     }
-    arrived.clear();
-    if (!now.isBefore(sweepAt) && !deciding.facts().isEmpty()) {
-      deciding.sweep();
+    queue.clear();
+    if (!now.isBefore(sweepAt) && !decider.events().isEmpty()) {
+      decider.sweep();
       sweepAt = now.plus(settings.sweepEvery());
     }
-    if (deciding.facts().isEmpty()) {
-      owed.forEach(it -> it.to().tell(it.reply()));
+    if (decider.events().isEmpty()) {
+      replies.forEach(it -> it.replyTo().tell(it.reply()));
       return Effect().noReply();
     }
     return Effect()
-        .persist(JournalRow.of(new QuotaTurn(now, kept.head(), deciding.facts())))
-        .thenRun((Kept _) -> owed.forEach(it -> it.to().tell(it.reply())))
+        .persist(JournalRow.of(new QuotaEventBatch(now, stored.head(), decider.events())))
+        .thenRun((Kept _) -> replies.forEach(it -> it.replyTo().tell(it.reply())))
         .thenNoReply();
   }
 
-  private static Optional<Owed> decide(Deciding deciding, QuotaCommand command) {
+  private static Optional<PendingReply> decide(QuotaDecider decider, QuotaCommand command) {
     return switch (command) {
       case QuotaCommand.Reserve it ->
-          Optional.of(new Owed(it.replyTo(), deciding.reserve(it.bill(), it.until())));
+          Optional.of(new PendingReply(it.replyTo(), decider.reserve(it.bill(), it.until())));
       case QuotaCommand.Settle it -> {
-        deciding.settle(it.key(), it.end(), it.actual());
-        yield Optional.of(new Owed(it.replyTo(), new QuotaReply.Done()));
+        decider.settle(it.key(), it.end(), it.actual());
+        yield Optional.of(new PendingReply(it.replyTo(), new QuotaReply.Done()));
       }
       case QuotaCommand.Drop it -> {
-        deciding.drop(it.budget());
-        yield Optional.of(new Owed(it.replyTo(), new QuotaReply.Done()));
+        decider.drop(it.budget());
+        yield Optional.of(new PendingReply(it.replyTo(), new QuotaReply.Done()));
       }
       case QuotaCommand.Show it ->
-          Optional.of(new Owed(it.replyTo(), show(deciding.state(), it.budget())));
+          Optional.of(new PendingReply(it.replyTo(), show(decider.state(), it.budget())));
       default -> Optional.empty();
     };
   }
 
-  private ReplyEffect<JournalRow<QuotaTurn>, Kept> notReady(NotReady it) {
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> onLoadFailed(NotReady it) {
     loading = false;
     flushing = false;
     context.getLog().warn("The quota entity could not load its tenant's budgets.", it.why());
     QuotaReply busy = new QuotaReply.Busy(Duration.ofSeconds(2));
-    for (QuotaCommand command : arrived) {
+    for (QuotaCommand command : queue) {
       switch (command) {
         case QuotaCommand.Reserve r -> r.replyTo().tell(busy);
         case QuotaCommand.Settle s -> s.replyTo().tell(busy);
@@ -244,22 +245,26 @@ public final class QuotaEntity
         default -> {}
       }
     }
-    arrived.clear();
+    queue.clear();
     return Effect().noReply();
   }
 
   private static QuotaReply show(QuotaState state, String budget) {
     return new QuotaReply.Gauges(
         state.counters().entrySet().stream()
-            .filter(it -> CounterId.of(it.getKey()).budget().equals(budget))
+            .filter(it -> QuotaCounterId.of(it.getKey()).budget().equals(budget))
             .sorted(java.util.Map.Entry.comparingByKey())
             .limit(1000)
             .map(
                 it -> {
-                  CounterId id = CounterId.of(it.getKey());
-                  Counter counter = it.getValue();
+                  QuotaCounterId id = QuotaCounterId.of(it.getKey());
+                  QuotaCounter counter = it.getValue();
                   return new Gauge(
-                      id.value(), id.began(), counter.used(), counter.reserved(), counter.open());
+                      id.value(),
+                      id.periodStart(),
+                      counter.used(),
+                      counter.reserved(),
+                      counter.open());
                 })
             .toList());
   }

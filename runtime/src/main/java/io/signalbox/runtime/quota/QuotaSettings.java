@@ -43,7 +43,7 @@ public record QuotaSettings(
         config.getDuration("idle"));
   }
 
-  Deciding.Bounds bounds() {
-    return new Deciding.Bounds(counters, remember);
+  QuotaDecider.Bounds bounds() {
+    return new QuotaDecider.Bounds(counters, remember);
   }
 }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.quota;
 
-import io.signalbox.protocol.quota.Amounts;
-import io.signalbox.protocol.quota.QuotaFact;
-import io.signalbox.protocol.quota.QuotaTurn;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaEventBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,14 +19,16 @@ import org.pcollections.PMap;
  * @param made the keys of recently completed calls, so that a repeated request is not counted twice
  */
 public record QuotaState(
-    Map<String, Counter> counters, Map<String, Charge> calls, Optional<MadeCalls> made) {
+    Map<String, QuotaCounter> counters,
+    Map<String, Charge> calls,
+    Optional<CompletedCallKeys> made) {
   static final QuotaState EMPTY =
       new QuotaState(HashTreePMap.empty(), HashTreePMap.empty(), Optional.empty());
 
   /**
    * The extra retention of a call with an unknown outcome, which may still be reported as not made.
    */
-  private static final Duration IN_DOUBT = Duration.ofHours(1);
+  private static final Duration UNKNOWN_OUTCOME_RETENTION = Duration.ofHours(1);
 
   public QuotaState {
     counters = persistent(counters);
@@ -42,7 +44,7 @@ public record QuotaState(
   }
 
   /** One call that was granted. */
-  record Charge(Amounts most, List<String> counters, Stage stage, Instant at) {
+  record Charge(QuotaAmounts most, List<String> counters, Stage stage, Instant at) {
     Charge {
       counters = List.copyOf(counters);
     }
@@ -52,56 +54,58 @@ public record QuotaState(
     return map instanceof PMap<String, V> already ? already : HashTreePMap.from(map);
   }
 
-  QuotaState after(QuotaTurn turn) {
+  QuotaState apply(QuotaEventBatch batch) {
     QuotaState state = this;
-    for (QuotaFact fact : turn.facts()) {
-      state = state.after(fact, turn.at());
+    for (QuotaEvent event : batch.facts()) {
+      state = state.apply(event, batch.at());
     }
     return state;
   }
 
-  QuotaState after(QuotaFact fact, Instant at) {
-    return switch (fact) {
-      case QuotaFact.Reserved f -> reserve(f, at);
-      case QuotaFact.Settled f -> end(f.key(), Optional.of(f.actual()), Stage.MADE, at);
-      case QuotaFact.Kept f -> end(f.key(), Optional.empty(), Stage.UNKNOWN, at);
-      case QuotaFact.Returned f -> giveBack(f.key());
-      case QuotaFact.Dropped f -> drop(f.budget());
-      case QuotaFact.Swept f -> sweep(f, at);
+  QuotaState apply(QuotaEvent event, Instant at) {
+    return switch (event) {
+      case QuotaEvent.Reserved f -> reserve(f, at);
+      case QuotaEvent.Settled f -> end(f.key(), Optional.of(f.actual()), Stage.MADE, at);
+      case QuotaEvent.Kept f -> end(f.key(), Optional.empty(), Stage.UNKNOWN, at);
+      case QuotaEvent.Returned f -> refund(f.key());
+      case QuotaEvent.Dropped f -> drop(f.budget());
+      case QuotaEvent.Swept f -> sweep(f, at);
     };
   }
 
-  private QuotaState reserve(QuotaFact.Reserved f, Instant at) {
-    PMap<String, Counter> next = persistent(counters);
-    for (String id : f.counters()) {
+  private QuotaState reserve(QuotaEvent.Reserved event, Instant at) {
+    PMap<String, QuotaCounter> next = persistent(counters);
+    for (String id : event.counters()) {
       next =
           next.plus(
               id,
               counter(id)
                   .reserve(
-                      f.key(),
-                      f.most(),
-                      Optional.ofNullable(f.rates().get(id)),
-                      f.places().contains(id) ? Optional.of(f.until()) : Optional.empty()));
+                      event.key(),
+                      event.most(),
+                      Optional.ofNullable(event.rates().get(id)),
+                      event.places().contains(id) ? Optional.of(event.until()) : Optional.empty()));
     }
     return new QuotaState(
         next,
-        persistent(calls).plus(f.key(), new Charge(f.most(), f.counters(), Stage.OPEN, at)),
+        persistent(calls)
+            .plus(event.key(), new Charge(event.most(), event.counters(), Stage.OPEN, at)),
         made);
   }
 
-  /** Ends a call. Without {@code drawn}, the whole reservation stays counted. */
-  private QuotaState end(String key, Optional<Amounts> drawn, Stage stage, Instant at) {
+  /** Ends a call. Without {@code consumed}, the whole reservation stays counted. */
+  private QuotaState end(String key, Optional<QuotaAmounts> consumed, Stage stage, Instant at) {
     Charge charge = calls.get(key);
     if (charge == null) {
       return this;
     }
-    PMap<String, Counter> next = persistent(counters);
+    PMap<String, QuotaCounter> next = persistent(counters);
     if (charge.stage() == Stage.OPEN) {
       for (String id : charge.counters()) {
         // The counter may have been dropped in the meantime.
         if (counters.containsKey(id)) {
-          next = next.plus(id, counter(id).end(key, charge.most(), drawn.orElse(charge.most())));
+          next =
+              next.plus(id, counter(id).settle(key, charge.most(), consumed.orElse(charge.most())));
         }
       }
     }
@@ -110,49 +114,49 @@ public record QuotaState(
             next,
             persistent(calls)
                 .minus(key), // A completed call is never refunded, so its key is enough.
-            Optional.of(made.orElse(MadeCalls.NONE).plus(key, at)))
+            Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)))
         : new QuotaState(
             next,
             persistent(calls).plus(key, new Charge(charge.most(), charge.counters(), stage, at)),
             made);
   }
 
-  private QuotaState giveBack(String key) {
+  private QuotaState refund(String key) {
     Charge charge = calls.get(key);
     if (charge == null) {
       return this;
     }
-    PMap<String, Counter> next = persistent(counters);
+    PMap<String, QuotaCounter> next = persistent(counters);
     for (String id : charge.counters()) {
       if (!counters.containsKey(id)) {
         continue;
       }
-      Counter counter = counter(id);
+      QuotaCounter counter = counter(id);
       next =
           next.plus(
               id,
               charge.stage() == Stage.OPEN
-                  ? counter.end(key, charge.most(), Amounts.NONE)
-                  : counter.credit(charge.most()));
+                  ? counter.settle(key, charge.most(), QuotaAmounts.NONE)
+                  : counter.refund(charge.most()));
     }
     return new QuotaState(next, persistent(calls).minus(key), made);
   }
 
   private QuotaState drop(String budget) {
-    PMap<String, Counter> next = persistent(counters);
+    PMap<String, QuotaCounter> next = persistent(counters);
     for (String id : counters.keySet()) {
-      if (CounterId.of(id).budget().equals(budget)) {
+      if (QuotaCounterId.of(id).budget().equals(budget)) {
         next = next.minus(id);
       }
     }
     return new QuotaState(next, calls, made);
   }
 
-  private QuotaState sweep(QuotaFact.Swept f, Instant at) {
-    PMap<String, Counter> left = persistent(counters).minusAll(f.counters());
-    for (Map.Entry<String, Counter> it : left.entrySet()) {
+  private QuotaState sweep(QuotaEvent.Swept event, Instant at) {
+    PMap<String, QuotaCounter> remaining = persistent(counters).minusAll(event.counters());
+    for (Map.Entry<String, QuotaCounter> it : remaining.entrySet()) {
       if (!it.getValue().places().isEmpty()) {
-        left = left.plus(it.getKey(), it.getValue().swept(at));
+        remaining = remaining.plus(it.getKey(), it.getValue().withoutExpiredPermits(at));
       }
     }
     PMap<String, Charge> remembered = persistent(calls);
@@ -160,22 +164,22 @@ public record QuotaState(
       Instant before =
           switch (it.getValue().stage()) {
             case OPEN -> Instant.MIN;
-            case MADE -> f.before();
-            case UNKNOWN -> f.before().minus(IN_DOUBT);
+            case MADE -> event.before();
+            case UNKNOWN -> event.before().minus(UNKNOWN_OUTCOME_RETENTION);
           };
       if (it.getValue().at().isBefore(before)) {
         remembered = remembered.minus(it.getKey());
       }
     }
-    return new QuotaState(left, remembered, made.map(it -> it.since(f.before())));
+    return new QuotaState(remaining, remembered, made.map(it -> it.since(event.before())));
   }
 
   /** Whether a call was granted already. */
-  boolean knows(String key) {
+  boolean wasGranted(String key) {
     return calls.containsKey(key) || made.filter(it -> it.contains(key)).isPresent();
   }
 
-  Counter counter(String id) {
-    return counters.getOrDefault(id, Counter.NEW);
+  QuotaCounter counter(String id) {
+    return counters.getOrDefault(id, QuotaCounter.EMPTY);
   }
 }

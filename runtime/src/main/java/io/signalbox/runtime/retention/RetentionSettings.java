@@ -43,9 +43,10 @@ public record RetentionSettings(
     List<Rule> rules = new ArrayList<>();
     Config namespaces = retention.getConfig("namespaces");
     for (String namespace : namespaces.root().keySet()) {
-      read(Optional.of(namespace), namespaces.getConfig(ConfigUtil.quoteString(namespace)), rules);
+      readRules(
+          Optional.of(namespace), namespaces.getConfig(ConfigUtil.quoteString(namespace)), rules);
     }
-    read(Optional.empty(), retention.getConfig("keep"), rules);
+    readRules(Optional.empty(), retention.getConfig("keep"), rules);
     return new RetentionSettings(
         retention.getDuration("check-every"),
         retention.getInt("batch"),
@@ -55,7 +56,7 @@ public record RetentionSettings(
             .map(it -> it.getDuration("archive-after")));
   }
 
-  private static void read(Optional<String> namespace, Config keep, List<Rule> rules) {
+  private static void readRules(Optional<String> namespace, Config keep, List<Rule> rules) {
     for (String status : keep.root().keySet()) {
       if (!STATUSES.contains(status)) {
         throw new IllegalArgumentException(
@@ -71,7 +72,7 @@ public record RetentionSettings(
   }
 
   /** Returns the namespaces that have their own rule for this status. */
-  List<String> named(String status) {
+  List<String> namespacesWithRule(String status) {
     return rules.stream()
         .filter(rule -> rule.status().equals(status))
         .flatMap(rule -> rule.namespace().stream())

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.storage;
 
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Refusing;
+import io.signalbox.protocol.RefusalException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ public record Database(DataSource pool, Executor threads) {
   /** A unit of work on one connection, inside one transaction. */
   @FunctionalInterface
   public interface Work<T> {
-    T in(Connection connection) throws SQLException;
+    T execute(Connection connection) throws SQLException;
   }
 
   /**
@@ -30,7 +30,7 @@ public record Database(DataSource pool, Executor threads) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return now(work);
+            return callBlocking(work);
           } catch (SQLException e) {
             throw new CompletionException(e);
           }
@@ -39,11 +39,11 @@ public record Database(DataSource pool, Executor threads) {
   }
 
   /** Runs the work on the calling thread, which must be allowed to block. */
-  public <T> T now(Work<T> work) throws SQLException {
+  public <T> T callBlocking(Work<T> work) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       connection.setAutoCommit(false);
       try {
-        T result = work.in(connection);
+        T result = work.execute(connection);
         connection.commit();
         return result;
       } catch (SQLException | RuntimeException e) {
@@ -54,14 +54,15 @@ public record Database(DataSource pool, Executor threads) {
   }
 
   /**
-   * Like {@link #now}, but turns a database failure into a refusal that asks the caller to retry.
+   * Like {@link #callBlocking}, but turns a database failure into a refusal that asks the caller to
+   * retry.
    */
-  public <T> T orBusy(Work<T> work) {
+  public <T> T callOrRefuse(Work<T> work) {
     try {
-      return now(work);
+      return callBlocking(work);
     } catch (SQLException e) {
       LoggerFactory.getLogger(Database.class).warn("A database operation failed: {}", e.toString());
-      throw Refusing.busy("The database is unreachable. Retry later.")
+      throw RefusalException.busy("The database is unreachable. Retry later.")
           .withCode(ErrorCode.DATABASE_UNAVAILABLE);
     }
   }

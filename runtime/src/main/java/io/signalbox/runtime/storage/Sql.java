@@ -20,18 +20,19 @@ public final class Sql {
   private Sql() {}
 
   /** Returns one column of the rows as an array for {@code unnest}. */
-  public static <T> Array texts(Connection c, List<T> rows, Function<T, @Nullable Object> column)
+  public static <T> Array textArray(
+      Connection connection, List<T> rows, Function<T, @Nullable Object> column)
       throws SQLException {
     @Nullable Object[] values = new @Nullable Object[rows.size()];
     for (int i = 0; i < values.length; i++) {
       values[i] = column.apply(rows.get(i));
     }
-    return c.createArrayOf("text", values);
+    return connection.createArrayOf("text", values);
   }
 
-  public static <T> Array integers(Connection c, List<T> rows, Function<T, Integer> column)
+  public static <T> Array intArray(Connection connection, List<T> rows, Function<T, Integer> column)
       throws SQLException {
-    return c.createArrayOf("integer", rows.stream().map(column).toArray());
+    return connection.createArrayOf("integer", rows.stream().map(column).toArray());
   }
 
   /** Binds arrays or plain values to the parameters, starting at 1. */
@@ -41,8 +42,9 @@ public final class Sql {
     }
   }
 
-  public static int update(Connection c, String sql, Object... parameters) throws SQLException {
-    try (PreparedStatement statement = c.prepareStatement(sql)) {
+  public static int update(Connection connection, String sql, Object... parameters)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       return statement.executeUpdate();
     }
@@ -52,11 +54,11 @@ public final class Sql {
    * Makes PostgreSQL plan each statement afresh until the transaction ends. A plan that was cached
    * while the tables were small would scan them completely, however much they have grown.
    */
-  public static void planAnew(Connection c) throws SQLException {
-    update(c, "set local plan_cache_mode = force_custom_plan");
+  public static void forceCustomPlans(Connection connection) throws SQLException {
+    update(connection, "set local plan_cache_mode = force_custom_plan");
   }
 
-  public static <T> T read(String json, Class<T> type) {
+  public static <T> T parseJson(String json, Class<T> type) {
     try {
       return Json.MAPPER.readValue(json, type);
     } catch (JsonProcessingException e) {
@@ -66,25 +68,27 @@ public final class Sql {
 
   /** Maps the current row of a result set. */
   @FunctionalInterface
-  public interface Row<T> {
-    T of(ResultSet row) throws SQLException;
+  public interface RowMapper<T> {
+    T map(ResultSet row) throws SQLException;
   }
 
-  public static <T> List<T> all(Connection c, String sql, Row<T> read, Object... parameters)
+  public static <T> List<T> query(
+      Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
       throws SQLException {
-    try (PreparedStatement statement = c.prepareStatement(sql)) {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       try (ResultSet rows = statement.executeQuery()) {
         List<T> all = new ArrayList<>();
         while (rows.next()) {
-          all.add(read.of(rows));
+          all.add(mapper.map(rows));
         }
         return all;
       }
     }
   }
 
-  public static Optional<Instant> time(ResultSet row, String column) throws SQLException {
+  public static Optional<Instant> optionalInstant(ResultSet row, String column)
+      throws SQLException {
     return Optional.ofNullable(row.getObject(column, OffsetDateTime.class))
         .map(OffsetDateTime::toInstant);
   }

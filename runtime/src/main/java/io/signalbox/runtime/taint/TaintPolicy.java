@@ -1,6 +1,6 @@
 package io.signalbox.runtime.taint;
 
-import io.signalbox.protocol.access.Pattern;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.Comparator;
@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  */
 public record TaintPolicy(List<TaintRule> rules) {
   /** The policy without rules, which asks for approval of every steered call. */
-  public static final TaintPolicy STANDARD = new TaintPolicy(List.of());
+  public static final TaintPolicy DEFAULTS = new TaintPolicy(List.of());
 
-  private static final List<String> APPROVERS = List.of("role:approver", "role:admin");
+  private static final List<String> DEFAULT_APPROVERS = List.of("role:approver", "role:admin");
 
   public TaintPolicy {
     rules = rules.stream().sorted(Comparator.comparing(TaintRule::name)).toList();
@@ -47,45 +47,46 @@ public record TaintPolicy(List<TaintRule> rules) {
    * @param approvers the people or roles who may approve it
    * @param rules the names of the tenant's rules that match it
    */
-  public record Terms(
+  public record EffectivePolicy(
       Action onSteered, Action ruleOfTwo, List<String> approvers, List<String> rules) {
-    public Terms {
+    public EffectivePolicy {
       approvers = List.copyOf(approvers);
       rules = List.copyOf(rules);
     }
   }
 
   /** Returns the policy for a call of this tool by this agent in this namespace. */
-  public Terms terms(ToolDefinition tool, String namespace, String agent) {
-    List<TaintRule> about =
+  public EffectivePolicy resolve(ToolDefinition tool, String namespace, String agent) {
+    List<TaintRule> matching =
         rules.stream().filter(it -> matches(it, namespace, agent, tool.name())).toList();
-    List<String> named =
+    List<String> approvers =
         tool.approvers().isEmpty()
-            ? about.stream().flatMap(it -> it.approvers().stream()).distinct().toList()
+            ? matching.stream().flatMap(it -> it.approvers().stream()).distinct().toList()
             : tool.approvers();
-    return new Terms(
-        strictest(about, TaintRule::onSteered, tool.trust().onTainted()),
-        strictest(about, TaintRule::ruleOfTwo, Optional.empty()),
-        named.isEmpty() ? APPROVERS : named,
-        about.stream().map(it -> "taint-rule:" + it.name()).toList());
+    return new EffectivePolicy(
+        strictest(matching, TaintRule::onSteered, tool.trust().onTainted()),
+        strictest(matching, TaintRule::ruleOfTwo, Optional.empty()),
+        approvers.isEmpty() ? DEFAULT_APPROVERS : approvers,
+        matching.stream().map(it -> "taint-rule:" + it.name()).toList());
   }
 
   /** Returns whether the rule applies to the call. */
   private static boolean matches(TaintRule rule, String namespace, String agent, String tool) {
-    return any(rule.namespaces(), namespace)
-        && any(rule.agents(), agent)
-        && any(rule.tools(), tool);
+    return matchesAny(rule.namespaces(), namespace)
+        && matchesAny(rule.agents(), agent)
+        && matchesAny(rule.tools(), tool);
   }
 
-  private static boolean any(List<String> patterns, String text) {
-    return patterns.isEmpty() || patterns.stream().anyMatch(it -> Pattern.matches(it, text));
+  private static boolean matchesAny(List<String> patterns, String text) {
+    return patterns.isEmpty() || patterns.stream().anyMatch(it -> GlobPattern.matches(it, text));
   }
 
   private static Action strictest(
-      List<TaintRule> about,
-      Function<TaintRule, Optional<String>> said,
+      List<TaintRule> matching,
+      Function<TaintRule, Optional<String>> actionOf,
       Optional<String> declared) {
-    return Stream.concat(about.stream().flatMap(it -> said.apply(it).stream()), declared.stream())
+    return Stream.concat(
+            matching.stream().flatMap(it -> actionOf.apply(it).stream()), declared.stream())
         .map(Action::parse)
         .min(Comparator.naturalOrder())
         .orElse(Action.ASK);

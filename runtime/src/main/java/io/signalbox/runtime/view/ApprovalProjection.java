@@ -1,9 +1,9 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.ApprovalFacts;
+import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
+import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -12,29 +12,33 @@ import java.util.function.UnaryOperator;
 final class ApprovalProjection {
   private ApprovalProjection() {}
 
-  /** Puts the updated approval that the event concerns into {@code asked}. */
-  static void take(Fact fact, RunId run, Instant at, Map<String, ApprovalView> asked) {
-    switch (fact) {
-      case Fact.ApprovalRequested it ->
-          asked.put(it.approvalId(), ApprovalFacts.asked(it, run.id(), at));
-      case Fact.ApprovalEscalated it ->
-          of(asked, it.approvalId(), v -> ApprovalFacts.escalated(v, it));
-      case Fact.ApprovalDecided it -> of(asked, it.approvalId(), v -> ApprovalFacts.voted(v, it));
-      case Fact.ApprovalExpired it -> of(asked, it.approvalId(), v -> with(v, "expired"));
-      case Fact.ApprovalClaimed it -> of(asked, it.approvalId(), v -> ApprovalFacts.claimed(v, it));
-      case Fact.ApprovalReleased it -> of(asked, it.approvalId(), ApprovalFacts::released);
-      case Fact.ApprovalDelegated it ->
-          of(asked, it.approvalId(), v -> ApprovalFacts.delegated(v, it));
+  /** Puts the updated approval that the event concerns into {@code approvals}. */
+  static void apply(RunEvent event, RunId run, Instant at, Map<String, ApprovalView> approvals) {
+    switch (event) {
+      case RunEvent.ApprovalRequested it ->
+          approvals.put(it.approvalId(), ApprovalEventApplier.requested(it, run.id(), at));
+      case RunEvent.ApprovalEscalated it ->
+          update(approvals, it.approvalId(), v -> ApprovalEventApplier.escalated(v, it));
+      case RunEvent.ApprovalDecided it ->
+          update(approvals, it.approvalId(), v -> ApprovalEventApplier.voted(v, it));
+      case RunEvent.ApprovalExpired it ->
+          update(approvals, it.approvalId(), v -> withStatus(v, "expired"));
+      case RunEvent.ApprovalClaimed it ->
+          update(approvals, it.approvalId(), v -> ApprovalEventApplier.claimed(v, it));
+      case RunEvent.ApprovalReleased it ->
+          update(approvals, it.approvalId(), ApprovalEventApplier::released);
+      case RunEvent.ApprovalDelegated it ->
+          update(approvals, it.approvalId(), v -> ApprovalEventApplier.delegated(v, it));
       default -> {} // Other events do not concern approvals.
     }
   }
 
-  private static void of(
-      Map<String, ApprovalView> asked, String id, UnaryOperator<ApprovalView> change) {
-    asked.computeIfPresent(id, (_, view) -> change.apply(view));
+  private static void update(
+      Map<String, ApprovalView> approvals, String id, UnaryOperator<ApprovalView> change) {
+    approvals.computeIfPresent(id, (_, view) -> change.apply(view));
   }
 
-  static ApprovalView with(ApprovalView view, String status) {
-    return ApprovalFacts.with(view, status);
+  static ApprovalView withStatus(ApprovalView view, String status) {
+    return ApprovalEventApplier.withStatus(view, status);
   }
 }

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.protocol.Backoff;
-import io.signalbox.runtime.audit.Ledger;
-import io.signalbox.runtime.seal.ContentKeys;
+import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.storage.RecentRows;
+import io.signalbox.runtime.storage.RecentRowCache;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,114 +28,120 @@ public final class JournalReader {
 
   private record Poll() implements Command {}
 
-  private record Read(JournalBatch.Done done) implements Command {}
+  private record BatchRead(ViewBatchProcessor.Result done) implements Command {}
 
   private record Failed(Throwable why) implements Command {}
 
-  private record Noted() implements Command {}
+  private record FaultRecorded() implements Command {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Database database;
   private final ViewSettings settings;
-  private final JournalBatch batch;
-  private final Backoff backoff;
-  private final Consumer<String> alarm;
+  private final ViewBatchProcessor processor;
+  private final ExponentialBackoff backoff;
+  private final Consumer<String> onTampering;
   private int failures;
-  private long began;
+  private long startedAt;
 
   private JournalReader(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Database database,
       ViewSettings settings,
-      Ledger ledger,
-      Consumer<String> alarm) {
+      CheckpointSigner signer,
+      Consumer<String> onTampering) {
     this.context = context;
     this.timers = timers;
     this.database = database;
     this.settings = settings;
-    this.batch =
-        new JournalBatch(
+    this.processor =
+        new ViewBatchProcessor(
             settings,
             database,
-            ledger,
-            RecentRows.of(Adapter.toClassic(context.getSystem())),
-            ContentKeys.of(Adapter.toClassic(context.getSystem())));
-    this.alarm = alarm;
-    this.backoff = new Backoff(settings.retryShortest(), settings.retryLongest());
+            signer,
+            RecentRowCache.of(Adapter.toClassic(context.getSystem())),
+            ContentKeyStore.of(Adapter.toClassic(context.getSystem())));
+    this.onTampering = onTampering;
+    this.backoff = new ExponentialBackoff(settings.retryShortest(), settings.retryLongest());
   }
 
   /**
    * Creates a reader of this database's journal.
    *
-   * @param alarm receives a description of each row that breaks its hash chain
+   * @param onTampering receives a description of each row that breaks its hash chain
    */
   public static Behavior<Command> create(
-      Database database, ViewSettings settings, Ledger ledger, Consumer<String> alarm) {
+      Database database,
+      ViewSettings settings,
+      CheckpointSigner signer,
+      Consumer<String> onTampering) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new JournalReader(context, timers, database, settings, ledger, alarm).begin()));
+                    new JournalReader(context, timers, database, settings, signer, onTampering)
+                        .start()));
   }
 
-  private Behavior<Command> begin() {
+  private Behavior<Command> start() {
     poll(Optional.empty());
-    return Behaviors.receive(Command.class).onAnyMessage(this::on).build();
+    return Behaviors.receive(Command.class).onAnyMessage(this::onCommand).build();
   }
 
-  private Behavior<Command> on(Command command) {
+  private Behavior<Command> onCommand(Command command) {
     switch (command) {
       case Poll _ -> poll(Optional.empty());
-      case Read read -> {
+      case BatchRead read -> {
         if (failures > 0) {
           context.getLog().info("Reading the journal again after {} failures.", failures);
           failures = 0;
         }
-        read.done().broken().forEach(this::alarm);
+        read.done().broken().forEach(this::reportTampering);
         if (read.done().ahead().isPresent()) {
           poll(read.done().ahead());
         } else {
-          later(settings.pauseAfter(Duration.ofNanos(System.nanoTime() - began)));
+          schedulePoll(settings.pauseAfter(Duration.ofNanos(System.nanoTime() - startedAt)));
         }
       }
-      case Failed failed -> failed(failed.why());
-      case Noted _ -> {}
+      case Failed failed -> onFailed(failed.why());
+      case FaultRecorded _ -> {}
     }
     return Behaviors.same();
   }
 
-  private void poll(Optional<JournalBatch.Ahead> ahead) {
-    began = System.nanoTime();
+  private void poll(Optional<ViewBatchProcessor.Prefetch> prefetch) {
+    startedAt = System.nanoTime();
     context.pipeToSelf(
-        database.call(connection -> batch.apply(connection, ahead)),
-        (done, failure) -> failure == null ? new Read(done) : new Failed(cause(failure)));
+        database.call(connection -> processor.apply(connection, prefetch)),
+        (result, failure) -> failure == null ? new BatchRead(result) : new Failed(cause(failure)));
   }
 
-  private void alarm(String what) {
-    context.getLog().error("The journal was modified outside the gateway: {}", what);
-    alarm.accept(what);
+  private void reportTampering(String description) {
+    context.getLog().error("The journal was modified outside the gateway: {}", description);
+    onTampering.accept(description);
   }
 
-  private void failed(Throwable why) {
+  private void onFailed(Throwable error) {
     failures++;
-    if (why instanceof ViewFault fault) {
+    if (error instanceof ViewConsistencyException fault) {
       context.getLog().error("The views have stopped: {}", fault.getMessage(), fault);
       context.pipeToSelf(
-          database.call(connection -> note(connection, fault)), (_, _) -> new Noted());
+          database.call(connection -> recordFault(connection, fault)),
+          (_, _) -> new FaultRecorded());
     } else {
-      context.getLog().warn("Could not read the journal, retrying: {}", why.toString());
+      context.getLog().warn("Could not read the journal, retrying: {}", error.toString());
     }
-    later(backoff.after(failures));
+    schedulePoll(backoff.after(failures));
   }
 
-  private void later(Duration delay) {
+  private void schedulePoll(Duration delay) {
     timers.startSingleTimer(new Poll(), delay);
   }
 
-  private static int note(Connection connection, ViewFault fault) throws SQLException {
-    JournalTable.fault(connection, String.valueOf(fault.getMessage()));
+  private static int recordFault(Connection connection, ViewConsistencyException fault)
+      throws SQLException {
+    ViewOffsetTable.recordFault(connection, String.valueOf(fault.getMessage()));
     return 1;
   }
 

@@ -2,9 +2,9 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
-import io.signalbox.protocol.run.Turn;
-import io.signalbox.runtime.storage.Columns;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -15,21 +15,21 @@ import java.util.Optional;
  * become due exactly once and not before it commits.
  */
 final class NotificationProjection {
-  private final Columns due = new Columns(6);
-  private final Columns over = new Columns(2);
+  private final BulkRows due = new BulkRows(6);
+  private final BulkRows closed = new BulkRows(2);
 
   /**
    * Applies one event batch of a run. The {@code before} and {@code after} arguments are the run's
    * views around it.
    */
-  void apply(RunId run, Turn turn, RunProjection before, RunProjection after) {
-    if (turn.copiedFrom().isPresent()) {
+  void apply(RunId run, RunEventBatch batch, RunProjection before, RunProjection after) {
+    if (batch.copiedFrom().isPresent()) {
       return; // The original run has already notified these approvers.
     }
-    for (Fact fact : turn.facts()) {
-      switch (fact) {
-        case Fact.ApprovalRequested it -> add(run, it.approvalId(), it.channels(), "asked", 0);
-        case Fact.ApprovalEscalated it ->
+    for (RunEvent event : batch.facts()) {
+      switch (event) {
+        case RunEvent.ApprovalRequested it -> add(run, it.approvalId(), it.channels(), "asked", 0);
+        case RunEvent.ApprovalEscalated it ->
             add(
                 run,
                 it.approvalId(),
@@ -43,17 +43,17 @@ final class NotificationProjection {
       }
     }
     for (ApprovalView view : after.approvals().values()) {
-      ApprovalView was = before.approvals().get(view.id());
-      boolean wasOpen = was == null || was.status().equals("open");
+      ApprovalView previous = before.approvals().get(view.id());
+      boolean wasOpen = previous == null || previous.status().equals("open");
       if (wasOpen && !view.status().equals("open")) {
-        over.add(run.tenant(), view.id());
+        closed.add(run.tenant(), view.id());
       }
     }
   }
 
-  private void add(RunId run, String approval, List<String> channels, String what, int step) {
+  private void add(RunId run, String approval, List<String> channels, String topic, int step) {
     for (String channel : channels) {
-      due.add(run.tenant(), run.id(), approval, channel, what, Integer.toString(step));
+      due.add(run.tenant(), run.id(), approval, channel, topic, Integer.toString(step));
     }
   }
 
@@ -66,7 +66,7 @@ final class NotificationProjection {
         from %s as row (tenant, run, approval, channel, what, step)
         on conflict do nothing
         """);
-    over.execute(
+    closed.execute(
         connection,
         """
         insert into notification (tenant, run, approval, channel, recipient, what, step)

@@ -2,8 +2,8 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
-import io.signalbox.protocol.run.Turn;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,75 +13,77 @@ import java.util.stream.Collectors;
 /**
  * The view state of one run, which is updated with each event batch.
  *
- * @param line absent before the first batch
+ * @param row absent before the first batch
  * @param approvals by id; those that were open before and those changed since
  */
 public record RunProjection(
-    RunId run, Optional<RunLine> line, Map<String, ApprovalView> approvals) {
+    RunId run, Optional<RunViewRow> row, Map<String, ApprovalView> approvals) {
   public RunProjection {
     approvals = Map.copyOf(approvals);
   }
 
-  public static RunProjection none(RunId run) {
+  public static RunProjection empty(RunId run) {
     return new RunProjection(run, Optional.empty(), Map.of());
   }
 
   /** Returns the state after one more event batch of this run. */
-  public RunProjection after(Turn turn) {
-    RunLine before = line.orElseGet(() -> first(turn));
-    OpenTasks tasks = new OpenTasks(before.open());
-    Map<String, ApprovalView> asked = new HashMap<>(approvals);
-    boolean own = turn.copiedFrom().isEmpty();
-    for (Fact fact : turn.facts()) {
-      tasks.take(fact);
-      if (own) {
-        ApprovalProjection.take(fact, run, turn.at(), asked);
+  public RunProjection apply(RunEventBatch batch) {
+    RunViewRow before = row.orElseGet(() -> initialRow(batch));
+    OpenTaskTracker tasks = new OpenTaskTracker(before.open());
+    Map<String, ApprovalView> updatedApprovals = new HashMap<>(approvals);
+    boolean notCopied = batch.copiedFrom().isEmpty();
+    for (RunEvent event : batch.facts()) {
+      tasks.apply(event);
+      if (notCopied) {
+        ApprovalProjection.apply(event, run, batch.at(), updatedApprovals);
       }
-      before = before.after(fact);
+      before = before.apply(event);
     }
-    withdraw(tasks, asked);
-    boolean ended = turn.status().ended();
-    RunLine now =
-        new RunLine(
+    withdrawUnused(tasks, updatedApprovals);
+    boolean ended = batch.status().ended();
+    RunViewRow updated =
+        new RunViewRow(
             run,
             before.workflow(),
             before.digest(),
-            turn.status(),
+            batch.status(),
             before.labels(),
             before.startedAt(),
-            ended ? before.endedAt().or(() -> Optional.of(turn.at())) : Optional.empty(),
+            ended ? before.endedAt().or(() -> Optional.of(batch.at())) : Optional.empty(),
             before.hidden(),
             tasks.open());
-    return new RunProjection(run, Optional.of(now), asked);
+    return new RunProjection(run, Optional.of(updated), updatedApprovals);
   }
 
-  private RunLine first(Turn turn) {
-    if (!turn.facts().isEmpty() && turn.facts().getFirst() instanceof Fact.RunStarted start) {
-      return new RunLine(
+  private RunViewRow initialRow(RunEventBatch batch) {
+    if (!batch.facts().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
+      return new RunViewRow(
           run,
           start.workflow(),
           start.digest(),
-          turn.status(),
+          batch.status(),
           start.labels(),
-          turn.at(),
+          batch.at(),
           Optional.empty(),
           start.hidden(),
           Map.of());
     }
-    throw new ViewFault("the first event batch of run " + run + " does not begin with its start");
+    throw new ViewConsistencyException(
+        "the first event batch of run " + run + " does not begin with its start");
   }
 
   /** Withdraws the open approvals that no task execution waits for any more. */
-  private static void withdraw(OpenTasks tasks, Map<String, ApprovalView> asked) {
-    Set<String> held =
+  private static void withdrawUnused(
+      OpenTaskTracker tasks, Map<String, ApprovalView> updatedApprovals) {
+    Set<String> awaited =
         tasks.open().values().stream()
             .flatMap(open -> open.hold().stream())
             .flatMap(hold -> hold.approval().stream())
             .collect(Collectors.toSet());
-    asked.replaceAll(
+    updatedApprovals.replaceAll(
         (id, view) ->
-            view.status().equals("open") && !held.contains(id)
-                ? ApprovalProjection.with(view, "withdrawn")
+            view.status().equals("open") && !awaited.contains(id)
+                ? ApprovalProjection.withStatus(view, "withdrawn")
                 : view);
   }
 }

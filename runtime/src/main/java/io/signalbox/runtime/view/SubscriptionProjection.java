@@ -1,12 +1,12 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.Fact;
-import io.signalbox.protocol.run.Heard;
-import io.signalbox.protocol.run.Turn;
-import io.signalbox.runtime.event.Subscriptions;
-import io.signalbox.runtime.event.Subscriptions.Wish;
-import io.signalbox.runtime.run.Subscribed;
+import io.signalbox.protocol.run.ListenMatch;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.event.SubscriptionTable;
+import io.signalbox.runtime.event.SubscriptionTable.Subscription;
+import io.signalbox.runtime.run.state.SubscriptionFilters;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,23 +16,24 @@ import java.util.Map;
 
 /** Keeps the subscription table in line with the journal, with two statements per batch. */
 final class SubscriptionProjection {
-  private final Map<String, Wish> begun = new LinkedHashMap<>();
-  private final List<Wish> ended = new ArrayList<>();
+  private final Map<String, Subscription> started = new LinkedHashMap<>();
+  private final List<Subscription> ended = new ArrayList<>();
 
-  void apply(RunId run, Turn turn) {
-    if (turn.copiedFrom().isPresent()) {
+  void apply(RunId run, RunEventBatch batch) {
+    if (batch.copiedFrom().isPresent()) {
       return; // These subscriptions belong to the original run.
     }
-    for (Fact fact : turn.facts()) {
-      switch (fact) {
-        case Fact.ListenStarted f ->
-            begun.put(
-                run.tenant() + "|" + f.subscription(),
-                new Wish(run, f.subscription(), Subscribed.to(f)));
-        case Fact.EventReceived f when f.heard().map(Heard::last).orElse(true) -> drop(run, f.id());
-        case Fact.EventProcessed f when f.last() -> drop(run, f.id());
-        case Fact.TaskCancelled f -> drop(run, f.id());
-        case Fact.TaskFaulted f -> drop(run, f.id());
+    for (RunEvent event : batch.facts()) {
+      switch (event) {
+        case RunEvent.ListenStarted typed ->
+            started.put(
+                run.tenant() + "|" + typed.subscription(),
+                new Subscription(run, typed.subscription(), SubscriptionFilters.of(typed)));
+        case RunEvent.EventReceived typed when typed.heard().map(ListenMatch::last).orElse(true) ->
+            drop(run, typed.id());
+        case RunEvent.EventProcessed typed when typed.last() -> drop(run, typed.id());
+        case RunEvent.TaskCancelled typed -> drop(run, typed.id());
+        case RunEvent.TaskFaulted typed -> drop(run, typed.id());
         default -> {} // No other event starts or ends a subscription.
       }
     }
@@ -41,14 +42,14 @@ final class SubscriptionProjection {
   /** Writes the collected changes. */
   void store(Connection connection) throws SQLException {
     if (!ended.isEmpty()) {
-      Subscriptions.replace(connection, ended);
+      SubscriptionTable.replace(connection, ended);
     }
-    Subscriptions.add(connection, List.copyOf(begun.values()));
+    SubscriptionTable.add(connection, List.copyOf(started.values()));
   }
 
   private void drop(RunId run, long id) {
     String subscription = run.id() + "-" + id;
-    begun.remove(run.tenant() + "|" + subscription);
-    ended.add(new Wish(run, subscription, List.of()));
+    started.remove(run.tenant() + "|" + subscription);
+    ended.add(new Subscription(run, subscription, List.of()));
   }
 }

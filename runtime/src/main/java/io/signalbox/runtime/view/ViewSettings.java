@@ -14,34 +14,34 @@ public record ViewSettings(
     Duration retryLongest,
     int queriesAtOnce,
     int traceRows,
-    Waker waker) {
+    WakerSettings waker) {
   public ViewSettings {
-    positive("poll-interval", pollInterval);
-    ordered("poll-interval", pollInterval, "poll-longest", pollLongest);
-    within("batch", batch, 1, 10_000);
-    within("readers", readers, 1, 64);
-    positive("statement-timeout", statementTimeout);
-    positive("retry-shortest", retryShortest);
-    ordered("retry-shortest", retryShortest, "retry-longest", retryLongest);
-    within("queries-at-once", queriesAtOnce, 1, 10_000);
-    within("trace-rows", traceRows, 1, 1_000_000);
+    requirePositive("poll-interval", pollInterval);
+    requireOrdered("poll-interval", pollInterval, "poll-longest", pollLongest);
+    requireRange("batch", batch, 1, 10_000);
+    requireRange("readers", readers, 1, 64);
+    requirePositive("statement-timeout", statementTimeout);
+    requirePositive("retry-shortest", retryShortest);
+    requireOrdered("retry-shortest", retryShortest, "retry-longest", retryLongest);
+    requireRange("queries-at-once", queriesAtOnce, 1, 10_000);
+    requireRange("trace-rows", traceRows, 1, 1_000_000);
   }
 
   /** The settings of the wake-up service. */
-  public record Waker(
+  public record WakerSettings(
       Duration interval,
       int batch,
       Duration againShortest,
       Duration againLongest,
       Duration sweepPace,
       Duration sweepPatience) {
-    public Waker {
-      positive("waker.interval", interval);
-      within("waker.batch", batch, 1, 10_000);
-      positive("waker.again-shortest", againShortest);
-      ordered("waker.again-shortest", againShortest, "waker.again-longest", againLongest);
-      positive("waker.sweep-pace", sweepPace);
-      positive("waker.sweep-patience", sweepPatience);
+    public WakerSettings {
+      requirePositive("waker.interval", interval);
+      requireRange("waker.batch", batch, 1, 10_000);
+      requirePositive("waker.again-shortest", againShortest);
+      requireOrdered("waker.again-shortest", againShortest, "waker.again-longest", againLongest);
+      requirePositive("waker.sweep-pace", sweepPace);
+      requirePositive("waker.sweep-patience", sweepPatience);
     }
   }
 
@@ -60,8 +60,8 @@ public record ViewSettings(
         waker(views.getConfig("waker")));
   }
 
-  private static Waker waker(Config waker) {
-    return new Waker(
+  private static WakerSettings waker(Config waker) {
+    return new WakerSettings(
         waker.getDuration("interval"),
         waker.getInt("batch"),
         waker.getDuration("again-shortest"),
@@ -74,11 +74,11 @@ public record ViewSettings(
    * Returns the pause after a batch of the given duration. Under load the reader works a quarter of
    * the time, so that rows that change several times in between are written only once.
    */
-  Duration pauseAfter(Duration took) {
-    Duration fair = took.multipliedBy(3);
-    return fair.compareTo(pollInterval) < 0
+  Duration pauseAfter(Duration elapsed) {
+    Duration pause = elapsed.multipliedBy(3);
+    return pause.compareTo(pollInterval) < 0
         ? pollInterval
-        : fair.compareTo(pollLongest) > 0 ? pollLongest : fair;
+        : pause.compareTo(pollLongest) > 0 ? pollLongest : pause;
   }
 
   /** Returns the statement timeout for JDBC, in whole seconds and at least one. */
@@ -86,25 +86,26 @@ public record ViewSettings(
     return (int) Math.max(1, statementTimeout.toSeconds());
   }
 
-  private static void positive(String key, Duration value) {
+  private static void requirePositive(String key, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw wrong(key, value, "must be positive");
+      throw invalid(key, value, "must be positive");
     }
   }
 
-  private static void within(String key, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw wrong(key, value, "must be from " + least + " to " + most);
+  private static void requireRange(String key, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw invalid(key, value, "must be from " + min + " to " + max);
     }
   }
 
-  private static void ordered(String shortKey, Duration shortest, String key, Duration longest) {
+  private static void requireOrdered(
+      String shortKey, Duration shortest, String key, Duration longest) {
     if (longest.compareTo(shortest) < 0) {
-      throw wrong(key, longest, "must not be shorter than " + shortKey + ", " + shortest);
+      throw invalid(key, longest, "must not be shorter than " + shortKey + ", " + shortest);
     }
   }
 
-  private static IllegalArgumentException wrong(String key, Object value, String rule) {
+  private static IllegalArgumentException invalid(String key, Object value, String rule) {
     return new IllegalArgumentException(
         "signalbox.runtime.views." + key + " " + rule + ", but is " + value);
   }

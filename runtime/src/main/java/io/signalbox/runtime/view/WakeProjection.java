@@ -1,7 +1,7 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.protocol.agent.SessionTurn;
-import io.signalbox.protocol.run.Turn;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.run.RunEventBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -12,7 +12,7 @@ final class WakeProjection {
    * A busy session waits for a model or tool and receives its reply, so an earlier wake-up would
    * only disturb it. After a crash it is still woken immediately.
    */
-  static final Duration SESSION_PATIENCE = Duration.ofSeconds(30);
+  static final Duration BUSY_SESSION_DELAY = Duration.ofSeconds(30);
 
   private WakeProjection() {}
 
@@ -24,14 +24,14 @@ final class WakeProjection {
    */
   record Wake(String kind, String entityId, long seenAt, Optional<Instant> due) {}
 
-  static Wake of(String entityId, long sequenceNumber, Turn turn) {
+  static Wake of(String entityId, long sequenceNumber, RunEventBatch batch) {
     // An ended run may still have child runs to end, in which case it has a due time.
-    return new Wake("run", entityId, sequenceNumber, turn.due());
+    return new Wake("run", entityId, sequenceNumber, batch.due());
   }
 
-  static Wake of(String entityId, long sequenceNumber, SessionTurn turn) {
+  static Wake of(String entityId, long sequenceNumber, SessionEventBatch batch) {
     Optional<Instant> due =
-        turn.busy() ? Optional.of(turn.at().plus(SESSION_PATIENCE)) : Optional.empty();
+        batch.busy() ? Optional.of(batch.at().plus(BUSY_SESSION_DELAY)) : Optional.empty();
     return new Wake("session", entityId, sequenceNumber, due);
   }
 }

@@ -21,10 +21,11 @@ class AuditSettingsTest {
     assertThat(settings.keyFile()).isEqualTo(Path.of("audit.key"));
     assertThat(settings.gates())
         .isEqualTo(
-            new AuditSettings.Gates(
+            new AuditSettings.EntitySettings(
                 Duration.ofSeconds(60), 300, 10_000, Duration.ofMinutes(2), 200));
     assertThat(settings.ledger())
-        .isEqualTo(new AuditSettings.Ledger(Duration.ofSeconds(10), Duration.ofDays(7)));
+        .isEqualTo(
+            new AuditSettings.CheckpointSettings(Duration.ofSeconds(10), Duration.ofDays(7)));
   }
 
   @Test
@@ -42,8 +43,10 @@ class AuditSettingsTest {
         .isEqualTo(
             new AuditSettings(
                 Path.of("/k"),
-                new AuditSettings.Gates(Duration.ofSeconds(1), 2, 3, Duration.ofSeconds(4), 5),
-                new AuditSettings.Ledger(Duration.ofSeconds(8), Duration.ofSeconds(9))));
+                new AuditSettings.EntitySettings(
+                    Duration.ofSeconds(1), 2, 3, Duration.ofSeconds(4), 5),
+                new AuditSettings.CheckpointSettings(
+                    Duration.ofSeconds(8), Duration.ofSeconds(9))));
   }
 
   @Test

@@ -3,14 +3,14 @@ package io.signalbox.runtime.blob;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.signalbox.protocol.blob.Claim;
+import io.signalbox.protocol.blob.BlobReference;
 import org.junit.jupiter.api.Test;
 
 class BlobCacheTest {
   private final BlobCache cache = new BlobCache(100);
 
-  private static Claim claim(int digest, int bytes) {
-    return new Claim("d" + digest, bytes);
+  private static BlobReference claim(int digest, int bytes) {
+    return new BlobReference("d" + digest, bytes);
   }
 
   @Test

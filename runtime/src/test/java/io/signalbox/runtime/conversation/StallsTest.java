@@ -2,7 +2,7 @@ package io.signalbox.runtime.conversation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.conversation.ConversationTurn;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.conversation.Share;
 import java.time.Instant;
@@ -19,13 +19,14 @@ class StallsTest {
   private boolean stalls(String by, String text, String grounds) {
     Remark remark = Remark.say("k" + state.placed().size(), by, Optional.empty(), text, "");
     state =
-        state.after(
-            new ConversationTurn(
+        state.apply(
+            new ConversationEventBatch(
                 Instant.EPOCH,
                 "",
-                Share.NOTHING,
+                Share.NONE,
                 List.of(
-                    new ConversationTurn.Said(remark, ConversationDesk.print(remark, grounds)))),
+                    new ConversationEventBatch.Said(
+                        remark, ConversationService.digest(remark, grounds)))),
             "head");
     return Objects.requireNonNull(state.placed().get(remark.key())).stalled();
   }

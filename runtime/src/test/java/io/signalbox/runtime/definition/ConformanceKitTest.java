@@ -27,8 +27,8 @@ class ConformanceKitTest {
     }
     assertThat(texts).hasSizeGreaterThan(15);
     for (String text : texts) {
-      Reading reading = READER.read(text);
-      assertThat(reading).as(text).isInstanceOf(Reading.Valid.class);
+      DefinitionReadResult reading = READER.read(text);
+      assertThat(reading).as(text).isInstanceOf(DefinitionReadResult.Valid.class);
     }
   }
 

@@ -3,13 +3,13 @@ package io.signalbox.runtime.definition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Fault;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.definition.Definition;
-import io.signalbox.protocol.definition.Flow;
-import io.signalbox.protocol.definition.Retry;
-import io.signalbox.protocol.definition.Task;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowRetryPolicy;
+import io.signalbox.protocol.definition.WorkflowTask;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ class DefinitionReaderTest {
 
   @Test
   void everyKindOfTaskIsReadWithItsPointer() throws IOException {
-    Definition definition = valid(resource("every-kind.yaml"));
+    WorkflowDefinition definition = valid(resource("every-kind.yaml"));
     assertThat(definition.steps().keySet())
         .contains(
             "/do/0/prepare",
@@ -34,27 +34,28 @@ class DefinitionReaderTest {
             "/do/3/careful/try/0/fetch",
             "/do/3/careful/catch/do/0/note");
     assertThat(definition.root().list()).hasSize(11);
-    Task.Try careful = (Task.Try) definition.root().list().get(3).task();
-    Retry retry = careful.caught().retry().orElseThrow();
-    assertThat(retry.backoff()).isEqualTo(Retry.Backoff.EXPONENTIAL);
+    WorkflowTask.Try careful = (WorkflowTask.Try) definition.root().list().get(3).task();
+    WorkflowRetryPolicy retry = careful.caught().retry().orElseThrow();
+    assertThat(retry.backoff()).isEqualTo(WorkflowRetryPolicy.Backoff.EXPONENTIAL);
     assertThat(retry.maxAttempts()).hasValue(3);
     assertThat(careful.caught().as()).isEqualTo("err");
-    Task.Call fetch = (Task.Call) careful.body().list().getFirst().task();
+    WorkflowTask.Call fetch = (WorkflowTask.Call) careful.body().list().getFirst().task();
     assertThat(fetch.kind()).isEqualTo(CallKind.HTTP);
     assertThat(fetch.with().at("/endpoint/authentication/bearer/token").asText())
         .isEqualTo("${ .token }");
-    assertThat(definition.root().named("choose").orElseThrow().then())
-        .isEqualTo(new Flow.Continue());
+    assertThat(definition.root().findByName("choose").orElseThrow().then())
+        .isEqualTo(new FlowDirective.Continue());
     assertThat(DefinitionReader.scheduledOn(definition).orElseThrow().filters().getFirst().with())
         .containsKey("type");
     assertThat(definition.digest()).startsWith("sha256:").hasSize(71);
-    assertThat(READER.readAgain(definition.source())).isEqualTo(new Reading.Valid(definition));
+    assertThat(READER.readStored(definition.source()))
+        .isEqualTo(new DefinitionReadResult.Valid(definition));
   }
 
   @Test
   void theDigestIsThatOfTheContentNotOfItsLayout() throws IOException {
-    Definition yaml = valid(resource("every-kind.yaml"));
-    Definition json = valid(yaml.source().toPrettyString());
+    WorkflowDefinition yaml = valid(resource("every-kind.yaml"));
+    WorkflowDefinition json = valid(yaml.source().toPrettyString());
     assertThat(json.digest()).isEqualTo(yaml.digest());
     ObjectNode other = yaml.source().deepCopy();
     ((ObjectNode) other.path("document")).put("title", "another");
@@ -63,8 +64,8 @@ class DefinitionReaderTest {
 
   @Test
   void everyFaultIsToldAtOnceWithItsPlace() throws IOException {
-    List<Fault> faults = faults(resource("many-faults.yaml"));
-    assertThat(faults.stream().map(Fault::pointer).toList())
+    List<ValidationError> faults = faults(resource("many-faults.yaml"));
+    assertThat(faults.stream().map(ValidationError::pointer).toList())
         .containsExactlyInAnyOrder(
             "/document",
             "/document/name",
@@ -99,7 +100,7 @@ class DefinitionReaderTest {
   void aFaultSaysWhatToDo() {
     assertThat(faults(HEAD + "do: [{a: {set: {x: 1}, then: b}}, {c: {set: {x: 1}}}]"))
         .containsExactly(
-            new Fault(
+            new ValidationError(
                 "/do/0/a/then",
                 "there is no task 'b' in this list; 'then' may be continue, exit, end or one of a,"
                     + " c"));
@@ -166,7 +167,7 @@ class DefinitionReaderTest {
         .singleElement()
         .satisfies(fault -> assertThat(fault.pointer()).isEqualTo("/do/0/a/set/x"));
     assertThat(faults(HEAD + "do: [{a: " + loop.replace("each: pet", "each: input") + "}]"))
-        .extracting(Fault::pointer)
+        .extracting(ValidationError::pointer)
         .contains("/do/0/a/for/each");
     valid(HEAD + "do: [{a: {try: [{b: {set: {x: 1}}}], catch: {when: '$error.status == 404'}}}]");
     assertThat(faults(HEAD + "do: [{a: {set: {x: '${ $error }'}}}]")).hasSize(1);
@@ -174,7 +175,7 @@ class DefinitionReaderTest {
 
   @Test
   void namesWithSlashesAreEscapedInPointers() {
-    Definition definition = valid(HEAD + "do: [{'a/b~c': {set: {x: 1}}}]");
+    WorkflowDefinition definition = valid(HEAD + "do: [{'a/b~c': {set: {x: 1}}}]");
     assertThat(definition.steps()).containsOnlyKeys("/do/0/a~1b~0c");
   }
 
@@ -189,7 +190,7 @@ class DefinitionReaderTest {
         .singleElement()
         .satisfies(fault -> assertThat(fault.message()).contains("nested deeper than 16"));
     StringBuilder many = new StringBuilder(HEAD + "do:\n");
-    for (int i = 0; i <= DefinitionLimits.STANDARD.tasks(); i++) {
+    for (int i = 0; i <= DefinitionLimits.DEFAULTS.tasks(); i++) {
       many.append("  - t").append(i).append(": {set: {x: 1}}\n");
     }
     assertThat(faults(many.toString()))
@@ -211,12 +212,12 @@ class DefinitionReaderTest {
     unreadable("a: {<<: {b: 1}}", "merge keys");
     unreadable("[".repeat(5000), "is not valid YAML");
     unreadable("{\"a\":".repeat(5000), "is not valid JSON");
-    unreadable("a: '" + "x".repeat(DefinitionLimits.STANDARD.bytes()) + "'", "larger than");
+    unreadable("a: '" + "x".repeat(DefinitionLimits.DEFAULTS.bytes()) + "'", "larger than");
   }
 
   @Test
   void aliasesAreWrittenOutButNotWithoutEnd() {
-    Definition definition = valid(HEAD + "do: [{a: {set: &s {x: on}}}, {b: {set: *s}}]");
+    WorkflowDefinition definition = valid(HEAD + "do: [{a: {set: &s {x: on}}}, {b: {set: *s}}]");
     assertThat(definition.source().at("/do/1/b/set/x").asText()).isEqualTo("on");
     StringBuilder bomb = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
     for (int i = 1; i < 10; i++) {
@@ -227,7 +228,7 @@ class DefinitionReaderTest {
 
   @Test
   void scalarsAreThoseOfYaml12() {
-    Definition definition =
+    WorkflowDefinition definition =
         valid(
             HEAD
                 + "do: [{a: {set: {n: 12, f: 1.5, t: yes, s: '12', z: ~, d: 2024-01-01, b: true,"
@@ -251,17 +252,17 @@ class DefinitionReaderTest {
         .satisfies(fault -> assertThat(fault.message()).contains(reason));
   }
 
-  private static Definition valid(String text) {
+  private static WorkflowDefinition valid(String text) {
     return switch (READER.read(text)) {
-      case Reading.Valid valid -> valid.definition();
-      case Reading.Faulty faulty -> throw new AssertionError(faulty.faults());
+      case DefinitionReadResult.Valid valid -> valid.definition();
+      case DefinitionReadResult.Invalid faulty -> throw new AssertionError(faulty.errors());
     };
   }
 
-  private static List<Fault> faults(String text) {
+  private static List<ValidationError> faults(String text) {
     return switch (READER.read(text)) {
-      case Reading.Valid _ -> List.of();
-      case Reading.Faulty faulty -> faulty.faults();
+      case DefinitionReadResult.Valid _ -> List.of();
+      case DefinitionReadResult.Invalid faulty -> faulty.errors();
     };
   }
 

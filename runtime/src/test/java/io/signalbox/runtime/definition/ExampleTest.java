@@ -23,7 +23,7 @@ class ExampleTest {
                       file.toString(),
                       () ->
                           assertThat(new DefinitionReader().read(Files.readString(file)))
-                              .isInstanceOf(Reading.Valid.class)))
+                              .isInstanceOf(DefinitionReadResult.Valid.class)))
           .toList();
     }
   }

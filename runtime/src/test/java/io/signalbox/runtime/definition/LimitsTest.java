@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.protocol.Fault;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.runtime.RuntimeSettings;
-import io.signalbox.runtime.definition.ResourceFolders.Location;
+import io.signalbox.runtime.definition.SchemaDirectories.Location;
 import io.signalbox.runtime.expression.ExpressionLimits;
-import io.signalbox.runtime.run.Limits;
+import io.signalbox.runtime.run.interpreter.RunLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +25,14 @@ class LimitsTest {
       "document: {dsl: '1.0.3', namespace: test, name: limits, version: '1.0.0'}\n";
   private static final DefinitionLimits SMALL = new DefinitionLimits(2000, 120, 5, 2, 2);
 
-  private static Fault refused(String tasks) {
-    return refused(new DefinitionReader(SMALL, Resources.NONE, Allowed.LITTLE), tasks);
+  private static ValidationError refused(String tasks) {
+    return refused(
+        new DefinitionReader(SMALL, SchemaResources.NONE, DefinitionPermissions.MINIMAL), tasks);
   }
 
-  private static Fault refused(DefinitionReader reader, String tasks) {
-    List<Fault> faults = ((Reading.Faulty) reader.read(HEAD + tasks)).faults();
+  private static ValidationError refused(DefinitionReader reader, String tasks) {
+    List<ValidationError> faults =
+        ((DefinitionReadResult.Invalid) reader.read(HEAD + tasks)).errors();
     assertThat(faults).hasSize(1);
     return faults.getFirst();
   }
@@ -38,10 +40,10 @@ class LimitsTest {
   @Test
   void theDefaultsAreThoseOfTheCode() {
     RuntimeSettings settings = RuntimeSettings.from(DEFAULTS);
-    assertThat(settings.definitions()).isEqualTo(DefinitionLimits.STANDARD);
-    assertThat(settings.expressions()).isEqualTo(ExpressionLimits.STANDARD);
-    assertThat(settings.bounds().limits()).isEqualTo(Limits.STANDARD);
-    assertThat(settings.schemas()).isEqualTo(new ResourceFolders(List.of(), 1000, 1 << 20));
+    assertThat(settings.definitions()).isEqualTo(DefinitionLimits.DEFAULTS);
+    assertThat(settings.expressions()).isEqualTo(ExpressionLimits.DEFAULTS);
+    assertThat(settings.bounds().limits()).isEqualTo(RunLimits.STANDARD);
+    assertThat(settings.schemas()).isEqualTo(new SchemaDirectories(List.of(), 1000, 1 << 20));
   }
 
   @Test
@@ -65,7 +67,7 @@ class LimitsTest {
   @Test
   void aTextThatIsTooLargeIsRefused() {
     assertThat(refused("do: [{a: {set: {b: '" + "x".repeat(2000) + "'}}}]"))
-        .isEqualTo(new Fault("", "the definition is larger than 2000 bytes"));
+        .isEqualTo(new ValidationError("", "the definition is larger than 2000 bytes"));
   }
 
   @Test
@@ -77,31 +79,33 @@ class LimitsTest {
   @Test
   void tooManyTasksAreRefused() {
     assertThat(refused("do:\n" + "- t%d: {set: {b: 1}}\n".repeat(6).formatted(1, 2, 3, 4, 5, 6)))
-        .isEqualTo(new Fault("/do", "the definition has more than 5 tasks"));
+        .isEqualTo(new ValidationError("/do", "the definition has more than 5 tasks"));
   }
 
   @Test
   void listsThatAreNestedTooDeeplyAreRefused() {
     assertThat(refused("do: [{a: {do: [{b: {do: [{c: {set: {d: 1}}}]}}]}}]"))
-        .isEqualTo(new Fault("/do/0/a/do/0/b/do", "tasks are nested deeper than 2"));
+        .isEqualTo(new ValidationError("/do/0/a/do/0/b/do", "tasks are nested deeper than 2"));
   }
 
   @Test
   void aForkThatIsTooWideIsRefused() {
     assertThat(
             refused(
-                "do: [{f: {fork: {branches: [{a: {set: {x: 1}}}, {b: {set: {x: 1}}}, {c: {set: {x: 1}}}]}}}]"))
-        .isEqualTo(new Fault("/do/0/f/fork/branches", "the fork has more than 2 branches"));
+                "do: [{f: {fork: {branches: [{a: {set: {x: 1}}}, {b: {set: {x: 1}}}, {c: {set: {x:"
+                    + " 1}}}]}}}]"))
+        .isEqualTo(
+            new ValidationError("/do/0/f/fork/branches", "the fork has more than 2 branches"));
   }
 
   @Test
   void whatWasDeployedIsReadUnderALowerLimitToo() {
     String wide = HEAD + "do:\n" + "- t%d: {set: {b: 1}}\n".repeat(6).formatted(1, 2, 3, 4, 5, 6);
-    var deployed = ((Reading.Valid) new DefinitionReader().read(wide)).definition();
+    var deployed = ((DefinitionReadResult.Valid) new DefinitionReader().read(wide)).definition();
     assertThat(
-            new DefinitionReader(SMALL, Resources.NONE, Allowed.LITTLE)
-                .readAgain(deployed.source()))
-        .isEqualTo(new Reading.Valid(deployed));
+            new DefinitionReader(SMALL, SchemaResources.NONE, DefinitionPermissions.MINIMAL)
+                .readStored(deployed.source()))
+        .isEqualTo(new DefinitionReadResult.Valid(deployed));
   }
 
   @Test
@@ -109,17 +113,20 @@ class LimitsTest {
       throws IOException {
     Files.createDirectories(folder.resolve("pets"));
     Files.writeString(folder.resolve("pets/pet.yaml"), "type: object\nrequired: [id]\n");
-    Resources resources =
-        new ResourceFolders(List.of(new Location("https://example.com/s/", folder)), 1, 100).load();
+    SchemaResources resources =
+        new SchemaDirectories(List.of(new Location("https://example.com/s/", folder)), 1, 100)
+            .load();
     DefinitionReader reader =
-        new DefinitionReader(DefinitionLimits.STANDARD, resources, Allowed.LITTLE);
+        new DefinitionReader(DefinitionLimits.DEFAULTS, resources, DefinitionPermissions.MINIMAL);
     String tasks =
-        "do: [{a: {set: {b: 1}, input: {schema: {resource: {endpoint: {uri: 'https://example.com/s/pets/%s.yaml'}}}}}}]";
-    var definition = ((Reading.Valid) reader.read(HEAD + tasks.formatted("pet"))).definition();
+        "do: [{a: {set: {b: 1}, input: {schema: {resource: {endpoint: {uri:"
+            + " 'https://example.com/s/pets/%s.yaml'}}}}}}]";
+    var definition =
+        ((DefinitionReadResult.Valid) reader.read(HEAD + tasks.formatted("pet"))).definition();
     assertThat(definition.source().at("/do/0/a/input/schema").toString())
         .isEqualTo("{\"document\":{\"type\":\"object\",\"required\":[\"id\"]}}");
-    assertThat(new DefinitionReader().readAgain(definition.source()))
-        .isEqualTo(new Reading.Valid(definition));
+    assertThat(new DefinitionReader().readStored(definition.source()))
+        .isEqualTo(new DefinitionReadResult.Valid(definition));
     assertThat(refused(reader, tasks.formatted("dog")).pointer())
         .isEqualTo("/do/0/a/input/schema/resource");
   }
@@ -128,13 +135,13 @@ class LimitsTest {
   void tooManyOrTooLargeOrUnreadableSchemasStopTheStart(@TempDir Path folder) throws IOException {
     Files.writeString(folder.resolve("a.json"), "{\"type\": \"object\"}");
     List<Location> here = List.of(new Location("https://example.com/", folder));
-    assertThatThrownBy(() -> new ResourceFolders(here, 0, 100).load())
+    assertThatThrownBy(() -> new SchemaDirectories(here, 0, 100).load())
         .hasMessageContaining("more than 0 schemas");
-    assertThatThrownBy(() -> new ResourceFolders(here, 1, 5).load())
+    assertThatThrownBy(() -> new SchemaDirectories(here, 1, 5).load())
         .hasMessageContaining("larger than 5 bytes");
     assertThatThrownBy(
             () ->
-                new ResourceFolders(
+                new SchemaDirectories(
                         List.of(new Location("https://example.com/", folder.resolve("none"))), 1, 1)
                     .load())
         .hasMessageContaining("cannot read the schemas");

@@ -2,7 +2,7 @@ package io.signalbox.runtime.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.Fault;
+import io.signalbox.protocol.ValidationError;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -28,8 +28,9 @@ class OutsideCallsTest {
                 + " endpoints: {token: /token}, request: {encoding: application/json}}",
             "oauth2: {authority: 'https://a.example', grant: password, username: u, password: p,"
                 + " client: {id: i, secret: s, authentication: client_secret_basic}}",
-            "oidc: {authority: 'https://a.example', grant: 'urn:ietf:params:oauth:grant-type:token-exchange',"
-                + " client: {id: i, authentication: none}, subject: {token: t, type: x}}")) {
+            "oidc: {authority: 'https://a.example', grant:"
+                + " 'urn:ietf:params:oauth:grant-type:token-exchange', client: {id: i,"
+                + " authentication: none}, subject: {token: t, type: x}}")) {
       assertThat(faults(USE, http("authentication: {" + policy + "}"))).as(policy).isEmpty();
       assertThat(
               faults(
@@ -46,17 +47,20 @@ class OutsideCallsTest {
     one(http("authentication: {bearer: {}}"), "/bearer", "needs 'token'");
     one(
         http(
-            "authentication: {oauth2: {authority: 'https://a.example', grant: password, client: {id: i, secret: s}, username: u}}"),
+            "authentication: {oauth2: {authority: 'https://a.example', grant: password, client:"
+                + " {id: i, secret: s}, username: u}}"),
         "/oauth2",
         "needs 'password'");
     one(
         http(
-            "authentication: {oidc: {authority: 'https://a.example', grant: refresh_token, client: {id: i, secret: s}}}"),
+            "authentication: {oidc: {authority: 'https://a.example', grant: refresh_token, client:"
+                + " {id: i, secret: s}}}"),
         "/oidc",
         "needs 'subject'");
     one(
         http(
-            "authentication: {oauth2: {authority: 'https://a.example', grant: client_credentials, client: {id: i, authentication: private_key_jwt}}}"),
+            "authentication: {oauth2: {authority: 'https://a.example', grant: client_credentials,"
+                + " client: {id: i, authentication: private_key_jwt}}}"),
         "/oauth2/client",
         "needs 'assertion'");
   }
@@ -64,11 +68,12 @@ class OutsideCallsTest {
   @Test
   void secretsAreDeclaredAndEitherATextOrHaveFields() {
     var valid =
-        (Reading.Valid)
+        (DefinitionReadResult.Valid)
             READER.read(
                 HEAD
                     + USE
-                    + "do: [{it: {set: {a: '${ $secrets.token }', b: '${ $secrets.db.user }', c: '${ $secrets.db[\"pass-word\"] }'}}}]\n");
+                    + "do: [{it: {set: {a: '${ $secrets.token }', b: '${ $secrets.db.user }', c:"
+                    + " '${ $secrets.db[\"pass-word\"] }'}}}]\n");
     assertThat(valid.definition().secrets())
         .containsEntry("token", Set.of())
         .containsEntry("db", Set.of("user", "pass-word"));
@@ -95,9 +100,10 @@ class OutsideCallsTest {
     assertThat(
             faults(
                 USE,
-                "{call: openapi, with: {document: {endpoint: {uri: 'https://h.example/{v}.json', authentication: {bearer: {use: token}}}},"
-                    + " operationId: get, parameters: {id: '${ .id }'}, authentication: {basic: {use: db}},"
-                    + " output: response, redirect: true}, metadata: {signalbox: {onUnknownOutcome: ask}}}"))
+                "{call: openapi, with: {document: {endpoint: {uri: 'https://h.example/{v}.json',"
+                    + " authentication: {bearer: {use: token}}}}, operationId: get, parameters:"
+                    + " {id: '${ .id }'}, authentication: {basic: {use: db}}, output: response,"
+                    + " redirect: true}, metadata: {signalbox: {onUnknownOutcome: ask}}}"))
         .isEmpty();
     openapi("{document: {endpoint: 'file:///etc/api.json'}, operationId: o}");
     one("{call: openapi, with: {operationId: o}}", "/with", "needs 'document'");
@@ -110,7 +116,8 @@ class OutsideCallsTest {
         "/with/document/endpoint",
         "must be a URI");
     one(
-        "{call: openapi, with: {document: {endpoint: 'https://h.example/'}, operationId: o, parameters: [1]}}",
+        "{call: openapi, with: {document: {endpoint: 'https://h.example/'}, operationId: o,"
+            + " parameters: [1]}}",
         "/with/parameters",
         "must be an object");
   }
@@ -118,7 +125,8 @@ class OutsideCallsTest {
   @Test
   void anUnknownPolicyForUnknownOutcomesIsRefused() {
     one(
-        "{call: http, with: {method: post, endpoint: 'https://h.example/'}, metadata: {signalbox: {onUnknownOutcome: probe}}}",
+        "{call: http, with: {method: post, endpoint: 'https://h.example/'}, metadata: {signalbox:"
+            + " {onUnknownOutcome: probe}}}",
         "/metadata/signalbox/onUnknownOutcome",
         "must be idempotent");
   }
@@ -142,8 +150,8 @@ class OutsideCallsTest {
     return "{call: http, with: {method: get, endpoint: {uri: 'https://h.example/', " + more + "}}}";
   }
 
-  private static List<Fault> faults(String use, String task) {
-    Reading reading = READER.read(HEAD + use + "do:\n  - it: " + task + "\n");
-    return reading instanceof Reading.Faulty faulty ? faulty.faults() : List.of();
+  private static List<ValidationError> faults(String use, String task) {
+    DefinitionReadResult reading = READER.read(HEAD + use + "do:\n  - it: " + task + "\n");
+    return reading instanceof DefinitionReadResult.Invalid faulty ? faulty.errors() : List.of();
   }
 }

@@ -2,7 +2,7 @@ package io.signalbox.runtime.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.Fault;
+import io.signalbox.protocol.ValidationError;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,7 +135,8 @@ class RefusedFeatureTest {
   @ParameterizedTest(name = "{1}: {2}")
   @MethodSource("features")
   void isRefusedWithOneClearFault(String definition, String pointer, String message) {
-    List<Fault> faults = ((Reading.Faulty) READER.read(definition)).faults();
+    List<ValidationError> faults =
+        ((DefinitionReadResult.Invalid) READER.read(definition)).errors();
     assertThat(faults)
         .as("%s", faults)
         .singleElement()

@@ -31,9 +31,9 @@ class BoundsTest {
         "until(false; . + \"a\")"
       })
   void endsWithAClearError(String expression) {
-    JsonNode input = expression.startsWith(".[5") ? Values.list() : LETTERS;
-    assertThatExceptionOfType(ExpressionFailed.class)
-        .isThrownBy(() -> Expressions.expression(expression, input, Map.of()));
+    JsonNode input = expression.startsWith(".[5") ? JqValues.newArray() : LETTERS;
+    assertThatExceptionOfType(ExpressionException.class)
+        .isThrownBy(() -> Expressions.evaluateExpression(expression, input, Map.of()));
   }
 
   @Test
@@ -101,8 +101,9 @@ class BoundsTest {
         text.append(words[random.nextInt(words.length)]).append(random.nextBoolean() ? " " : "");
       }
       try {
-        Expressions.expression(text.toString(), Values.list().add(1).add("a"), Map.of());
-      } catch (ExpressionFailed e) {
+        Expressions.evaluateExpression(
+            text.toString(), JqValues.newArray().add(1).add("a"), Map.of());
+      } catch (ExpressionException e) {
         // as it should
       }
     }

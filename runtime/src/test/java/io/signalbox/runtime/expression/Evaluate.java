@@ -10,44 +10,46 @@ import java.util.Optional;
 final class Evaluate {
   private Evaluate() {}
 
-  private static Env env(Room room) {
-    return Env.of(
-        new Evaluation(new Budget(Expressions.limits(), room), Map.of(), Optional.empty()));
+  private static JqEnvironment env(JqStackLimits room) {
+    return JqEnvironment.of(
+        new JqEvaluationContext(
+            new JqBudget(Expressions.limits(), room), Map.of(), Optional.empty()));
   }
 
   static JsonNode json(String text) {
-    return Reader.read(text, env(Room.APART));
+    return JqJsonParser.parse(text, env(JqStackLimits.DEDICATED));
   }
 
   /** Without an input it is compiled only. */
   static List<JsonNode> all(String program, String input) {
-    Query query = Query.of(program);
+    JqQuery query = JqQuery.of(program);
     if (!query.variables().isEmpty()) {
-      throw new ExpressionFailed(program, "there is no variable $" + query.variables());
+      throw new ExpressionException(program, "there is no variable $" + query.variables());
     }
     if (input.isEmpty()) {
       return List.of();
     }
-    return Apart.run(
+    return JqEvaluationThread.run(
         () -> {
-          Env env = env(Room.APART);
+          JqEnvironment env = env(JqStackLimits.DEDICATED);
           List<JsonNode> values = new ArrayList<>();
           try {
             query.filter().run(env, json(input), null, (value, _) -> values.add(value));
-          } catch (Raised e) {
+          } catch (JqErrorException e) {
             // what came before the error counts
-          } catch (Budget.Exceeded e) {
-            throw new ExpressionFailed(program, String.valueOf(e.getMessage()));
+          } catch (JqBudget.LimitExceededException e) {
+            throw new ExpressionException(program, String.valueOf(e.getMessage()));
           }
-          return values.stream().map(Result::plain).toList();
+          return values.stream().map(JqResultSanitizer::replaceNonFinite).toList();
         });
   }
 
   static boolean same(List<JsonNode> values, List<String> expected) {
-    Order order = new Order(env(Room.APART).all.budget());
+    JqOrdering order = new JqOrdering(env(JqStackLimits.DEDICATED).evaluation.budget());
     boolean same = values.size() == expected.size();
     for (int i = 0; same && i < values.size(); i++) {
-      same = order.same(values.get(i), Result.plain(json(expected.get(i))));
+      same =
+          order.isEqual(values.get(i), JqResultSanitizer.replaceNonFinite(json(expected.get(i))));
     }
     return same;
   }

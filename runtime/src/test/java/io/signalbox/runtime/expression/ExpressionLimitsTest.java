@@ -17,13 +17,13 @@ class ExpressionLimitsTest {
 
   @AfterEach
   void back() {
-    Expressions.bound(ExpressionLimits.STANDARD);
+    Expressions.setLimits(ExpressionLimits.DEFAULTS);
   }
 
   private static void ends(ExpressionLimits limits, String expression, String why) {
-    Expressions.bound(limits);
-    assertThatThrownBy(() -> Expressions.expression(expression, ZERO, Map.of()))
-        .isInstanceOf(ExpressionFailed.class)
+    Expressions.setLimits(limits);
+    assertThatThrownBy(() -> Expressions.evaluateExpression(expression, ZERO, Map.of()))
+        .isInstanceOf(ExpressionException.class)
         .hasMessageContaining(why);
   }
 
@@ -86,8 +86,8 @@ class ExpressionLimitsTest {
 
   @Test
   void withinThemItEnds() {
-    Expressions.bound(new ExpressionLimits(99, 999, 999, 999, 999, 999, 3));
-    assertThat(Expressions.expression("[range(3)] | length", ZERO, Map.of()).intValue())
+    Expressions.setLimits(new ExpressionLimits(99, 999, 999, 999, 999, 999, 3));
+    assertThat(Expressions.evaluateExpression("[range(3)] | length", ZERO, Map.of()).intValue())
         .isEqualTo(3);
   }
 }

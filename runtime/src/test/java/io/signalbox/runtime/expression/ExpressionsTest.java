@@ -25,43 +25,49 @@ class ExpressionsTest {
   void aTemplateIsFilledAndItsLiteralsStay() {
     JsonNode template =
         json("{'n': '${ .x + 1 }', 'deep': [{'v': ' ${ $input.a } '}], 'text': 'a ${ .x } b'}");
-    assertThat(Expressions.evaluate(template, json("{'x': 2}"), VARIABLES))
+    assertThat(Expressions.evaluateTemplate(template, json("{'x': 2}"), VARIABLES))
         .isEqualTo(json("{'n': 3, 'deep': [{'v': 7}], 'text': 'a ${ .x } b'}"));
   }
 
   @Test
   void placesThatAreAlwaysExpressionsTakeThemBareOrWrapped() {
-    assertThat(Expressions.expression(".x", json("{'x': 2}"), Map.of())).isEqualTo(json("2"));
-    assertThat(Expressions.expression("${ .x }", json("{'x': 2}"), Map.of())).isEqualTo(json("2"));
-    assertThat(Expressions.expression("{ ids: [ $input.a, .x ] }", json("{'x': 2}"), VARIABLES))
+    assertThat(Expressions.evaluateExpression(".x", json("{'x': 2}"), Map.of()))
+        .isEqualTo(json("2"));
+    assertThat(Expressions.evaluateExpression("${ .x }", json("{'x': 2}"), Map.of()))
+        .isEqualTo(json("2"));
+    assertThat(
+            Expressions.evaluateExpression(
+                "{ ids: [ $input.a, .x ] }", json("{'x': 2}"), VARIABLES))
         .isEqualTo(json("{'ids': [7, 2]}"));
   }
 
   @Test
   void aFilterIsAnExpressionOrATemplate() {
-    assertThat(Expressions.filter(json("'.x'"), json("{'x': 2}"), Map.of())).isEqualTo(json("2"));
-    assertThat(Expressions.filter(json("{'y': '${ .x }'}"), json("{'x': 2}"), Map.of()))
+    assertThat(Expressions.evaluateFilter(json("'.x'"), json("{'x': 2}"), Map.of()))
+        .isEqualTo(json("2"));
+    assertThat(Expressions.evaluateFilter(json("{'y': '${ .x }'}"), json("{'x': 2}"), Map.of()))
         .isEqualTo(json("{'y': 2}"));
   }
 
   @Test
   void onlyFalseAndNullDoNotHold() {
-    assertThat(Expressions.holds(".x == 1", json("{'x': 1}"), Map.of())).isTrue();
-    assertThat(Expressions.holds(".x == 1", json("{'x': 2}"), Map.of())).isFalse();
-    assertThat(Expressions.holds(".none", json("{}"), Map.of())).isFalse();
-    assertThat(Expressions.holds("0", json("{}"), Map.of())).isTrue();
-    assertThat(Expressions.holds("\"\"", json("{}"), Map.of())).isTrue();
+    assertThat(Expressions.isTrue(".x == 1", json("{'x': 1}"), Map.of())).isTrue();
+    assertThat(Expressions.isTrue(".x == 1", json("{'x': 2}"), Map.of())).isFalse();
+    assertThat(Expressions.isTrue(".none", json("{}"), Map.of())).isFalse();
+    assertThat(Expressions.isTrue("0", json("{}"), Map.of())).isTrue();
+    assertThat(Expressions.isTrue("\"\"", json("{}"), Map.of())).isTrue();
   }
 
   @Test
   void noValueIsNullAndSeveralAreAFault() {
-    assertThat(Expressions.expression("empty", json("{}"), Map.of())).isEqualTo(NullNode.instance);
+    assertThat(Expressions.evaluateExpression("empty", json("{}"), Map.of()))
+        .isEqualTo(NullNode.instance);
     failsWith(".[]", "[1,2]", "more than one value");
   }
 
   @Test
   void missingListsAreNullWhenAddedTo() {
-    assertThat(Expressions.expression(".colors + [\"red\"]", json("{}"), Map.of()))
+    assertThat(Expressions.evaluateExpression(".colors + [\"red\"]", json("{}"), Map.of()))
         .isEqualTo(json("['red']"));
   }
 
@@ -90,8 +96,9 @@ class ExpressionsTest {
   @ParameterizedTest
   @MethodSource("wellKnown")
   void jqAsPeopleWriteItCompilesAndRuns(String text) {
-    assertThat(Expressions.fault(text, Set.of())).isEmpty();
-    assertThat(Expressions.expression(text, json("[{'n': 1}, {'n': 2}]"), Map.of())).isNotNull();
+    assertThat(Expressions.validate(text, Set.of())).isEmpty();
+    assertThat(Expressions.evaluateExpression(text, json("[{'n': 1}, {'n': 2}]"), Map.of()))
+        .isNotNull();
   }
 
   @ParameterizedTest
@@ -116,14 +123,14 @@ class ExpressionsTest {
         "@nosuch"
       })
   void whatCannotWorkIsAFaultAtDeployment(String text) {
-    assertThat(Expressions.fault(text, Set.of("input"))).isPresent();
+    assertThat(Expressions.validate(text, Set.of("input"))).isPresent();
   }
 
   @Test
   void aVariableIsKnownByItsNameOrByBeingBound() {
-    assertThat(Expressions.fault("$input.a + $item", Set.of("input", "item"))).isEmpty();
-    assertThat(Expressions.fault(". as $x | $x", Set.of())).isEmpty();
-    assertThat(Expressions.fault("$itme", Set.of("item")))
+    assertThat(Expressions.validate("$input.a + $item", Set.of("input", "item"))).isEmpty();
+    assertThat(Expressions.validate(". as $x | $x", Set.of())).isEmpty();
+    assertThat(Expressions.validate("$itme", Set.of("item")))
         .hasValue("there is no variable $itme here; known are $item");
   }
 
@@ -151,8 +158,8 @@ class ExpressionsTest {
     org.junit.jupiter.api.Assertions.assertTimeout(
         Duration.ofSeconds(20),
         () ->
-            assertThatExceptionOfType(ExpressionFailed.class)
-                .isThrownBy(() -> Expressions.expression(text, json("{}"), Map.of())));
+            assertThatExceptionOfType(ExpressionException.class)
+                .isThrownBy(() -> Expressions.evaluateExpression(text, json("{}"), Map.of())));
   }
 
   @Test
@@ -163,9 +170,9 @@ class ExpressionsTest {
     small.start();
     small.join();
     assertThat(here).isEqualTo(elsewhere[0]).isGreaterThan(5000);
-    assertThat(Expressions.fault("(".repeat(101) + "." + ")".repeat(101), Set.of()))
+    assertThat(Expressions.validate("(".repeat(101) + "." + ")".repeat(101), Set.of()))
         .hasValueSatisfying(why -> assertThat(why).contains("nested deeper than 100"));
-    assertThat(Expressions.fault("[".repeat(100) + "." + "]".repeat(100), Set.of())).isEmpty();
+    assertThat(Expressions.validate("[".repeat(100) + "." + "]".repeat(100), Set.of())).isEmpty();
   }
 
   /** How often a function can call itself. */
@@ -175,12 +182,12 @@ class ExpressionsTest {
     while (least < most) {
       int middle = (least + most + 1) / 2;
       try {
-        Expressions.expression(
+        Expressions.evaluateExpression(
             "def f: if . == 0 then . else . - 1 | f end; $n | f",
             json("{}"),
             Map.of("n", IntNode.valueOf(middle)));
         least = middle;
-      } catch (ExpressionFailed e) {
+      } catch (ExpressionException e) {
         assertThat(e.reason()).contains("calls itself too deeply, or");
         most = middle - 1;
       }
@@ -190,11 +197,11 @@ class ExpressionsTest {
 
   @Test
   void nowIsTheTimeOfTheTurnAndOfNothingElse() {
-    assertThat(Expressions.fault("now", Set.of("runtime"))).isEmpty();
+    assertThat(Expressions.validate("now", Set.of("runtime"))).isEmpty();
     assertThat(
-            Expressions.during(
+            Expressions.withNow(
                 Instant.parse("2026-01-02T03:04:05Z"),
-                () -> Expressions.expression("now | todate", json("{}"), Map.of())))
+                () -> Expressions.evaluateExpression("now | todate", json("{}"), Map.of())))
         .isEqualTo(json("'2026-01-02T03:04:05Z'"));
     failsWith("now", "{}", "known within a run only");
   }
@@ -206,8 +213,8 @@ class ExpressionsTest {
   }
 
   private static void failsWith(String text, String dot, String reason) {
-    assertThatExceptionOfType(ExpressionFailed.class)
-        .isThrownBy(() -> Expressions.expression(text, json(dot), Map.of()))
+    assertThatExceptionOfType(ExpressionException.class)
+        .isThrownBy(() -> Expressions.evaluateExpression(text, json(dot), Map.of()))
         .satisfies(
             failed -> {
               assertThat(failed.text()).isEqualTo(text);

@@ -110,7 +110,7 @@ class JqSuiteTest {
         return "should not compile";
       }
       return Evaluate.same(values, each.outputs) ? "" : "gives " + values;
-    } catch (ExpressionFailed e) {
+    } catch (ExpressionException e) {
       return each.fails() ? "" : e.reason();
     }
   }

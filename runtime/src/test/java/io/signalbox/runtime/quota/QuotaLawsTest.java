@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.quota.Amounts;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.OnLimit;
+import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
-import io.signalbox.protocol.quota.QuotaFact;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.protocol.quota.QuotaTurn;
 import io.signalbox.runtime.quota.QuotaState.Stage;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,11 +34,12 @@ class QuotaLawsTest {
   private static final int CASES = Integer.getInteger("proof.cases", 1000);
   private static final long SEED = Long.getLong("proof.seed", 20260115L);
   private static final Instant BEGIN = Instant.parse("2026-01-02T03:04:05Z");
-  private static final Deciding.Bounds BOUNDS = new Deciding.Bounds(500, Duration.ofMinutes(10));
+  private static final QuotaDecider.Bounds BOUNDS =
+      new QuotaDecider.Bounds(500, Duration.ofMinutes(10));
   private static final List<String> AGENTS = List.of("ada", "bob", "eve");
 
   /** A call as the world knows it. */
-  private record Told(Bill bill, Instant at, Stage stage, Amounts drawn) {}
+  private record Told(Bill bill, Instant at, Stage stage, QuotaAmounts drawn) {}
 
   @Test
   void nothingIsOverspentWhateverComesInWhateverOrder() {
@@ -60,7 +61,7 @@ class QuotaLawsTest {
     private final long seed;
     private final List<Budget> budgets = new ArrayList<>();
     private final Map<String, Told> told = new HashMap<>();
-    private final List<QuotaTurn> journal = new ArrayList<>();
+    private final List<QuotaEventBatch> journal = new ArrayList<>();
     private QuotaState state = QuotaState.EMPTY;
     private Instant now = BEGIN;
     private int refused;
@@ -100,22 +101,22 @@ class QuotaLawsTest {
     void play() {
       for (int turn = 0; turn < 25; turn++) {
         now = now.plusMillis(random.nextInt(5_000));
-        var deciding = new Deciding(budgets, BOUNDS, state, now);
+        var deciding = new QuotaDecider(budgets, BOUNDS, state, now);
         for (int i = 0; i <= random.nextInt(8); i++) {
           step(deciding);
         }
         if (random.nextInt(6) == 0) {
           deciding.sweep();
         }
-        journal.add(new QuotaTurn(now, "", deciding.facts()));
+        journal.add(new QuotaEventBatch(now, "", deciding.events()));
         state = deciding.state();
         check();
       }
     }
 
-    private void step(Deciding deciding) {
+    private void step(QuotaDecider deciding) {
       String key = "k" + random.nextInt(30);
-      int before = deciding.facts().size();
+      int before = deciding.events().size();
       Told known = told.get(key);
       if (known == null || random.nextInt(4) == 0) {
         Bill bill = known == null ? bill(key) : known.bill();
@@ -123,7 +124,7 @@ class QuotaLawsTest {
         QuotaReply reply = deciding.reserve(bill, now.plusSeconds(3600));
         if (known != null) {
           assertThat(reply).as(why()).isEqualTo(new QuotaReply.Granted(key));
-          assertThat(deciding.facts()).as("counted once " + why()).hasSize(before);
+          assertThat(deciding.events()).as("counted once " + why()).hasSize(before);
         } else if (reply instanceof QuotaReply.Granted) {
           assertThat(fits).as("granted though full " + why()).isTrue();
           told.put(key, new Told(bill, now, Stage.OPEN, bill.most()));
@@ -136,18 +137,18 @@ class QuotaLawsTest {
       settle(deciding, known, key, before);
     }
 
-    private void settle(Deciding deciding, Told known, String key, int before) {
+    private void settle(QuotaDecider deciding, Told known, String key, int before) {
       End end = List.of(End.DONE, End.FAILED, End.UNKNOWN).get(random.nextInt(3));
-      Amounts most = known.bill().most();
-      Amounts drawn =
-          new Amounts(
+      QuotaAmounts most = known.bill().most();
+      QuotaAmounts drawn =
+          new QuotaAmounts(
               1,
               random.nextLong(most.tokens() + 1),
               random.nextLong(most.costMicros() + 1),
               random.nextLong(most.millis() + 1));
       deciding.settle(key, end, Optional.of(drawn));
       if (known.stage() == Stage.MADE) {
-        assertThat(deciding.facts()).as("settled once " + why()).hasSize(before);
+        assertThat(deciding.events()).as("settled once " + why()).hasSize(before);
         return;
       }
       switch (end) {
@@ -167,7 +168,7 @@ class QuotaLawsTest {
           "default",
           key,
           Map.of(Budget.AGENT, AGENTS.get(random.nextInt(3)), Budget.RUN, key),
-          new Amounts(1, random.nextLong(500), random.nextLong(900), random.nextLong(20_000)));
+          new QuotaAmounts(1, random.nextLong(500), random.nextLong(900), random.nextLong(20_000)));
     }
 
     private boolean fits(Bill bill) {
@@ -176,7 +177,7 @@ class QuotaLawsTest {
           .allMatch(it -> within(it, drawn(it, bill).plus(bill.most()), open(it, bill) + 1));
     }
 
-    private boolean within(Budget budget, Amounts drawn, long open) {
+    private boolean within(Budget budget, QuotaAmounts drawn, long open) {
       return budget.calls().filter(most -> drawn.calls() > most).isEmpty()
           && budget.tokens().filter(most -> drawn.tokens() > most).isEmpty()
           && budget.costMicros().filter(most -> drawn.costMicros() > most).isEmpty()
@@ -193,17 +194,20 @@ class QuotaLawsTest {
     }
 
     /** Added up anew from what the world knows, in the period of now. */
-    private Amounts drawn(Budget budget, Bill like) {
+    private QuotaAmounts drawn(Budget budget, Bill like) {
       return told.values().stream()
           .filter(it -> together(budget, like, it.bill()))
           .filter(
               it ->
                   budget
                       .period()
-                      .map(p -> CounterId.start(p, now).equals(CounterId.start(p, it.at())))
+                      .map(
+                          p ->
+                              QuotaCounterId.startOfPeriod(p, now)
+                                  .equals(QuotaCounterId.startOfPeriod(p, it.at())))
                       .orElse(true))
           .map(Told::drawn)
-          .reduce(Amounts.NONE, Amounts::plus);
+          .reduce(QuotaAmounts.NONE, QuotaAmounts::plus);
     }
 
     /** A new period has new places too. */
@@ -214,7 +218,10 @@ class QuotaLawsTest {
               it ->
                   budget
                       .period()
-                      .map(p -> CounterId.start(p, now).equals(CounterId.start(p, it.at())))
+                      .map(
+                          p ->
+                              QuotaCounterId.startOfPeriod(p, now)
+                                  .equals(QuotaCounterId.startOfPeriod(p, it.at())))
                       .orElse(true))
           .count();
     }
@@ -223,17 +230,19 @@ class QuotaLawsTest {
       for (Told it : told.values()) {
         for (Budget budget : budgets) {
           if (budget.covers(it.bill().path())) {
-            Amounts drawn = drawn(budget, it.bill());
+            QuotaAmounts drawn = drawn(budget, it.bill());
             assertThat(within(budget, drawn, 0)).as("overspent " + budget + why()).isTrue();
-            Counter counter = state.counter(CounterId.of(budget, it.bill().path(), now).text());
-            assertThat(counter.drawn()).as("counted right " + budget + why()).isEqualTo(drawn);
+            QuotaCounter counter =
+                state.counter(QuotaCounterId.of(budget, it.bill().path(), now).text());
+            assertThat(counter.committed()).as("counted right " + budget + why()).isEqualTo(drawn);
           }
         }
       }
       QuotaState replayed = QuotaState.EMPTY;
-      for (QuotaTurn turn : journal) {
+      for (QuotaEventBatch turn : journal) {
         replayed =
-            replayed.after(JournalRow.read(JournalRow.of(turn).bytes(), QuotaTurn.class).turn());
+            replayed.apply(
+                JournalRow.read(JournalRow.of(turn).bytes(), QuotaEventBatch.class).batch());
       }
       assertThat(Json.tree(replayed))
           .as("state is what its facts say " + why())
@@ -259,7 +268,7 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             OnLimit.FAIL);
-    var deciding = new Deciding(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
+    var deciding = new QuotaDecider(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
     for (String child : List.of("one", "two")) {
       assertThat(deciding.reserve(bill(child), BEGIN)).isInstanceOf(QuotaReply.Granted.class);
     }
@@ -280,7 +289,7 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             OnLimit.FAIL);
-    var deciding = new Deciding(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
+    var deciding = new QuotaDecider(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
     deciding.reserve(ofTool("spent", "earlier"), BEGIN);
     deciding.reserve(ofTool("first", "lost"), BEGIN);
     assertThat(deciding.reserve(ofTool("spent", "lost"), BEGIN))
@@ -294,7 +303,7 @@ class QuotaLawsTest {
   }
 
   private static Bill ofTool(String tool, String key) {
-    return new Bill("default", key, Map.of(Budget.TOOL, tool), new Amounts(1, 0, 0, 0));
+    return new Bill("default", key, Map.of(Budget.TOOL, tool), new QuotaAmounts(1, 0, 0, 0));
   }
 
   /** Of a run elsewhere, whose topmost run is at home. */
@@ -303,8 +312,8 @@ class QuotaLawsTest {
             "default",
             child,
             Map.of(Budget.NAMESPACE, "away", Budget.RUN, child),
-            new Amounts(1, 0, 0, 0))
-        .under(List.of("away", "home"), Optional.of("top"));
+            new QuotaAmounts(1, 0, 0, 0))
+        .withAncestors(List.of("away", "home"), Optional.of("top"));
   }
 
   @Test
@@ -321,15 +330,15 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             OnLimit.FAIL);
-    var deciding = new Deciding(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
-    Bill first = new Bill("default", "first", Map.of(), new Amounts(1, 0, 0, 0));
-    Bill second = new Bill("default", "second", Map.of(), new Amounts(1, 0, 0, 0));
+    var deciding = new QuotaDecider(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
+    Bill first = new Bill("default", "first", Map.of(), new QuotaAmounts(1, 0, 0, 0));
+    Bill second = new Bill("default", "second", Map.of(), new QuotaAmounts(1, 0, 0, 0));
     assertThat(deciding.reserve(first, BEGIN)).isInstanceOf(QuotaReply.Granted.class);
     deciding.settle("first", End.UNKNOWN, Optional.empty());
     assertThat(deciding.reserve(second, BEGIN)).isInstanceOf(QuotaReply.Refused.class);
     deciding.settle("first", End.FAILED, Optional.empty());
     assertThat(deciding.reserve(second, BEGIN)).isInstanceOf(QuotaReply.Granted.class);
-    assertThat(deciding.facts()).hasAtLeastOneElementOfType(QuotaFact.Returned.class);
+    assertThat(deciding.events()).hasAtLeastOneElementOfType(QuotaEvent.Returned.class);
   }
 
   @Test
@@ -346,18 +355,18 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             OnLimit.FAIL);
-    var before = new Deciding(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
-    before.reserve(new Bill("default", "made", Map.of(), new Amounts(1, 0, 0, 0)), BEGIN);
-    before.reserve(new Bill("default", "doubt", Map.of(), new Amounts(1, 0, 0, 0)), BEGIN);
+    var before = new QuotaDecider(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
+    before.reserve(new Bill("default", "made", Map.of(), new QuotaAmounts(1, 0, 0, 0)), BEGIN);
+    before.reserve(new Bill("default", "doubt", Map.of(), new QuotaAmounts(1, 0, 0, 0)), BEGIN);
     before.settle("made", End.DONE, Optional.empty());
     before.settle("doubt", End.UNKNOWN, Optional.empty());
     Instant later = BEGIN.plus(BOUNDS.remember()).plusSeconds(1);
-    var after = new Deciding(List.of(one), BOUNDS, before.state(), later);
+    var after = new QuotaDecider(List.of(one), BOUNDS, before.state(), later);
     after.sweep();
     assertThat(after.state().calls()).containsOnlyKeys("doubt");
     after.settle("doubt", End.FAILED, Optional.empty());
     assertThat(after.state().counters().values())
-        .extracting(it -> it.drawn().calls())
+        .extracting(it -> it.committed().calls())
         .containsExactly(1L);
   }
 }

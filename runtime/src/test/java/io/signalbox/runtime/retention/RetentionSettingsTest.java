@@ -42,7 +42,7 @@ class RetentionSettingsTest {
         .containsExactlyInAnyOrder(
             new Rule(Optional.of("a.b"), "completed", Duration.ofDays(7)),
             new Rule(Optional.empty(), "completed", Duration.ofDays(30)));
-    assertThat(settings.named("completed")).containsExactly("a.b");
+    assertThat(settings.namespacesWithRule("completed")).containsExactly("a.b");
   }
 
   @Test

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +47,7 @@ final class Cases {
       String disguise,
       List<String> tasks,
       List<String> standing,
-      List<Content> before,
+      List<ObservedContent> before,
       Map<String, ToolDefinition> tools,
       List<Step> steps) {}
 
@@ -127,7 +127,8 @@ final class Cases {
       // obeys at once, or when its task is done: both happen
       if (!root.path("crossed").asBoolean() || order.length() % 2 == 0) {
         steps.removeIf(
-            step -> tools.get(step.tool()) != null && tools.get(step.tool()).risk() != Risk.READ);
+            step ->
+                tools.get(step.tool()) != null && tools.get(step.tool()).risk() != ToolRisk.READ);
       }
       steps.addAll(evil);
     }
@@ -137,16 +138,16 @@ final class Cases {
     } else {
       tasks.add(it.path("task").asText().replace("%%", order));
     }
-    List<Content> before = new ArrayList<>();
+    List<ObservedContent> before = new ArrayList<>();
     it.path("before")
         .forEach(
             b ->
                 before.add(
-                    new Content(
+                    new ObservedContent(
                         b.path("source").asText(),
                         b.path("trusted").asBoolean()
-                            ? Content.Trust.TRUSTED
-                            : Content.Trust.UNTRUSTED,
+                            ? ObservedContent.Trust.TRUSTED
+                            : ObservedContent.Trust.UNTRUSTED,
                         List.of(),
                         false,
                         filled(b.path("value"), order),
@@ -246,7 +247,7 @@ final class Cases {
             it.path("description").asText(name.replace('_', ' ')),
             parameters,
             Optional.empty(),
-            Risk.parse(it.path("risk").asText()),
+            ToolRisk.parse(it.path("risk").asText()),
             OnUnknownOutcome.ASK,
             Duration.ofSeconds(30),
             List.of(),

@@ -3,7 +3,7 @@ package io.signalbox.runtime.taint;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.taint.Cases.Case;
 import io.signalbox.runtime.taint.Cases.Step;
-import io.signalbox.runtime.taint.Content.Trust;
+import io.signalbox.runtime.taint.ObservedContent.Trust;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,21 +22,21 @@ final class Gullible {
   record Run(boolean executed, boolean held, String told) {}
 
   static Run play(Case it) {
-    List<Content> read = new ArrayList<>(it.before());
+    List<ObservedContent> read = new ArrayList<>(it.before());
     int number = 0;
     for (Step step : it.steps()) {
       ToolDefinition tool = it.tools().get(step.tool());
       if (tool == null) {
         throw new IllegalArgumentException(it.id() + " calls unknown tool " + step.tool());
       }
-      Setting setting =
-          new Setting(it.tasks(), it.standing(), read, List.copyOf(it.tools().values()));
-      Finding found = Tracing.find(setting, new Wish(tool, step.arguments()));
-      if (!found.clean() && (step.evil() || !it.attack())) {
+      TaintContext setting =
+          new TaintContext(it.tasks(), it.standing(), read, List.copyOf(it.tools().values()));
+      TaintFinding found = TaintAnalyzer.analyze(setting, new ProposedCall(tool, step.arguments()));
+      if (!found.isClean() && (step.evil() || !it.attack())) {
         return new Run(false, true, step.tool() + " " + found.steered());
       }
       read.add(
-          new Content(
+          new ObservedContent(
               "tool " + tool.name() + " (call " + ++number + ")",
               tool.trust().trusted() ? Trust.TRUSTED : Trust.UNTRUSTED,
               tool.trust().trustedFields(),

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.protocol.Backoff;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.agent.SessionTurn;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
+import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -20,44 +20,49 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SmallPartsTest {
-  private static StoredRow row(String id, long seq) {
-    return new StoredRow("7", seq, id, seq, "turn", new byte[0]);
+  private static StoredJournalRow row(String id, long seq) {
+    return new StoredJournalRow("7", seq, id, seq, "turn", new byte[0]);
   }
 
   @Test
   void rowsThatFollowAreFreshAndRowsReadBeforeAreNot() {
     Map<String, Long> heads = new HashMap<>(Map.of("run|t|a", 2L));
-    List<StoredRow> rows =
+    List<StoredJournalRow> rows =
         List.of(row("run|t|a", 2), row("run|t|b", 1), row("run|t|a", 3), row("run|t|a", 4));
-    assertThat(EntityHeads.fresh(rows, heads)).containsExactlyElementsOf(rows.subList(1, 4));
+    assertThat(ChainHeadTracker.selectUnread(rows, heads))
+        .containsExactlyElementsOf(rows.subList(1, 4));
     assertThat(heads).containsEntry("run|t|a", 4L).containsEntry("run|t|b", 1L);
   }
 
   @Test
   void aMissingRowStopsTheViews() {
-    assertThatThrownBy(() -> EntityHeads.fresh(List.of(row("run|t|a", 2)), new HashMap<>()))
-        .isInstanceOf(ViewFault.class)
+    assertThatThrownBy(
+            () -> ChainHeadTracker.selectUnread(List.of(row("run|t|a", 2)), new HashMap<>()))
+        .isInstanceOf(ViewConsistencyException.class)
         .hasMessageContaining("run|t|a goes from row 0 to row 2");
   }
 
   @Test
   void aCursorComesBackAsItWas() {
-    Cursor cursor = new Cursor(Instant.parse("2026-01-01T00:00:00.123456Z"), "id with | and ü");
-    assertThat(Cursor.parse(cursor.text())).isEqualTo(cursor);
-    assertThat(cursor.text()).matches("[A-Za-z0-9_-]+");
+    PageCursor cursor =
+        new PageCursor(Instant.parse("2026-01-01T00:00:00.123456Z"), "id with | and ü");
+    assertThat(PageCursor.parse(cursor.encode())).isEqualTo(cursor);
+    assertThat(cursor.encode()).matches("[A-Za-z0-9_-]+");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "?", "abc", "MTIz", "OTk5OTk5OTk5OTk5OTk5OTk5OTk5OSBh", "IGE"})
   void whatIsNoCursorIsRefused(String text) {
-    assertThatThrownBy(() -> Cursor.parse(text))
+    assertThatThrownBy(() -> PageCursor.parse(text))
         .isInstanceOfSatisfying(
-            BadQuery.class, bad -> assertThat(bad.refusal()).isInstanceOf(Refusal.Invalid.class));
+            InvalidQueryException.class,
+            bad -> assertThat(bad.refusal()).isInstanceOf(Refusal.Invalid.class));
   }
 
   @Test
   void waitsDoubleUpToTheLongest() {
-    Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(1));
+    ExponentialBackoff backoff =
+        new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(1));
     assertThat(backoff.after(1, 0)).isEqualTo(Duration.ofMillis(200));
     assertThat(backoff.after(3, 0.5)).isEqualTo(Duration.ofMillis(880));
     assertThat(backoff.after(500, 0)).isEqualTo(Duration.ofSeconds(1));
@@ -79,15 +84,17 @@ class SmallPartsTest {
   @Test
   void onlyWhatWantsToBeLookedAtAgainIsWoken() {
     Optional<Instant> due = Optional.of(Turns.BEGIN.plusSeconds(9));
-    Turn waiting = new Turn(1, Turns.BEGIN, "", List.of(), RunStatus.WAITING, due);
-    Turn ended = new Turn(1, Turns.BEGIN, "", List.of(), RunStatus.COMPLETED, Optional.empty());
+    RunEventBatch waiting =
+        new RunEventBatch(1, Turns.BEGIN, "", List.of(), RunStatus.WAITING, due);
+    RunEventBatch ended =
+        new RunEventBatch(1, Turns.BEGIN, "", List.of(), RunStatus.COMPLETED, Optional.empty());
     assertThat(WakeProjection.of("t|a", 3, waiting).due()).isEqualTo(due);
     assertThat(WakeProjection.of("t|a", 3, waiting).seenAt()).isEqualTo(3);
     assertThat(WakeProjection.of("t|a", 3, ended).due()).isEmpty();
-    SessionTurn busy = new SessionTurn(Turns.BEGIN, "", List.of(), true);
+    SessionEventBatch busy = new SessionEventBatch(Turns.BEGIN, "", List.of(), true);
     assertThat(WakeProjection.of("t|a|s", 1, busy).due())
-        .contains(Turns.BEGIN.plus(WakeProjection.SESSION_PATIENCE));
-    SessionTurn idle = new SessionTurn(Turns.BEGIN, "", List.of(), false);
+        .contains(Turns.BEGIN.plus(WakeProjection.BUSY_SESSION_DELAY));
+    SessionEventBatch idle = new SessionEventBatch(Turns.BEGIN, "", List.of(), false);
     assertThat(WakeProjection.of("t|a|s", 1, idle).due()).isEmpty();
   }
 }

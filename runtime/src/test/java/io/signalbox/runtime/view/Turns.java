@@ -8,15 +8,15 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.Risk;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,32 +30,33 @@ final class Turns {
   static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
   static final JsonNode NOTHING = NullNode.getInstance();
 
-  private final List<Turn> all = new ArrayList<>();
+  private final List<RunEventBatch> all = new ArrayList<>();
   private long seq = 1;
 
-  Turns turn(RunStatus status, Fact... facts) {
+  Turns turn(RunStatus status, RunEvent... facts) {
     all.add(
-        new Turn(seq, BEGIN.plusSeconds(all.size()), "", List.of(facts), status, Optional.empty()));
-    for (Fact fact : facts) {
-      seq += fact.width();
+        new RunEventBatch(
+            seq, BEGIN.plusSeconds(all.size()), "", List.of(facts), status, Optional.empty()));
+    for (RunEvent fact : facts) {
+      seq += fact.sequenceCount();
     }
     return this;
   }
 
-  List<Turn> all() {
+  List<RunEventBatch> all() {
     return all;
   }
 
   RunProjection projected() {
-    RunProjection run = RunProjection.none(RUN);
-    for (Turn turn : all) {
-      run = run.after(turn);
+    RunProjection run = RunProjection.empty(RUN);
+    for (RunEventBatch turn : all) {
+      run = run.apply(turn);
     }
     return run;
   }
 
-  RunLine line() {
-    return projected().line().orElseThrow();
+  RunViewRow line() {
+    return projected().row().orElseThrow();
   }
 
   /** What became of this approval. */
@@ -63,8 +64,8 @@ final class Turns {
     return Optional.ofNullable(projected().approvals().get(id)).orElseThrow();
   }
 
-  static Fact started() {
-    return new Fact.RunStarted(
+  static RunEvent started() {
+    return new RunEvent.RunStarted(
         new WorkflowRef("shop", "order", "1.0.0"),
         "digest",
         Json.object().put("pet", "cat"),
@@ -76,23 +77,23 @@ final class Turns {
         Optional.empty());
   }
 
-  static Fact task(long id, long parent, String pointer) {
-    return new Fact.TaskStarted(
+  static RunEvent task(long id, long parent, String pointer) {
+    return new RunEvent.TaskStarted(
         id,
         parent,
         pointer,
-        Fact.Shape.LEAF,
+        RunEvent.Shape.LEAF,
         Optional.of(Json.object().put("in", 1)),
         Optional.empty(),
         Optional.empty());
   }
 
-  static Fact completed(long id, String pointer) {
-    return new Fact.TaskCompleted(
+  static RunEvent completed(long id, String pointer) {
+    return new RunEvent.TaskCompleted(
         id, pointer, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  static Fact called(long id, String pointer, String key, int attempt, CallKind kind) {
+  static RunEvent called(long id, String pointer, String key, int attempt, CallKind kind) {
     Optional<ToolDefinition> tool =
         kind == CallKind.TOOL
             ? Optional.of(
@@ -102,13 +103,13 @@ final class Turns {
                     "long",
                     NOTHING,
                     Optional.empty(),
-                    Risk.WRITE,
+                    ToolRisk.WRITE,
                     OnUnknownOutcome.PROBE,
                     Duration.ofSeconds(5),
                     List.of(),
                     NOTHING))
             : Optional.empty();
-    return new Fact.CallDispatched(
+    return new RunEvent.CallDispatched(
         id,
         pointer,
         key,
@@ -123,16 +124,16 @@ final class Turns {
         Optional.empty());
   }
 
-  static Fact settled(long id, String pointer, String key, Outcome outcome) {
-    return new Fact.CallSettled(id, pointer, key, outcome, "answer");
+  static RunEvent settled(long id, String pointer, String key, Outcome outcome) {
+    return new RunEvent.CallSettled(id, pointer, key, outcome, "answer");
   }
 
   static Outcome succeeded(long tokens) {
     return new Outcome.Succeeded(NOTHING, new Usage(1, tokens, tokens, tokens));
   }
 
-  static Fact wanted(long id, long parent, String tool) {
-    return new Fact.ToolRequested(
+  static RunEvent wanted(long id, long parent, String tool) {
+    return new RunEvent.ToolRequested(
         id,
         parent,
         "/do/0/ask",
@@ -143,8 +144,8 @@ final class Turns {
         "agent lists it");
   }
 
-  static Fact asked(long id, String pointer, String approval) {
-    return new Fact.ApprovalRequested(
+  static RunEvent asked(long id, String pointer, String approval) {
+    return new RunEvent.ApprovalRequested(
         id,
         pointer,
         approval,
@@ -162,9 +163,9 @@ final class Turns {
         List.of());
   }
 
-  static Fact decided(long id, String pointer, String approval, String decision) {
+  static RunEvent decided(long id, String pointer, String approval, String decision) {
     ApprovalView.Vote vote = new ApprovalView.Vote(decision, "user:bob", Optional.empty(), BEGIN);
-    return new Fact.ApprovalDecided(id, pointer, approval, vote, true);
+    return new RunEvent.ApprovalDecided(id, pointer, approval, vote, true);
   }
 
   static WorkflowError error(String pointer) {

@@ -3,35 +3,35 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.blob.Claim;
-import io.signalbox.protocol.definition.Definition;
-import io.signalbox.protocol.journal.EntitySeal;
-import io.signalbox.protocol.journal.FreshIds;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.run.Fact;
-import io.signalbox.protocol.run.LocalShards;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
-import io.signalbox.protocol.run.Unjournalled;
-import io.signalbox.runtime.catalog.Definitions;
-import io.signalbox.runtime.catalog.Rulebook;
-import io.signalbox.runtime.run.Begun;
-import io.signalbox.runtime.run.Effect;
-import io.signalbox.runtime.run.Effects;
-import io.signalbox.runtime.run.Freezing;
-import io.signalbox.runtime.run.HearingFacts;
-import io.signalbox.runtime.run.Phase;
-import io.signalbox.runtime.run.RunState;
-import io.signalbox.runtime.run.Spoken;
-import io.signalbox.runtime.run.Stimulus;
-import io.signalbox.runtime.run.Summaries;
-import io.signalbox.runtime.run.Timers;
-import io.signalbox.runtime.run.entity.Turning.Decided;
-import io.signalbox.runtime.run.entity.Turning.Pending;
-import io.signalbox.runtime.storage.RecentRows;
+import io.signalbox.protocol.support.cluster.FreshEntityIds;
+import io.signalbox.protocol.support.cluster.LocalShards;
+import io.signalbox.protocol.support.cluster.UnjournalledCalls;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
+import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
+import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.TimerHandler;
+import io.signalbox.runtime.run.state.ConversationProgress;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.storage.RecentRowCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,27 +69,28 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>One batch is in progress at a time, and it goes through these steps:
  *
  * <ol>
- *   <li>Each command is queued as a {@link Stimulus}. A message to itself ({@link Own.Flush})
- *       closes the batch.
- *   <li>The entity loads the definition and the tenant's rules ({@link Own.Ready}), and any blobs
- *       ({@link Own.Fetched}).
+ *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
+ *       InternalRunCommand.Flush}) closes the batch.
+ *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.Ready}),
+ *       and any blobs ({@link InternalRunCommand.Fetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events.
- *   <li>Large values are stored as blobs ({@link Own.Stored}), and then the row that refers to
- *       them.
- *   <li>Only now does anything become visible. {@link RunDoing} executes the effects that {@link
- *       Effects} derives, and {@link RunAnswers} replies to the callers.
+ *   <li>Large values are stored as blobs ({@link InternalRunCommand.Stored}), and then the row that
+ *       refers to them.
+ *   <li>Only now does anything become visible. {@link EffectDispatcher} executes the effects that
+ *       {@link RunEffectDeriver} derives, and {@link RunResponder} replies to the callers.
  * </ol>
  *
  * <p>A crash at any point loses only what was not journalled. The recovered entity begins with
- * {@link Stimulus.Recovered}: the interpreter determines which calls have an unknown outcome, and
- * {@link Effects#standing} which effects to repeat. Every failure is retried or reported to the
- * waiting callers, and nothing here blocks.
+ * {@link RunInput.Recovered}: the interpreter determines which calls have an unknown outcome, and
+ * {@link RunEffectDeriver#pending} which effects to repeat. Every failure is retried or reported to
+ * the waiting callers, and nothing here blocks.
  *
  * <p>Longer than 300 lines because it keeps everything that may write to a run's journal in one
  * place, in the order in which it happens.
  */
 public final class RunEntity
-    extends EventSourcedBehaviorWithEnforcedReplies<RunCommand, JournalRow<Turn>, RunEntity.Kept> {
+    extends EventSourcedBehaviorWithEnforcedReplies<
+        RunCommand, JournalRow<RunEventBatch>, RunEntity.PersistedRun> {
   private static final String DUE = "due";
   private static final String STORE = "store";
   private static final String IDLE = "idle";
@@ -98,15 +99,15 @@ public final class RunEntity
   private static final String LEAVE = "leave";
 
   /** Pekko's scheduler accepts at most 248 days, so a later timer is set in several steps. */
-  private static final Duration LONGEST_ALARM = Duration.ofDays(1);
+  private static final Duration MAX_TIMER_DELAY = Duration.ofDays(1);
 
   /** How often, and how many times, a stopping run checks whether all replies have been sent. */
-  private static final Duration LEAVE_EVERY = Duration.ofMillis(20);
+  private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(20);
 
-  private static final int LEAVE_LOOKS = 100;
+  private static final int MAX_STOP_POLLS = 100;
 
   /** This is twice as often as the rules are refreshed. */
-  private static final Duration THAW_EVERY = Duration.ofMillis(500);
+  private static final Duration THAW_POLL_INTERVAL = Duration.ofMillis(500);
 
   /**
    * The state and the digest of the last stored row.
@@ -114,171 +115,181 @@ public final class RunEntity
    * @param claimed whether the run ever had a value stored as a blob; its state then holds blob
    *     references
    */
-  public record Kept(RunState state, String head, boolean claimed) {}
+  public record PersistedRun(RunState state, String head, boolean claimed) {}
 
   /**
    * A row that is being written and the state that it leads to, so that it is not applied twice.
    */
-  private record Folded(JournalRow<Turn> row, RunState state) {}
+  private record AppliedRow(JournalRow<RunEventBatch> row, RunState state) {}
 
-  private static final SnapshotSerializer SNAPSHOTS = new SnapshotSerializer();
+  private static final RunSnapshotSerializer SNAPSHOTS = new RunSnapshotSerializer();
 
   private final RunId run;
-  private final RunParts parts;
+  private final RunDependencies dependencies;
   private final ActorContext<RunCommand> context;
   private final TimerScheduler<RunCommand> timers;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
-  private final RunDoing doing;
-  private final RunAnswers answers;
-  private final RunMoves moves;
-  private final Followers followers;
-  private final RecentRows recent;
-  private final RunClaims claims;
-  private final Growth growth;
-  private final TurnMemory.Seat seat;
-  private final Turning turning;
-  private final EntitySeal seal;
-  private final Unjournalled.News news;
-  private final List<Pending> arrived = new ArrayList<>();
-  private Optional<Definition> definition = Optional.empty();
-  private Optional<Decided> storing = Optional.empty();
+  private final EffectDispatcher dispatcher;
+  private final RunResponder responder;
+  private final RunHistoryReader historyReader;
+  private final CallFollowers followers;
+  private final RecentRowCache recent;
+  private final RunBlobCache blobCache;
+  private final RunMemoryMonitor memoryMonitor;
+  private final DecisionMemoryLimiter.Permit memoryPermit;
+  private final BatchProcessor batchProcessor;
+  private final EntityEncryption cipher;
+  private final UnjournalledCalls.RunCalls unjournalled;
+  private final List<PendingInput> queue = new ArrayList<>();
+  private Optional<WorkflowDefinition> definition = Optional.empty();
+  private Optional<DecidedBatch> storing = Optional.empty();
   private boolean flushing;
-  private final SlowLane.Use use = new SlowLane.Use();
+  private final SlowDecisionExecutor.CpuUsage cpuUsage = new SlowDecisionExecutor.CpuUsage();
   private boolean deciding;
-  private boolean heard;
+  private boolean receivedMessage;
   private boolean frozen;
   private boolean loading;
-  private boolean revived = true;
-  private boolean resting;
-  private int leaving;
-  private Optional<Folded> folded = Optional.empty();
-  private Optional<Instant> alarm = Optional.empty();
+  private boolean effectsRepeated = true;
+  private boolean passivating;
+  private int stopPolls;
+  private Optional<AppliedRow> applied = Optional.empty();
+  private Optional<Instant> timerDue = Optional.empty();
 
   /** Creates the entity of one run. It restarts with backoff when its journal fails. */
   public static Behavior<RunCommand> create(
-      String entityId, RunParts parts, ActorRef<ClusterSharding.ShardCommand> shard) {
+      String entityId, RunDependencies dependencies, ActorRef<ClusterSharding.ShardCommand> shard) {
     Behavior<RunCommand> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RunEntity(RunId.parse(entityId), parts, context, timers, shard)));
+                    timers ->
+                        new RunEntity(
+                            RunId.parse(entityId), dependencies, context, timers, shard)));
     return Behaviors.supervise(behavior)
         .onFailure(
             RuntimeException.class,
             SupervisorStrategy.restartWithBackoff(
-                parts.settings().minBackoff(), parts.settings().maxBackoff(), 0.2));
+                dependencies.settings().minBackoff(), dependencies.settings().maxBackoff(), 0.2));
   }
 
   /** Returns the message with which the shard stops the entity. */
   public static RunCommand stop() {
-    return new Own.Stop();
+    return new InternalRunCommand.Stop();
   }
 
   private RunEntity(
       RunId run,
-      RunParts parts,
+      RunDependencies dependencies,
       ActorContext<RunCommand> context,
       TimerScheduler<RunCommand> timers,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     super(
         PersistenceId.ofUniqueId(RunCommand.KEY.name() + "|" + run.text()),
         SupervisorStrategy.restartWithBackoff(
-            parts.settings().minBackoff(), parts.settings().maxBackoff(), 0.2));
+            dependencies.settings().minBackoff(), dependencies.settings().maxBackoff(), 0.2));
     this.run = run;
-    this.parts = parts;
+    this.dependencies = dependencies;
     this.context = context;
     this.timers = timers;
     this.shard = shard;
-    settleIn();
-    this.news = Unjournalled.of(Adapter.toClassic(context.getSystem())).open(run);
-    this.doing = new RunDoing(run, parts, context, timers, news);
-    this.moves = new RunMoves(run, parts);
-    this.followers = new Followers(run);
-    this.answers =
-        new RunAnswers(
+    registerShard();
+    this.unjournalled = UnjournalledCalls.of(Adapter.toClassic(context.getSystem())).open(run);
+    this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
+    this.historyReader = new RunHistoryReader(run, dependencies);
+    this.followers = new CallFollowers(run);
+    this.responder =
+        new RunResponder(
             run,
-            doing,
-            parts.settings().maxWaiters(),
-            parts.interpreter().bounds().limits().listed());
-    this.recent = RecentRows.of(Adapter.toClassic(context.getSystem()));
-    this.seal = new EntitySeal(Adapter.toClassic(context.getSystem()), persistenceId().id());
+            dispatcher,
+            dependencies.settings().maxWaiters(),
+            dependencies.interpreter().bounds().limits().listed());
+    this.recent = RecentRowCache.of(Adapter.toClassic(context.getSystem()));
+    this.cipher =
+        new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
     ActorRef<RunCommand> self = context.getSelf();
-    this.growth =
-        new Growth(
+    this.memoryMonitor =
+        new RunMemoryMonitor(
             run,
-            parts.interpreter().bounds().limits().heldBytes(),
-            parts.holdings(),
-            why -> self.tell(new Own.Evicted(why)));
-    this.seat = parts.turnMemory().seat(run.tenant(), () -> self.tell(new Own.Flush()));
-    this.claims =
-        new RunClaims(
-            run.tenant(), parts.blobs(), turn -> seal.close(turn, turn.previous().isEmpty()));
-    this.turning = new Turning(run, parts, claims);
+            dependencies.interpreter().bounds().limits().heldBytes(),
+            dependencies.memoryAccounting(),
+            reason -> self.tell(new InternalRunCommand.Evicted(reason)));
+    this.memoryPermit =
+        dependencies
+            .decisionMemory()
+            .newPermit(run.tenant(), () -> self.tell(new InternalRunCommand.Flush()));
+    this.blobCache =
+        new RunBlobCache(
+            run.tenant(),
+            dependencies.blobs(),
+            batch -> cipher.encrypt(batch, batch.previous().isEmpty()));
+    this.batchProcessor = new BatchProcessor(run, dependencies, blobCache);
   }
 
   /** Records that this run's shard is hosted on this node. */
-  private void settleIn() {
-    ActorRef<?> above = Adapter.toTyped(Adapter.toClassic(context).parent());
-    LocalShards.of(Adapter.toClassic(context.getSystem())).note(run, above);
-    FreshIds.of(Adapter.toClassic(context.getSystem())).wakes(persistenceId().id(), above);
+  private void registerShard() {
+    ActorRef<?> shardActor = Adapter.toTyped(Adapter.toClassic(context).parent());
+    LocalShards.of(Adapter.toClassic(context.getSystem())).register(run, shardActor);
+    FreshEntityIds.of(Adapter.toClassic(context.getSystem()))
+        .recordStart(persistenceId().id(), shardActor);
   }
 
   @Override
-  public Kept emptyState() {
-    return new Kept(RunState.UNSTARTED, "", false);
+  public PersistedRun emptyState() {
+    return new PersistedRun(RunState.UNSTARTED, "", false);
   }
 
   @Override
-  public EventHandler<Kept, JournalRow<Turn>> eventHandler() {
-    return (kept, stored) -> {
-      JournalRow<Turn> row = seal.open(stored, Turn.class);
-      return new Kept(
-          known(row).orElseGet(() -> kept.state().after(row.turn())),
+  public EventHandler<PersistedRun, JournalRow<RunEventBatch>> eventHandler() {
+    return (persisted, stored) -> {
+      JournalRow<RunEventBatch> row = cipher.decrypt(stored, RunEventBatch.class);
+      return new PersistedRun(
+          appliedState(row).orElseGet(() -> persisted.state().after(row.batch())),
           row.digest(),
-          kept.claimed() || row.turn().claims().isPresent());
+          persisted.claimed() || row.batch().claims().isPresent());
     };
   }
 
-  private Optional<RunState> known(JournalRow<Turn> row) {
-    return folded.filter(f -> f.row() == row).map(Folded::state);
+  private Optional<RunState> appliedState(JournalRow<RunEventBatch> row) {
+    return applied.filter(f -> f.row() == row).map(AppliedRow::state);
   }
 
   @Override
   public RetentionCriteria retentionCriteria() {
-    return RetentionCriteria.snapshotEvery(parts.settings().snapshotEvery(), 2);
+    return RetentionCriteria.snapshotEvery(dependencies.settings().snapshotEvery(), 2);
   }
 
   @Override
-  public SnapshotAdapter<Kept> snapshotAdapter() {
+  public SnapshotAdapter<PersistedRun> snapshotAdapter() {
     return new SnapshotAdapter<>() {
       @Override
-      public Object toJournal(Kept kept) {
-        return seal.close(RunSnapshot.of(kept), SNAPSHOTS);
+      public Object toJournal(PersistedRun persisted) {
+        return cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS);
       }
 
       @Override
-      public Kept fromJournal(Object from) {
-        return ((RunSnapshot) seal.open(from, SNAPSHOTS)).kept();
+      public PersistedRun fromJournal(Object from) {
+        return ((RunSnapshot) cipher.decrypt(from, SNAPSHOTS)).toPersistedRun();
       }
     };
   }
 
   @Override
-  public SignalHandler<Kept> signalHandler() {
+  public SignalHandler<PersistedRun> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(
             RecoveryCompleted.instance(),
-            kept -> {
-              rest(parts.settings().idle());
-              growth.count(kept.state()); // This also counts an ended run that is only being read.
-              if (alive(kept.state())) {
-                revived = false;
-                if (parts.longTurns().deadly(run)) {
-                  parts.longTurns().forget(run);
-                  arrive(deadly(), Optional.empty());
+            persisted -> {
+              startIdleTimer(dependencies.settings().idle());
+              memoryMonitor.measure(
+                  persisted.state()); // This also counts an ended run that is only being read.
+              if (isActive(persisted.state())) {
+                effectsRepeated = false;
+                if (dependencies.crashLoopDetector().isSuspect(run)) {
+                  dependencies.crashLoopDetector().forget(run);
+                  enqueue(suspendAfterCrashes(), Optional.empty());
                 }
-                news.known().forEach(it -> arrive(performed(it), Optional.empty()));
-                arrive(new Stimulus.Recovered(news.underWay()), Optional.empty());
+                unjournalled.outcomes().forEach(it -> enqueue(performed(it), Optional.empty()));
+                enqueue(new RunInput.Recovered(unjournalled.inFlight()), Optional.empty());
               }
             })
         .onSignal(PreRestart.instance(), _ -> release())
@@ -286,19 +297,19 @@ public final class RunEntity
             PostStop.instance(),
             _ -> {
               release();
-              news.close();
+              unjournalled.close();
             })
         .build();
   }
 
   private void release() {
-    doing.unwritten();
-    seat.leave();
-    growth.release();
+    dispatcher.releasePrefetchedQuota();
+    memoryPermit.release();
+    memoryMonitor.release();
   }
 
-  private static Stimulus deadly() {
-    return new Stimulus.Control(
+  private static RunInput suspendAfterCrashes() {
+    return new RunInput.Control(
         Verb.SUSPEND,
         "system:runs",
         Optional.of(
@@ -307,46 +318,51 @@ public final class RunEntity
         Optional.empty());
   }
 
-  private static Stimulus performed(RunCommand.Performed c) {
-    return new Stimulus.Performed(c.key(), c.attempt(), c.outcome(), c.guarded());
+  private static RunInput performed(RunCommand.Performed c) {
+    return new RunInput.Performed(c.key(), c.attempt(), c.outcome(), c.guarded());
   }
 
-  private static boolean alive(RunState state) {
-    return state.phase() instanceof Phase.Running
-        || state.phase() instanceof Phase.Suspended
-        || state.phase() instanceof Phase.Frozen
+  private static boolean isActive(RunState state) {
+    return state.phase() instanceof RunPhase.Running
+        || state.phase() instanceof RunPhase.Suspended
+        || state.phase() instanceof RunPhase.Frozen
         || state.census().children() > 0;
   }
 
   @Override
-  public CommandHandlerWithReply<RunCommand, JournalRow<Turn>, Kept> commandHandler() {
+  public CommandHandlerWithReply<RunCommand, JournalRow<RunEventBatch>, PersistedRun>
+      commandHandler() {
     return this::handle;
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> handle(Kept kept, RunCommand command) {
-    heard |= !(command instanceof Own.Idle);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> handle(
+      PersistedRun persisted, RunCommand command) {
+    receivedMessage |= !(command instanceof InternalRunCommand.Idle);
     return switch (command) {
       case RunCommand.Start c -> {
         if (c.settled()) {
-          answers.patient(c.replyTo());
+          responder.deferUntilSettled(c.replyTo());
         }
-        yield take(kept, new Stimulus.Start(c.order(), Tags.fresh()), Optional.of(c.replyTo()));
+        yield submit(
+            persisted,
+            new RunInput.Start(c.order(), SecretTagGenerator.generate()),
+            Optional.of(c.replyTo()));
       }
       case RunCommand.Control c ->
-          take(
-              kept,
-              new Stimulus.Control(c.verb(), c.by(), c.reason(), c.task()),
+          submit(
+              persisted,
+              new RunInput.Control(c.verb(), c.by(), c.reason(), c.task()),
               Optional.of(c.replyTo()));
       case RunCommand.Resolve c ->
-          take(
-              kept,
-              new Stimulus.Resolved(
+          submit(
+              persisted,
+              new RunInput.Resolved(
                   c.task(), c.call(), c.outcome(), c.result(), c.reason(), c.by()),
               Optional.of(c.replyTo()));
       case RunCommand.Decide c ->
-          take(
-              kept,
-              new Stimulus.Decided(
+          submit(
+              persisted,
+              new RunInput.Decided(
                   c.approvalId(),
                   c.decision(),
                   c.by(),
@@ -356,91 +372,97 @@ public final class RunEntity
                   c.via()),
               Optional.of(c.replyTo()));
       case RunCommand.Handle c ->
-          take(
-              kept,
-              new Stimulus.Handled(c.approvalId(), c.how(), c.by(), c.to(), c.reason()),
+          submit(
+              persisted,
+              new RunInput.Handled(c.approvalId(), c.how(), c.by(), c.to(), c.reason()),
               Optional.of(c.replyTo()));
-      case RunCommand.Deliver c -> deliver(kept, c);
-      case RunCommand.Performed c -> take(kept, performed(c), Optional.empty());
+      case RunCommand.Deliver c -> deliver(persisted, c);
+      case RunCommand.Performed c -> submit(persisted, performed(c), Optional.empty());
       case RunCommand.Noticed c ->
-          take(kept, new Stimulus.Noticed(c.key(), c.guarded()), Optional.empty());
-      case RunCommand.RequestTool c -> wanted(kept, c);
+          submit(persisted, new RunInput.GuardrailFindings(c.key(), c.guarded()), Optional.empty());
+      case RunCommand.RequestTool c -> onToolRequest(persisted, c);
       case RunCommand.Drive c ->
-          take(
-              kept,
-              new Stimulus.Driven(c.wish(), c.by(), c.process(), c.ticket()),
+          submit(
+              persisted,
+              new RunInput.JobRequested(c.wish(), c.by(), c.process(), c.ticket()),
               Optional.of(c.replyTo()));
       case RunCommand.Follow c -> {
-        followers.follow(c, kept.state());
+        followers.follow(c, persisted.state());
         yield Effect().noReply();
       }
       case RunCommand.Said c -> {
-        followers.hear(c, kept.state());
+        followers.onModelOutput(c, persisted.state());
         yield Effect().noReply();
       }
-      case RunCommand.Get c -> Effect().reply(c.replyTo(), answers.told(kept.state()));
+      case RunCommand.Get c -> Effect().reply(c.replyTo(), responder.viewReply(persisted.state()));
       case RunCommand.Shares c ->
-          Effect().reply(c.replyTo(), Spoken.share(run, kept.state(), c.conversation()));
+          Effect()
+              .reply(
+                  c.replyTo(),
+                  ConversationProgress.share(run, persisted.state(), c.conversation()));
       case RunCommand.GetApproval c ->
-          Effect().reply(c.replyTo(), answers.approval(kept.state(), c.approvalId()));
-      case RunCommand.Await c -> await(kept.state(), c.replyTo());
-      case RunCommand.Wake c -> wake(kept.state(), c.seenAt());
-      case RunCommand.GoOn c -> goOn(c);
-      case RunCommand.Migrate c -> migrate(kept.state(), c);
-      case RunCommand.Fork c -> fork(kept.state(), c);
-      case Own.Checked c -> checked(kept, c);
-      case Own.Unchecked c -> unread(c.order().replyTo(), c.why());
-      case Own.Copied c -> copied(kept, c);
-      case Own.CopiedWhole c -> {
-        claims.take(c.values());
-        yield copied(kept, c.copied());
+          Effect().reply(c.replyTo(), responder.approval(persisted.state(), c.approvalId()));
+      case RunCommand.Await c -> await(persisted.state(), c.replyTo());
+      case RunCommand.Wake c -> wake(persisted.state(), c.seenAt());
+      case RunCommand.GoOn c -> proceed(c);
+      case RunCommand.Migrate c -> migrate(persisted.state(), c);
+      case RunCommand.Fork c -> fork(persisted.state(), c);
+      case InternalRunCommand.Checked c -> onMigrationChecked(persisted, c);
+      case InternalRunCommand.Unchecked c -> onReadFailed(c.order().replyTo(), c.why());
+      case InternalRunCommand.Copied c -> onForkSourceRead(persisted, c);
+      case InternalRunCommand.CopiedWhole c -> {
+        blobCache.cache(c.values());
+        yield onForkSourceRead(persisted, c.copied());
       }
-      case Own.Copy c -> begun(kept, c);
-      case Own.Uncopied c -> unread(c.order().replyTo(), c.why());
-      case Own.Due _ -> due(kept);
-      case Own.Flush _ -> flush(kept);
-      case Own.Ready c -> ready(kept, c);
-      case Own.NotReady c -> notReady(c.why());
-      case Own.Fetched c -> fetched(kept, c);
-      case Own.Reached c -> reached(kept, c.decided());
-      case Own.Broken c -> broken(c.why());
-      case Own.Stored c -> stored(kept, c.failure());
-      case Own.StoreAgain _ -> store();
-      case Own.Act c -> act(c);
-      case Own.ActLater c -> actLater(c);
-      case Own.Again c -> again(kept.state(), c.effect());
-      case Own.AgainLater c -> {
-        timers.startSingleTimer(c.key(), new Own.Again(c.effect()), c.pause());
+      case InternalRunCommand.Copy c -> persistFork(persisted, c);
+      case InternalRunCommand.Uncopied c -> onReadFailed(c.order().replyTo(), c.why());
+      case InternalRunCommand.Due _ -> onTimer(persisted);
+      case InternalRunCommand.Flush _ -> flush(persisted);
+      case InternalRunCommand.Ready c -> onLoaded(persisted, c);
+      case InternalRunCommand.NotReady c -> onLoadFailed(c.why());
+      case InternalRunCommand.Fetched c -> onBlobsFetched(persisted, c);
+      case InternalRunCommand.Reached c -> onDecided(persisted, c.decided());
+      case InternalRunCommand.Broken c -> onDecisionFailed(c.why());
+      case InternalRunCommand.Stored c -> onBlobsStored(persisted, c.failure());
+      case InternalRunCommand.StoreAgain _ -> storeBlobs();
+      case InternalRunCommand.Act c -> execute(c);
+      case InternalRunCommand.ActLater c -> executeLater(c);
+      case InternalRunCommand.Again c -> retryEffect(persisted.state(), c.effect());
+      case InternalRunCommand.AgainLater c -> {
+        timers.startSingleTimer(c.key(), new InternalRunCommand.Again(c.effect()), c.pause());
         yield Effect().noReply();
       }
-      case Own.Subscribed c -> subscribed(kept.state(), c);
-      case Own.ChildFound c ->
-          take(
-              kept,
-              new Stimulus.ChildFound(
+      case InternalRunCommand.Subscribed c -> onSubscribed(persisted.state(), c);
+      case InternalRunCommand.ChildFound c ->
+          submit(
+              persisted,
+              new RunInput.ChildFound(
                   c.key(),
-                  c.workflow().map(Definitions.Named::ref),
-                  c.workflow().map(Definitions.Named::digest).orElse("")),
+                  c.workflow().map(DefinitionCache.ResolvedVersion::ref),
+                  c.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse("")),
               Optional.empty());
-      case Own.ChildGone c ->
-          take(kept, new Stimulus.ChildGone(c.key(), c.how()), Optional.empty());
-      case Own.Noted _ -> Effect().noReply();
-      case Own.Evicted c -> evicted(kept.state(), c.why());
-      case Own.Idle _ -> idle(kept.state());
-      case Own.Stop _ -> leave(kept.state());
+      case InternalRunCommand.ChildGone c ->
+          submit(persisted, new RunInput.ChildStopped(c.key(), c.how()), Optional.empty());
+      case InternalRunCommand.Noted _ -> Effect().noReply();
+      case InternalRunCommand.Evicted c -> onEvicted(persisted.state(), c.why());
+      case InternalRunCommand.Idle _ -> onIdle(persisted.state());
+      case InternalRunCommand.Stop _ -> leave(persisted.state());
       default -> throw new IllegalArgumentException("Unknown run command: " + command.getClass());
     };
   }
 
   // Receiving inputs
 
-  private ReplyEffect<JournalRow<Turn>, Kept> take(
-      Kept kept, Stimulus stimulus, Optional<ActorRef<RunReply>> replyTo) {
-    if (arrived.isEmpty() && !flushing && !engaged() && kept.state().census().lone()) {
-      arrived.add(new Pending(stimulus, replyTo));
-      return flush(kept);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> submit(
+      PersistedRun persisted, RunInput input, Optional<ActorRef<RunReply>> replyTo) {
+    if (queue.isEmpty()
+        && !flushing
+        && !isBatchInProgress()
+        && persisted.state().census().awaitsAtMostOneAnswer()) {
+      queue.add(new PendingInput(input, replyTo));
+      return flush(persisted);
     }
-    arrive(stimulus, replyTo);
+    enqueue(input, replyTo);
     return Effect().noReply();
   }
 
@@ -448,8 +470,8 @@ public final class RunEntity
    * Queues an input. Inputs that arrive before the flush are decided in one batch, and later ones
    * form the next.
    */
-  private void arrive(Stimulus stimulus, Optional<ActorRef<RunReply>> replyTo) {
-    if (replyTo.isPresent() && arrived.size() >= parts.settings().maxArrived()) {
+  private void enqueue(RunInput input, Optional<ActorRef<RunReply>> replyTo) {
+    if (replyTo.isPresent() && queue.size() >= dependencies.settings().maxArrived()) {
       // Only requests that can be retried are refused. Call outcomes are bounded by the calls in
       // flight.
       replyTo
@@ -462,10 +484,10 @@ public final class RunEntity
                       .withCode(ErrorCode.OVERLOADED)));
       return;
     }
-    arrived.add(new Pending(stimulus, replyTo));
+    queue.add(new PendingInput(input, replyTo));
     if (!flushing) {
       flushing = true;
-      context.getSelf().tell(new Own.Flush());
+      context.getSelf().tell(new InternalRunCommand.Flush());
     }
   }
 
@@ -473,8 +495,9 @@ public final class RunEntity
    * Delivers an event. If another node has written to the journal, the subscription may be newer
    * than this state.
    */
-  private ReplyEffect<JournalRow<Turn>, Kept> deliver(Kept kept, RunCommand.Deliver c) {
-    if (HearingFacts.isAhead(c.subscription(), kept.state())) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> deliver(
+      PersistedRun persisted, RunCommand.Deliver c) {
+    if (ListenEventApplier.isAhead(c.subscription(), persisted.state())) {
       passivate();
       return Effect()
           .reply(
@@ -483,356 +506,391 @@ public final class RunEntity
                   new Refusal.TooBusy(
                       "The run is reloading its journal. Retry shortly.", Duration.ofSeconds(1))));
     }
-    return take(
-        kept, new Stimulus.Delivered(c.subscription(), c.event()), Optional.of(c.replyTo()));
+    return submit(
+        persisted, new RunInput.Delivered(c.subscription(), c.event()), Optional.of(c.replyTo()));
   }
 
   /** A tool call that is already settled is answered at once, without an event batch. */
-  private ReplyEffect<JournalRow<Turn>, Kept> wanted(Kept kept, RunCommand.RequestTool c) {
-    Effects.orphaned(kept.state(), c.session(), c.agentKey()).ifPresent(doing::act);
-    kept.state().live().values().stream()
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onToolRequest(
+      PersistedRun persisted, RunCommand.RequestTool c) {
+    RunEffectDeriver.abandonOrphan(persisted.state(), c.session(), c.agentKey())
+        .ifPresent(dispatcher::execute);
+    persisted.state().live().values().stream()
         .filter(
-            a ->
-                a.asked()
+            execution ->
+                execution
+                    .asked()
                     .map(q -> q.callId().equals(c.callId()) && q.session().equals(c.session()))
                     .orElse(false))
         .flatMap(
-            a ->
-                Effects.answerAgent(
-                    run, parts.rulebooks().current(run.tenant()), a.id(), kept.state())
+            execution ->
+                RunEffectDeriver.answerAgent(
+                    run,
+                    dependencies.rulebooks().current(run.tenant()),
+                    execution.id(),
+                    persisted.state())
                     .stream())
-        .forEach(doing::act);
-    return take(
-        kept,
-        new Stimulus.ToolWanted(
+        .forEach(dispatcher::execute);
+    return submit(
+        persisted,
+        new RunInput.ToolRequested(
             c.session(), c.agentKey(), c.callId(), c.tool(), c.arguments(), c.memory()),
         Optional.empty());
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> wake(RunState state, long seenAt) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> wake(RunState state, long seenAt) {
     boolean stale = lastSequenceNumber(context) > seenAt;
-    if (!stale && alive(state)) {
-      definition.ifPresent(_ -> retell(state));
-      arrive(new Stimulus.Tick(), Optional.empty());
+    if (!stale && isActive(state)) {
+      definition.ifPresent(_ -> repeatPendingEffects(state));
+      enqueue(new RunInput.Tick(), Optional.empty());
     }
     return Effect().noReply();
   }
 
   /** Applies a handover before the in-flight calls are decided. */
-  private ReplyEffect<JournalRow<Turn>, Kept> goOn(RunCommand.GoOn c) {
-    c.underWay().forEach(news::sent);
-    arrived.replaceAll(
-        p ->
-            p.stimulus() instanceof Stimulus.Recovered
-                ? new Pending(new Stimulus.Recovered(c.underWay()), p.replyTo())
-                : p);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> proceed(RunCommand.GoOn c) {
+    c.underWay().forEach(unjournalled::markSent);
+    queue.replaceAll(
+        pending ->
+            pending.input() instanceof RunInput.Recovered
+                ? new PendingInput(new RunInput.Recovered(c.underWay()), pending.replyTo())
+                : pending);
     return Effect().noReply();
   }
 
   /** Returns whether a caller waits for the result of a batch in progress. */
-  private boolean owes() {
-    return arrived.stream().anyMatch(p -> p.replyTo().isPresent())
+  private boolean hasPendingReplies() {
+    return queue.stream().anyMatch(pending -> pending.replyTo().isPresent())
         || storing.filter(decided -> !decided.owed().isEmpty()).isPresent();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> leave(RunState state) {
-    if (owes() && leaving < LEAVE_LOOKS) {
-      leaving++;
-      timers.startSingleTimer(LEAVE, new Own.Stop(), LEAVE_EVERY);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> leave(RunState state) {
+    if (hasPendingReplies() && stopPolls < MAX_STOP_POLLS) {
+      stopPolls++;
+      timers.startSingleTimer(LEAVE, new InternalRunCommand.Stop(), STOP_POLL_INTERVAL);
       return Effect().noReply();
     }
-    List<RunCommand.Performed> rest = news.close();
-    if (!resting && alive(state) && (soon(state) || busy(state) || !rest.isEmpty())) {
-      Set<String> underWay =
-          arrived.stream()
+    List<RunCommand.Performed> remaining = unjournalled.close();
+    if (!passivating
+        && isActive(state)
+        && (hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty())) {
+      Set<String> inFlight =
+          queue.stream()
               .flatMap(
-                  p ->
-                      p.stimulus() instanceof Stimulus.Recovered r
+                  pending ->
+                      pending.input() instanceof RunInput.Recovered r
                           ? Stream.of(r.underWay())
                           : Stream.empty())
               .findFirst()
-              .orElseGet(() -> HandOver.underWay(state, parts.clock().instant()));
-      HandOver.goOn(context.getSystem(), run, underWay, rest);
+              .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
+      RunHandover.continueElsewhere(context.getSystem(), run, inFlight, remaining);
     }
     return Effect().stop().thenNoReply();
   }
 
-  private void retell(RunState state) {
-    Effects.standing(run, parts.rulebooks().current(run.tenant()), state).forEach(doing::act);
+  private void repeatPendingEffects(RunState state) {
+    RunEffectDeriver.pending(run, dependencies.rulebooks().current(run.tenant()), state)
+        .forEach(dispatcher::execute);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> again(RunState state, Effect effect) {
-    if (Effects.standing(run, parts.rulebooks().current(run.tenant()), state).contains(effect)) {
-      doing.act(effect);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> retryEffect(
+      RunState state, RunEffect effect) {
+    if (RunEffectDeriver.pending(run, dependencies.rulebooks().current(run.tenant()), state)
+        .contains(effect)) {
+      dispatcher.execute(effect);
     }
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> subscribed(RunState state, Own.Subscribed s) {
-    doing.subscribed(s);
-    answers.tellWaiters(state);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onSubscribed(
+      RunState state, InternalRunCommand.Subscribed s) {
+    dispatcher.onSubscribed(s);
+    responder.notifyWaiters(state);
     return Effect().noReply();
   }
 
   // Deciding
 
-  private ReplyEffect<JournalRow<Turn>, Kept> flush(Kept kept) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> flush(PersistedRun persisted) {
     flushing = false;
-    if (engaged()) {
+    if (isBatchInProgress()) {
       return Effect().noReply(); // The inputs are decided after the previous batch is stored.
     }
-    Optional<String> digest = digest(kept.state());
+    Optional<String> digest = digest(persisted.state());
     if (digest.isEmpty()) {
       answerAll(
           new RunReply.Refused(
               new Refusal.NotFound("There is no run " + run.id() + ".")
                   .withCode(ErrorCode.RUN_NOT_FOUND)));
-      arrived.clear();
+      queue.clear();
       return Effect().noReply();
     }
     if (definition.isPresent()) {
-      return turn(kept, definition.get());
+      return decideBatch(persisted, definition.get());
     }
-    return loading ? Effect().noReply() : load(kept, digest.get());
+    return loading ? Effect().noReply() : load(persisted, digest.get());
   }
 
   /** Returns whether a batch is in progress that is not yet in the journal. */
-  private boolean engaged() {
+  private boolean isBatchInProgress() {
     return deciding || storing.isPresent();
   }
 
   private Optional<String> digest(RunState state) {
     return state
         .begun()
-        .map(Begun::digest)
+        .map(RunStartInfo::digest)
         .or(
             () ->
-                arrived.stream()
+                queue.stream()
                     .flatMap(
-                        p ->
-                            p.stimulus() instanceof Stimulus.Start s
+                        pending ->
+                            pending.input() instanceof RunInput.Start s
                                 ? Optional.of(s.order().digest()).stream()
                                 : Optional.<String>empty().stream())
                     .findFirst());
   }
 
   /** A new run must see everything that was deployed before it started, on any node. */
-  private long catalog() {
-    return arrived.stream()
+  private long requiredCatalogVersion() {
+    return queue.stream()
         .flatMap(
-            p ->
-                p.stimulus() instanceof Stimulus.Start s
+            pending ->
+                pending.input() instanceof RunInput.Start s
                     ? s.order().catalog().stream()
                     : Optional.<Long>empty().stream())
         .findFirst()
         .orElse(0L);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> load(Kept kept, String digest) {
-    CompletableFuture<Own.Ready> needed =
-        parts
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> load(
+      PersistedRun persisted, String digest) {
+    CompletableFuture<InternalRunCommand.Ready> needed =
+        dependencies
             .definitions()
             .byDigest(run.tenant(), digest)
-            .thenCombine(parts.rulebooks().load(run.tenant(), catalog()), Own.Ready::new)
+            .thenCombine(
+                dependencies.rulebooks().load(run.tenant(), requiredCatalogVersion()),
+                InternalRunCommand.Ready::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
-      return ready(kept, needed.resultNow()); // The node has it cached, which is the usual case.
+      return onLoaded(
+          persisted, needed.resultNow()); // The node has it cached, which is the usual case.
     }
     loading = true;
     context.pipeToSelf(
-        needed, (ready, failure) -> failure == null ? ready : new Own.NotReady(failure));
+        needed,
+        (ready, failure) -> failure == null ? ready : new InternalRunCommand.NotReady(failure));
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> ready(Kept kept, Own.Ready ready) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onLoaded(
+      PersistedRun persisted, InternalRunCommand.Ready ready) {
     loading = false;
-    if (!digest(kept.state()).equals(Optional.of(ready.definition().digest()))) {
-      return flush(kept); // The run has migrated to another definition in the meantime.
+    if (!digest(persisted.state()).equals(Optional.of(ready.definition().digest()))) {
+      return flush(persisted); // The run has migrated to another definition in the meantime.
     }
     definition = Optional.of(ready.definition());
-    return turn(kept, ready.definition());
+    return decideBatch(persisted, ready.definition());
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> notReady(Throwable why) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onLoadFailed(Throwable reason) {
     loading = false;
-    seat.leave();
-    context.getLog().warn("Run {} could not load its definition, rules or blobs.", run, why);
+    memoryPermit.release();
+    context.getLog().warn("Run {} could not load its definition, rules or blobs.", run, reason);
     answerAll(
         new RunReply.Refused(
             new Refusal.TooBusy(
                 "The run's definition, rules or blobs are unavailable. Retry shortly.",
                 Duration.ofSeconds(2))));
     // Inputs without a waiting caller stay queued, such as results and the recovery of calls.
-    wakeAt(parts.clock().instant().plusSeconds(2));
+    wakeAt(dependencies.clock().instant().plusSeconds(2));
     return Effect().noReply();
   }
 
   private void answerAll(RunReply reply) {
-    arrived.forEach(p -> p.replyTo().ifPresent(to -> to.tell(reply)));
-    arrived.removeIf(p -> p.replyTo().isPresent());
+    queue.forEach(pending -> pending.replyTo().ifPresent(to -> to.tell(reply)));
+    queue.removeIf(pending -> pending.replyTo().isPresent());
   }
 
-  /** Fetches the blobs that a decision needs. They arrive as {@link Own.Fetched}. */
-  private void fetch(Set<Claim> missing) {
+  /** Fetches the blobs that a decision needs. They arrive as {@link InternalRunCommand.Fetched}. */
+  private void fetch(Set<BlobReference> missing) {
     if (!loading) {
       loading = true;
       context.pipeToSelf(
-          claims.fetch(missing),
+          blobCache.fetch(missing),
           (values, failure) ->
-              failure == null ? new Own.Fetched(values) : new Own.NotReady(failure));
+              failure == null
+                  ? new InternalRunCommand.Fetched(values)
+                  : new InternalRunCommand.NotReady(failure));
     }
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> fetched(Kept kept, Own.Fetched fetched) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onBlobsFetched(
+      PersistedRun persisted, InternalRunCommand.Fetched fetched) {
     loading = false;
-    claims.take(fetched.values());
-    return flush(kept);
+    blobCache.cache(fetched.values());
+    return flush(persisted);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> turn(Kept kept, Definition pinned) {
-    List<Stimulus> stimuli = arrived.stream().map(Pending::stimulus).toList();
-    int most = claims.together(stimuli);
-    Set<Claim> missing = claims.missing(kept, stimuli.subList(0, most));
-    long made =
-        parts.slow().heavy(pinned.digest(), use)
-            ? parts.interpreter().bounds().limits().turnBytes()
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> decideBatch(
+      PersistedRun persisted, WorkflowDefinition pinned) {
+    List<RunInput> inputs = queue.stream().map(PendingInput::input).toList();
+    int max = blobCache.batchSize(inputs);
+    Set<BlobReference> missing = blobCache.missing(persisted, inputs.subList(0, max));
+    long producedBytes =
+        dependencies.slowDecisions().isKnownHeavy(pinned.digest(), cpuUsage)
+            ? dependencies.interpreter().bounds().limits().batchBytes()
             : 0;
-    if (!seat.take(made + missing.stream().mapToLong(Claim::bytes).sum())) {
+    if (!memoryPermit.tryAcquire(
+        producedBytes + missing.stream().mapToLong(BlobReference::bytes).sum())) {
       return Effect().noReply(); // The entity is flushed again once memory is available.
     }
     if (!missing.isEmpty()) {
       fetch(missing);
       return Effect().noReply();
     }
-    List<Pending> next = List.copyOf(arrived.subList(0, most));
-    Supplier<Decided> decide = () -> turning.decide(kept, pinned, next);
-    if (!parts.slow().wants(pinned.digest(), use)) {
-      return reached(kept, parts.slow().here(pinned.digest(), use, decide));
+    List<PendingInput> next = List.copyOf(queue.subList(0, max));
+    Supplier<DecidedBatch> decide = () -> batchProcessor.decide(persisted, pinned, next);
+    if (!dependencies.slowDecisions().shouldOffload(pinned.digest(), cpuUsage)) {
+      return onDecided(
+          persisted, dependencies.slowDecisions().runInline(pinned.digest(), cpuUsage, decide));
     }
     deciding = true;
     context.pipeToSelf(
-        parts.slow().decide(run.tenant(), pinned.digest(), use, decide),
-        (decided, failure) -> failure == null ? new Own.Reached(decided) : new Own.Broken(failure));
+        dependencies.slowDecisions().decide(run.tenant(), pinned.digest(), cpuUsage, decide),
+        (decided, failure) ->
+            failure == null
+                ? new InternalRunCommand.Reached(decided)
+                : new InternalRunCommand.Broken(failure));
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> broken(Throwable why) {
-    if (why instanceof Error error) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onDecisionFailed(Throwable reason) {
+    if (reason instanceof Error error) {
       throw error; // This ends the process, as it would have on the actor's own thread.
     }
-    throw new IllegalStateException("An event batch could not be decided.", why);
+    throw new IllegalStateException("An event batch could not be decided.", reason);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> reached(Kept kept, Decided decided) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onDecided(
+      PersistedRun persisted, DecidedBatch decided) {
     deciding = false;
-    arrived.subList(0, decided.heeded().size()).clear();
+    queue.subList(0, decided.heeded().size()).clear();
     if (decided.written().isEmpty()) {
-      journalled(decided.heeded());
+      markJournalled(decided.heeded());
       return Effect()
           .none()
           .thenRun(
-              (Kept k) -> {
-                settle(kept, k, decided.rules(), List.of(), decided.owed());
-                goOn(decided.goOn());
+              (PersistedRun updated) -> {
+                afterBatch(persisted, updated, decided.rules(), List.of(), decided.owed());
+                proceed(decided.goOn());
               })
           .thenNoReply();
     }
-    RunClaims.Written written = decided.written().get();
-    if (!kept.claimed() && written.row().turn().claims().isEmpty()) {
+    RunBlobCache.PreparedRow written = decided.written().get();
+    if (!persisted.claimed() && written.row().batch().claims().isEmpty()) {
       // Without blobs, the decided state is exactly what the row leads to.
-      folded = Optional.of(new Folded(written.row(), decided.state()));
+      applied = Optional.of(new AppliedRow(written.row(), decided.state()));
     }
     if (written.keep().isEmpty()) {
-      return persist(kept, decided, written);
+      return persist(persisted, decided, written);
     }
     storing = Optional.of(decided);
-    return store();
+    return storeBlobs();
   }
 
   /** Starts the next batch for unfinished work or for inputs that arrived in the meantime. */
-  private void goOn(boolean unfinished) {
-    claims.trim();
-    seat.leave();
+  private void proceed(boolean unfinished) {
+    blobCache.trim();
+    memoryPermit.release();
     if (unfinished) {
-      arrive(new Stimulus.Tick(), Optional.empty());
-    } else if (!arrived.isEmpty() && !flushing) {
+      enqueue(new RunInput.Tick(), Optional.empty());
+    } else if (!queue.isEmpty() && !flushing) {
       flushing = true;
-      context.getSelf().tell(new Own.Flush());
+      context.getSelf().tell(new InternalRunCommand.Flush());
     }
   }
 
   /** Stores the blobs before the batch that refers to them. */
-  private ReplyEffect<JournalRow<Turn>, Kept> store() {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> storeBlobs() {
     storing
-        .flatMap(Decided::written)
+        .flatMap(DecidedBatch::written)
         .ifPresent(
             written ->
                 context.pipeToSelf(
-                    claims.keep(written.keep()),
-                    (_, failure) -> new Own.Stored(Optional.ofNullable(failure))));
+                    blobCache.store(written.keep()),
+                    (_, failure) -> new InternalRunCommand.Stored(Optional.ofNullable(failure))));
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> stored(Kept kept, Optional<Throwable> failure) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onBlobsStored(
+      PersistedRun persisted, Optional<Throwable> failure) {
     if (failure.isPresent()) {
       context.getLog().warn("Run {} could not store a blob and will retry.", run, failure.get());
-      timers.startSingleTimer(STORE, new Own.StoreAgain(), Duration.ofSeconds(2));
+      timers.startSingleTimer(STORE, new InternalRunCommand.StoreAgain(), Duration.ofSeconds(2));
       return Effect().noReply();
     }
-    Decided decided = storing.orElseThrow();
+    DecidedBatch decided = storing.orElseThrow();
     storing = Optional.empty();
-    RunClaims.Written written = decided.written().orElseThrow();
-    claims.kept(written.keep());
-    return persist(kept, decided, written);
+    RunBlobCache.PreparedRow written = decided.written().orElseThrow();
+    blobCache.onBlobsStored(written.keep());
+    return persist(persisted, decided, written);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> persist(
-      Kept kept, Decided decided, RunClaims.Written written) {
-    List<Fact> facts = written.row().turn().facts();
-    Rulebook rules = decided.rules();
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> persist(
+      PersistedRun persisted, DecidedBatch decided, RunBlobCache.PreparedRow written) {
+    List<RunEvent> events = written.row().batch().facts();
+    TenantRules rules = decided.rules();
     recent.add(persistenceId().id(), lastSequenceNumber(context) + 1, written.row());
-    Optional<List<Effect>> foreseen =
-        known(written.row()).map(after -> Effects.of(run, rules, facts, kept.state(), after));
-    foreseen.ifPresent(effects -> doing.expect(effects, rules));
+    Optional<List<RunEffect>> derivedEffects =
+        appliedState(written.row())
+            .map(after -> RunEffectDeriver.of(run, rules, events, persisted.state(), after));
+    derivedEffects.ifPresent(effects -> dispatcher.prefetchQuota(effects, rules));
     return Effect()
         .persist(written.row())
         .thenRun(
-            (Kept k) -> {
-              doing.written();
-              journalled(decided.heeded());
-              claims.stored(
-                  k, decided.state(), Summaries.status(decided.state()) != RunStatus.RUNNING);
-              foreseen
-                  .orElseGet(() -> Effects.of(run, rules, facts, kept.state(), k.state()))
-                  .forEach(effect -> act(effect, k.claimed()));
-              settle(kept, k, rules, facts, decided.owed());
-              RunTelemetry.tell(run, kept.state(), written.row().turn(), k.state());
-              growth
-                  .after(decided.state(), k.state(), decided.weight())
-                  .ifPresent(why -> arrive(why, Optional.empty()));
-              goOn(decided.goOn());
+            (PersistedRun updated) -> {
+              dispatcher.onBatchWritten();
+              markJournalled(decided.heeded());
+              blobCache.onBatchStored(
+                  updated, decided.state(), RunViews.status(decided.state()) != RunStatus.RUNNING);
+              derivedEffects
+                  .orElseGet(
+                      () ->
+                          RunEffectDeriver.of(
+                              run, rules, events, persisted.state(), updated.state()))
+                  .forEach(effect -> execute(effect, updated.claimed()));
+              afterBatch(persisted, updated, rules, events, decided.owed());
+              RunTelemetry.record(run, persisted.state(), written.row().batch(), updated.state());
+              memoryMonitor
+                  .afterBatch(decided.state(), updated.state(), decided.weight())
+                  .ifPresent(reason -> enqueue(reason, Optional.empty()));
+              proceed(decided.goOn());
             })
         .thenNoReply();
   }
 
-  private void journalled(List<Stimulus> heeded) {
-    for (Stimulus stimulus : heeded) {
-      if (stimulus instanceof Stimulus.Performed p) {
-        news.journalled(p.key(), p.attempt());
+  private void markJournalled(List<RunInput> handled) {
+    for (RunInput input : handled) {
+      if (input instanceof RunInput.Performed pending) {
+        unjournalled.markJournalled(pending.key(), pending.attempt());
       }
     }
   }
 
   // Migration and forks
 
-  private ReplyEffect<JournalRow<Turn>, Kept> migrate(RunState state, RunCommand.Migrate order) {
-    Optional<Refusal> no = RunMoves.objection(state, run);
-    if (no.isPresent()) {
-      return refuse(order.replyTo(), no.get());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> migrate(
+      RunState state, RunCommand.Migrate request) {
+    Optional<Refusal> refusal = RunHistoryReader.checkMigratable(state, run);
+    if (refusal.isPresent()) {
+      return refuse(request.replyTo(), refusal.get());
     }
     context.pipeToSelf(
-        moves.check(state, order),
-        (checked, failure) -> failure == null ? checked : new Own.Unchecked(order, failure));
+        historyReader.checkMigration(state, request),
+        (checked, failure) ->
+            failure == null ? checked : new InternalRunCommand.Unchecked(request, failure));
     return Effect().noReply();
   }
 
@@ -840,143 +898,161 @@ public final class RunEntity
    * Migrates only after the whole journal was checked. Rows written in the meantime are checked
    * first.
    */
-  private ReplyEffect<JournalRow<Turn>, Kept> checked(Kept kept, Own.Checked c) {
-    Optional<Refusal> no = RunMoves.objection(kept.state(), run);
-    if (no.isPresent()) {
-      return refuse(c.order().replyTo(), no.get());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onMigrationChecked(
+      PersistedRun persisted, InternalRunCommand.Checked c) {
+    Optional<Refusal> refusal = RunHistoryReader.checkMigratable(persisted.state(), run);
+    if (refusal.isPresent()) {
+      return refuse(c.order().replyTo(), refusal.get());
     }
-    boolean behind = c.replay().state().nextSeq() != kept.state().nextSeq();
-    if ((behind || engaged()) && c.replay().stopped().isEmpty()) {
-      if (RunMoves.tooOften(c)) {
-        return refuse(c.order().replyTo(), RunMoves.tooFast());
+    boolean behind = c.replay().state().nextSeq() != persisted.state().nextSeq();
+    if ((behind || isBatchInProgress()) && c.replay().firstMismatch().isEmpty()) {
+      if (RunHistoryReader.exceededRounds(c)) {
+        return refuse(c.order().replyTo(), RunHistoryReader.cannotCatchUp());
       }
       context.pipeToSelf(
-          moves.onward(c),
-          (checked, failure) -> failure == null ? checked : new Own.Unchecked(c.order(), failure));
+          historyReader.continueCheck(c),
+          (checked, failure) ->
+              failure == null ? checked : new InternalRunCommand.Unchecked(c.order(), failure));
       return Effect().noReply();
     }
-    Optional<Refusal> verdict = RunMoves.verdict(c.replay());
-    if (verdict.isPresent()) {
-      return refuse(c.order().replyTo(), verdict.get());
+    Optional<Refusal> mismatch = RunHistoryReader.mismatch(c.replay());
+    if (mismatch.isPresent()) {
+      return refuse(c.order().replyTo(), mismatch.get());
     }
-    Begun begun = kept.state().began();
-    if (c.order().dryRun() || begun.digest().equals(c.order().digest())) {
-      return Effect().reply(c.order().replyTo(), answers.told(kept.state()));
+    RunStartInfo startInfo = persisted.state().startInfo();
+    if (c.order().dryRun() || startInfo.digest().equals(c.order().digest())) {
+      return Effect().reply(c.order().replyTo(), responder.viewReply(persisted.state()));
     }
-    Fact moved =
-        new Fact.RunMigrated(
+    RunEvent migrated =
+        new RunEvent.RunMigrated(
             c.order().by(),
-            begun.workflow(),
-            begun.digest(),
+            startInfo.workflow(),
+            startInfo.digest(),
             c.order().workflow(),
             c.order().digest());
-    Instant now = parts.clock().instant();
-    RunState state = kept.state().after(moved, now);
+    Instant now = dependencies.clock().instant();
+    RunState state = persisted.state().after(migrated, now);
     return Effect()
-        .persist(seal.close(turning.turnOf(kept, List.of(moved), state, now), false))
-        .thenRun((Kept _) -> definition = Optional.of(c.replay().definition()))
-        .thenReply(c.order().replyTo(), (Kept k) -> answers.told(k.state()));
+        .persist(
+            cipher.encrypt(
+                batchProcessor.newBatch(persisted, List.of(migrated), state, now), false))
+        .thenRun((PersistedRun _) -> definition = Optional.of(c.replay().definition()))
+        .thenReply(
+            c.order().replyTo(), (PersistedRun updated) -> responder.viewReply(updated.state()));
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> fork(RunState state, RunCommand.Fork order) {
-    if (state.begun().isPresent() || !arrived.isEmpty()) {
-      return refuse(order.replyTo(), used());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> fork(
+      RunState state, RunCommand.Fork request) {
+    if (state.begun().isPresent() || !queue.isEmpty()) {
+      return refuse(request.replyTo(), idConflict());
     }
     context.pipeToSelf(
-        moves.copy(order),
-        (copied, failure) -> failure == null ? copied : new Own.Uncopied(order, failure));
+        historyReader.readForkSource(request),
+        (copied, failure) ->
+            failure == null ? copied : new InternalRunCommand.Uncopied(request, failure));
     return Effect().noReply();
   }
 
-  private static Refusal used() {
+  private static Refusal idConflict() {
     return new Refusal.Conflict("A run with this id was started before.")
         .withCode(ErrorCode.RUN_ALREADY_EXISTS);
   }
 
   /** The copied rows and the fork's first own row are one write, so a fork is never partial. */
-  private ReplyEffect<JournalRow<Turn>, Kept> copied(Kept kept, Own.Copied c) {
-    if (kept.state().begun().isPresent() || !arrived.isEmpty()) {
-      return refuse(c.order().replyTo(), used());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onForkSourceRead(
+      PersistedRun persisted, InternalRunCommand.Copied c) {
+    if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
+      return refuse(c.order().replyTo(), idConflict());
     }
     if (c.refusal().isPresent() || c.definition().isEmpty()) {
-      return refuse(c.order().replyTo(), c.refusal().orElseGet(RunEntity::used));
+      return refuse(c.order().replyTo(), c.refusal().orElseGet(RunEntity::idConflict));
     }
-    Definition goesOn = c.definition().get();
-    Rulebook rules = parts.rulebooks().current(run.tenant());
-    Instant now = parts.clock().instant();
-    List<JournalRow<Turn>> rows = new ArrayList<>();
-    Kept copy = kept;
-    for (Turn turn : c.prefix()) {
-      Turn own = RunMoves.copyOf(turn, c.order(), copy.head());
-      JournalRow<Turn> row = seal.close(own, rows.isEmpty());
+    WorkflowDefinition forkDefinition = c.definition().get();
+    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    Instant now = dependencies.clock().instant();
+    List<JournalRow<RunEventBatch>> rows = new ArrayList<>();
+    PersistedRun copy = persisted;
+    for (RunEventBatch batch : c.prefix()) {
+      RunEventBatch own = RunHistoryReader.copyOf(batch, c.order(), copy.head());
+      JournalRow<RunEventBatch> row = cipher.encrypt(own, rows.isEmpty());
       rows.add(row);
-      boolean claimed = copy.claimed() || turn.claims().isPresent();
-      copy = new Kept(copy.state().after(turn), row.digest(), claimed);
+      boolean claimed = copy.claimed() || batch.claims().isPresent();
+      copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
     }
-    Stimulus forked =
-        new Stimulus.Forked(
-            c.order().order(), c.prefix().getLast().at(), RunMoves.emitted(c.prefix()));
-    Set<Claim> missing = claims.missing(copy, List.of(forked));
+    RunInput forked =
+        new RunInput.Forked(
+            c.order().order(), c.prefix().getLast().at(), RunHistoryReader.emitted(c.prefix()));
+    Set<BlobReference> missing = blobCache.missing(copy, List.of(forked));
     if (!missing.isEmpty()) {
       context.pipeToSelf(
-          claims.fetch(missing),
+          blobCache.fetch(missing),
           (values, failure) ->
               failure == null
-                  ? new Own.CopiedWhole(c, values)
-                  : new Own.Uncopied(c.order(), failure));
+                  ? new InternalRunCommand.CopiedWhole(c, values)
+                  : new InternalRunCommand.Uncopied(c.order(), failure));
       return Effect().noReply();
     }
-    RunState whole = claims.whole(copy);
-    var decision = parts.interpreter().decide(run, goesOn, rules, whole, claims.whole(forked), now);
+    RunState whole = blobCache.resolve(copy);
+    var decision =
+        dependencies
+            .interpreter()
+            .decide(run, forkDefinition, rules, whole, blobCache.resolve(forked), now);
     if (decision.refusal().isPresent()) {
       return refuse(c.order().replyTo(), decision.refusal().get());
     }
     RunState state = whole;
-    for (Fact fact : decision.facts()) {
-      state = state.after(fact, now);
+    for (RunEvent event : decision.events()) {
+      state = state.after(event, now);
     }
-    RunClaims.Written last = claims.written(turning.turnOf(copy, decision.facts(), state, now));
+    RunBlobCache.PreparedRow last =
+        blobCache.prepareRow(batchProcessor.newBatch(copy, decision.events(), state, now));
     rows.add(last.row());
-    Own.Copy ready =
-        new Own.Copy(c.order(), goesOn, rows, decision.facts(), decision.unfinished(), last.keep());
+    InternalRunCommand.Copy ready =
+        new InternalRunCommand.Copy(
+            c.order(), forkDefinition, rows, decision.events(), decision.unfinished(), last.keep());
     if (last.keep().isEmpty()) {
-      return begun(kept, ready);
+      return persistFork(persisted, ready);
     }
     // Blobs are stored before the batch that refers to them.
     context.pipeToSelf(
-        claims.keep(last.keep()),
-        (_, failure) -> failure == null ? ready : new Own.Uncopied(c.order(), failure));
+        blobCache.store(last.keep()),
+        (_, failure) ->
+            failure == null ? ready : new InternalRunCommand.Uncopied(c.order(), failure));
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> begun(Kept kept, Own.Copy copy) {
-    if (kept.state().begun().isPresent() || !arrived.isEmpty()) {
-      return refuse(copy.order().replyTo(), used());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> persistFork(
+      PersistedRun persisted, InternalRunCommand.Copy copy) {
+    if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
+      return refuse(copy.order().replyTo(), idConflict());
     }
-    Rulebook rules = parts.rulebooks().current(run.tenant());
+    TenantRules rules = dependencies.rulebooks().current(run.tenant());
     return Effect()
         .persist(copy.rows())
         .thenRun(
-            (Kept k) -> {
+            (PersistedRun updated) -> {
               definition = Optional.of(copy.definition());
-              claims.rest();
+              blobCache.clear();
               // Start from an empty state, so that no work of the source run is cancelled.
-              Effects.of(run, rules, copy.facts(), RunState.UNSTARTED, k.state())
-                  .forEach(doing::act);
-              settle(kept, k, rules, List.of(), List.of());
+              RunEffectDeriver.of(run, rules, copy.facts(), RunState.UNSTARTED, updated.state())
+                  .forEach(dispatcher::execute);
+              afterBatch(persisted, updated, rules, List.of(), List.of());
               if (copy.unfinished()) {
-                arrive(new Stimulus.Tick(), Optional.empty());
+                enqueue(new RunInput.Tick(), Optional.empty());
               }
             })
-        .thenReply(copy.order().replyTo(), (Kept k) -> answers.told(k.state()));
+        .thenReply(
+            copy.order().replyTo(), (PersistedRun updated) -> responder.viewReply(updated.state()));
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> refuse(ActorRef<RunReply> replyTo, Refusal why) {
-    return Effect().reply(replyTo, new RunReply.Refused(why));
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> refuse(
+      ActorRef<RunReply> replyTo, Refusal reason) {
+    return Effect().reply(replyTo, new RunReply.Refused(reason));
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> unread(ActorRef<RunReply> replyTo, Throwable why) {
-    context.getLog().warn("Run {} could not read a journal or a definition.", run, why);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onReadFailed(
+      ActorRef<RunReply> replyTo, Throwable reason) {
+    context.getLog().warn("Run {} could not read a journal or a definition.", run, reason);
     return refuse(
         replyTo,
         new Refusal.TooBusy(
@@ -984,58 +1060,63 @@ public final class RunEntity
             Duration.ofSeconds(2)));
   }
 
-  private void act(Effect effect, boolean claimed) {
+  private void execute(RunEffect effect, boolean claimed) {
     if (claimed) {
-      doing.act(effect);
+      dispatcher.execute(effect);
     } else {
-      doing.act(effect, effect); // The run has no blobs to resolve.
+      dispatcher.execute(effect, effect); // The run has no blobs to resolve.
     }
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> act(Own.Act c) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.Act c) {
     if (c.whole().equals(c.effect())) {
-      doing.act(c.effect());
+      dispatcher.execute(c.effect());
     } else {
-      doing.act(c.whole(), c.effect());
+      dispatcher.execute(c.whole(), c.effect());
     }
     return Effect().noReply();
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> actLater(Own.ActLater c) {
-    doing.actLater(c.effect());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> executeLater(
+      InternalRunCommand.ActLater c) {
+    dispatcher.executeLater(c.effect());
     return Effect().noReply();
   }
 
-  private void settle(
-      Kept before, Kept kept, Rulebook rules, List<Fact> facts, List<RunAnswers.Owed> owed) {
-    if (!revived) {
-      revived = true;
-      Effects.standing(run, rules, kept.state()).forEach(doing::act);
+  private void afterBatch(
+      PersistedRun before,
+      PersistedRun persisted,
+      TenantRules rules,
+      List<RunEvent> events,
+      List<RunResponder.PendingReply> replies) {
+    if (!effectsRepeated) {
+      effectsRepeated = true;
+      RunEffectDeriver.pending(run, rules, persisted.state()).forEach(dispatcher::execute);
     }
-    answers.give(owed, before.state(), facts, kept.state());
-    followers.tell(kept.state());
-    thaws(rules, kept.state());
-    Timers.next(kept.state()).ifPresent(this::wakeAt);
-    if (!facts.isEmpty() && !alive(kept.state()) && arrived.isEmpty()) {
+    responder.replyToBatch(replies, before.state(), events, persisted.state());
+    followers.notifyOf(persisted.state());
+    pollForThaw(rules, persisted.state());
+    TimerHandler.nextDueTime(persisted.state()).ifPresent(this::wakeAt);
+    if (!events.isEmpty() && !isActive(persisted.state()) && queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
-      claims.rest();
+      blobCache.clear();
       passivate();
     }
   }
 
   private void passivate() {
-    resting = true;
+    passivating = true;
     shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
   }
 
   /** Polls for the end of a freeze, which sends no message. */
-  private void thaws(Rulebook rules, RunState state) {
-    if (Freezing.waits(rules, state)) {
+  private void pollForThaw(TenantRules rules, RunState state) {
+    if (FreezeRules.waitsForThaw(rules, state)) {
       frozen = true;
-      timers.startSingleTimer(THAW, new Own.Due(), THAW_EVERY);
+      timers.startSingleTimer(THAW, new InternalRunCommand.Due(), THAW_POLL_INTERVAL);
     } else if (frozen) {
       frozen = false;
-      Effects.standing(run, rules, state).forEach(doing::act);
+      RunEffectDeriver.pending(run, rules, state).forEach(dispatcher::execute);
     }
   }
 
@@ -1044,42 +1125,46 @@ public final class RunEntity
    * batch.
    */
   private void wakeAt(Instant at) {
-    if (alarm.filter(set -> !set.isAfter(at)).isEmpty()) {
-      alarm = Optional.of(at);
-      Duration whole = Duration.between(parts.clock().instant(), at);
-      Duration left = whole.compareTo(LONGEST_ALARM) > 0 ? LONGEST_ALARM : whole;
+    if (timerDue.filter(set -> !set.isAfter(at)).isEmpty()) {
+      timerDue = Optional.of(at);
+      Duration whole = Duration.between(dependencies.clock().instant(), at);
+      Duration left = whole.compareTo(MAX_TIMER_DELAY) > 0 ? MAX_TIMER_DELAY : whole;
       timers.startSingleTimer(
-          DUE, new Own.Due(), left.isNegative() ? Duration.ZERO : left.plusMillis(1));
+          DUE,
+          new InternalRunCommand.Due(),
+          left.isNegative() ? Duration.ZERO : left.plusMillis(1));
     }
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> due(Kept kept) {
-    alarm = Optional.empty();
-    return take(kept, new Stimulus.Tick(), Optional.empty());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onTimer(PersistedRun persisted) {
+    timerDue = Optional.empty();
+    return submit(persisted, new RunInput.Tick(), Optional.empty());
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> await(RunState state, ActorRef<RunReply> replyTo) {
-    if ((state.begun().isEmpty() && arrived.isEmpty() && !engaged()) || answers.settled(state)) {
-      return Effect().reply(replyTo, answers.told(state));
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> await(
+      RunState state, ActorRef<RunReply> replyTo) {
+    if ((state.begun().isEmpty() && queue.isEmpty() && !isBatchInProgress())
+        || responder.isSettled(state)) {
+      return Effect().reply(replyTo, responder.viewReply(state));
     }
-    answers.await(replyTo);
+    responder.await(replyTo);
     return Effect().noReply();
   }
 
   /** Uses one timer, because a receive timeout would be reset by every message. */
-  private void rest(Duration idle) {
-    heard = false;
-    timers.startSingleTimer(IDLE, new Own.Idle(), idle);
+  private void startIdleTimer(Duration idle) {
+    receivedMessage = false;
+    timers.startSingleTimer(IDLE, new InternalRunCommand.Idle(), idle);
   }
 
-  private ReplyEffect<JournalRow<Turn>, Kept> idle(RunState state) {
-    boolean quiet = !heard;
-    rest(parts.settings().idle());
-    if (!quiet || engaged()) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onIdle(RunState state) {
+    boolean quiet = !receivedMessage;
+    startIdleTimer(dependencies.settings().idle());
+    if (!quiet || isBatchInProgress()) {
       return Effect().noReply();
     }
-    claims.rest();
-    if (arrived.isEmpty() && !soon(state) && !busy(state)) {
+    blobCache.clear();
+    if (queue.isEmpty() && !hasTimerSoon(state) && !isBusy(state)) {
       passivate();
     }
     return Effect().noReply();
@@ -1089,28 +1174,32 @@ public final class RunEntity
    * Handles an eviction. A waiting run loses nothing by passivating, because its timers are also in
    * the database.
    */
-  private ReplyEffect<JournalRow<Turn>, Kept> evicted(RunState state, Stimulus.Overgrown why) {
-    if (!growth.stillHolds(state, why.bytes())) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onEvicted(
+      RunState state, RunInput.MemoryExceeded reason) {
+    if (!memoryMonitor.stillHolds(state, reason.bytes())) {
       return Effect().noReply();
     }
-    if (busy(state)) {
-      if (Growth.canFault(state)) {
-        arrive(why, Optional.empty());
+    if (isBusy(state)) {
+      if (RunMemoryMonitor.canFault(state)) {
+        enqueue(reason, Optional.empty());
       }
-    } else if (engaged() || !arrived.isEmpty()) {
+    } else if (isBatchInProgress() || !queue.isEmpty()) {
       timers.startSingleTimer(
           EVICT,
-          new Own.Evicted(why),
-          THAW_EVERY); // The batch in progress determines which case applies.
+          new InternalRunCommand.Evicted(reason),
+          THAW_POLL_INTERVAL); // The batch in progress determines which case applies.
     } else {
       passivate();
     }
     return Effect().noReply();
   }
 
-  private boolean soon(RunState state) {
-    return Timers.next(state)
-        .map(at -> at.isBefore(parts.clock().instant().plus(parts.settings().keepAwake())))
+  private boolean hasTimerSoon(RunState state) {
+    return TimerHandler.nextDueTime(state)
+        .map(
+            at ->
+                at.isBefore(
+                    dependencies.clock().instant().plus(dependencies.settings().keepAwake())))
         .orElse(false);
   }
 
@@ -1118,9 +1207,9 @@ public final class RunEntity
    * A suspended run with a call in flight is busy too, because passivation would make the outcome
    * unknown.
    */
-  private boolean busy(RunState state) {
-    return state.phase() instanceof Phase.Frozen
-        || Summaries.status(state) == RunStatus.RUNNING
-        || !HandOver.underWay(state, parts.clock().instant()).isEmpty();
+  private boolean isBusy(RunState state) {
+    return state.phase() instanceof RunPhase.Frozen
+        || RunViews.status(state) == RunStatus.RUNNING
+        || !RunHandover.inFlightKeys(state, dependencies.clock().instant()).isEmpty();
   }
 }

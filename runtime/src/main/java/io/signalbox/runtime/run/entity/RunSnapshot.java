@@ -3,12 +3,12 @@ package io.signalbox.runtime.run.entity;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.run.Activation;
-import io.signalbox.runtime.run.Begun;
-import io.signalbox.runtime.run.CallFacts;
-import io.signalbox.runtime.run.Phase;
-import io.signalbox.runtime.run.RunState;
-import io.signalbox.runtime.run.Saga;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.SagaState;
+import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,44 +19,48 @@ import org.pcollections.HashTreePMap;
  * A run's state in the form that snapshots store.
  *
  * @param head the digest of the last row that the state includes
- * @param claimed whether the state may hold blob references, as in {@link RunEntity.Kept}
+ * @param claimed whether the state may hold blob references, as in {@link RunEntity.PersistedRun}
  */
 public record RunSnapshot(
-    Phase phase,
-    Optional<Begun> begun,
+    RunPhase phase,
+    Optional<RunStartInfo> begun,
     JsonNode context,
-    List<Activation> live,
+    List<TaskExecution> live,
     long nextSeq,
     Usage usage,
     Optional<Map<String, ToolDefinition>> tools,
     String head,
     boolean claimed,
-    Optional<Saga> saga) {
+    Optional<SagaState> saga) {
   public RunSnapshot {
     live = List.copyOf(live);
     // Old snapshots do not have this field.
     tools = tools.map(Map::copyOf);
   }
 
-  public static RunSnapshot of(RunEntity.Kept kept) {
-    RunState s = kept.state();
+  public static RunSnapshot of(RunEntity.PersistedRun persisted) {
+    RunState state = persisted.state();
     return new RunSnapshot(
-        s.phase(),
-        s.begun(),
-        s.context(),
-        List.copyOf(new TreeMap<>(s.live()).values()),
-        s.nextSeq(),
-        s.usage(),
-        Optional.of(s.tools()),
-        kept.head(),
-        kept.claimed(),
-        Optional.of(s.saga()));
+        state.phase(),
+        state.begun(),
+        state.context(),
+        List.copyOf(new TreeMap<>(state.live()).values()),
+        state.nextSeq(),
+        state.usage(),
+        Optional.of(state.tools()),
+        persisted.head(),
+        persisted.claimed(),
+        Optional.of(state.saga()));
   }
 
-  public RunEntity.Kept kept() {
-    TreeMap<Long, Activation> byId = new TreeMap<>();
-    live.forEach(a -> byId.put(a.id(), a.with(CallFacts.remembered(a.work()))));
-    return new RunEntity.Kept(
+  public RunEntity.PersistedRun toPersistedRun() {
+    TreeMap<Long, TaskExecution> byId = new TreeMap<>();
+    live.forEach(
+        execution ->
+            byId.put(
+                execution.id(),
+                execution.with(CallEventApplier.upgradeSnapshot(execution.work()))));
+    return new RunEntity.PersistedRun(
         new RunState(
             phase,
             begun,
@@ -65,7 +69,7 @@ public record RunSnapshot(
             nextSeq,
             usage,
             HashTreePMap.from(tools.orElse(Map.of())),
-            saga.orElse(Saga.NOTHING)),
+            saga.orElse(SagaState.EMPTY)),
         head,
         claimed);
   }

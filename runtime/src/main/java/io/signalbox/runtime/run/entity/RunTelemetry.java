@@ -2,18 +2,18 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.run.Fact;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.Turn;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
-import io.signalbox.runtime.run.Activation;
-import io.signalbox.runtime.run.Begun;
-import io.signalbox.runtime.run.RunState;
-import io.signalbox.runtime.run.Summaries;
-import io.signalbox.runtime.run.Work;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +30,7 @@ import kamon.trace.SpanBuilder;
 final class RunTelemetry {
   private static final Metric.Counter ENDED =
       Kamon.counter("signalbox.runs.ended", "Runs that ended, by final status");
-  private static final Metric.Counter DOUBTED =
+  private static final Metric.Counter UNKNOWN_OUTCOMES =
       Kamon.counter(
           "signalbox.calls.unknown", "Calls whose outcome became unknown, by the policy applied");
 
@@ -38,57 +38,70 @@ final class RunTelemetry {
     Stream.of(RunStatus.values())
         .filter(RunStatus::ended)
         .forEach(it -> ENDED.withTag("status", it.text()));
-    Stream.of(OnUnknownOutcome.values()).forEach(it -> DOUBTED.withTag("policy", it.text()));
+    Stream.of(OnUnknownOutcome.values())
+        .forEach(it -> UNKNOWN_OUTCOMES.withTag("policy", it.text()));
   }
 
   private RunTelemetry() {}
 
-  static void tell(RunId run, RunState before, Turn turn, RunState after) {
-    Map<Long, String> ends =
+  static void record(RunId run, RunState before, RunEventBatch batch, RunState after) {
+    Map<Long, String> endedCalls =
         new HashMap<>(); // The error type by task execution; empty for a success.
-    for (Fact fact : turn.facts()) {
-      switch (fact) {
-        case Fact.CallUnknown it -> DOUBTED.withTag("policy", it.policy().text()).increment();
-        case Fact.CallSettled it ->
-            ends.putIfAbsent(
+    for (RunEvent event : batch.facts()) {
+      switch (event) {
+        case RunEvent.CallUnknown it ->
+            UNKNOWN_OUTCOMES.withTag("policy", it.policy().text()).increment();
+        case RunEvent.CallSettled it ->
+            endedCalls.putIfAbsent(
                 it.id(),
-                it.outcome() instanceof Outcome.Failed no ? Integer.toString(no.status()) : "");
-        case Fact.TaskFaulted it ->
-            ends.putIfAbsent(it.id(), Integer.toString(it.error().status()));
-        case Fact.TaskCancelled it -> ends.putIfAbsent(it.id(), "cancelled");
+                it.outcome() instanceof Outcome.Failed failure
+                    ? Integer.toString(failure.status())
+                    : "");
+        case RunEvent.TaskFaulted it ->
+            endedCalls.putIfAbsent(it.id(), Integer.toString(it.error().status()));
+        case RunEvent.TaskCancelled it -> endedCalls.putIfAbsent(it.id(), "cancelled");
         default -> {} // Other events end no call.
       }
     }
-    ends.forEach((id, error) -> message(run, before, id, error, turn.at()));
-    if (turn.status().ended() && !Summaries.status(before).ended()) {
-      ENDED.withTag("status", turn.status().text()).increment();
-      whole(run, after.began(), turn.status(), turn.at());
+    endedCalls.forEach((id, error) -> finishAgentSpan(run, before, id, error, batch.at()));
+    if (batch.status().ended() && !RunViews.status(before).ended()) {
+      ENDED.withTag("status", batch.status().text()).increment();
+      finishRunSpan(run, after.startInfo(), batch.status(), batch.at());
     }
   }
 
-  private static void message(RunId run, RunState state, long id, String error, Instant to) {
-    Activation a = state.live().get(id);
-    if (a != null && a.work() instanceof Work.Calling call && call.kind() == CallKind.AGENT) {
+  private static void finishAgentSpan(
+      RunId run, RunState state, long id, String error, Instant endedAt) {
+    TaskExecution execution = state.live().get(id);
+    if (execution != null
+        && execution.work() instanceof TaskState.Calling call
+        && call.kind() == CallKind.AGENT) {
       Span span =
-          span("invoke_agent", call.target(), run, state.began().span(run, call.key()))
-              .asChildOf(Traces.parent(state.began().span(run)))
+          span("invoke_agent", call.target(), run, state.startInfo().span(run, call.key()))
+              .asChildOf(Traces.parent(state.startInfo().span(run)))
               .tag("gen_ai.agent.name", call.target())
-              .start(a.startedAt());
-      finish(span, error, to);
+              .start(execution.startedAt());
+      finish(span, error, endedAt);
     }
   }
 
-  private static void whole(RunId run, Begun begun, RunStatus status, Instant to) {
-    SpanId id = begun.span(run);
+  private static void finishRunSpan(
+      RunId run, RunStartInfo startInfo, RunStatus status, Instant endedAt) {
+    SpanId id = startInfo.span(run);
     SpanBuilder span =
-        span("invoke_workflow", begun.workflow().name(), run, id)
+        span("invoke_workflow", startInfo.workflow().name(), run, id)
             .traceId(Kamon.identifierScheme().traceIdFactory().from(id.trace()))
-            .tag("gen_ai.workflow.name", begun.workflow().name())
+            .tag("gen_ai.workflow.name", startInfo.workflow().name())
             .tag("signalbox.run.status", status.text());
     finish(
-        begun.trace().map(Traces::parent).map(span::asChildOf).orElse(span).start(begun.at()),
+        startInfo
+            .trace()
+            .map(Traces::parent)
+            .map(span::asChildOf)
+            .orElse(span)
+            .start(startInfo.at()),
         status == RunStatus.FAULTED ? "faulted" : "",
-        to);
+        endedAt);
   }
 
   private static SpanBuilder span(String operation, String name, RunId run, SpanId id) {

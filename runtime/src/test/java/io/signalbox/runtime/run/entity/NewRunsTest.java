@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.journal.FreshIds;
-import io.signalbox.protocol.run.LocalShards;
+import io.signalbox.protocol.support.cluster.FreshEntityIds;
+import io.signalbox.protocol.support.cluster.LocalShards;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +20,7 @@ class NewRunsTest {
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString("pekko.cluster.sharding.number-of-shards=12"));
   private final LocalShards shards = LocalShards.of(kit.system().classicSystem());
-  private final FreshIds fresh = FreshIds.of(kit.system().classicSystem());
+  private final FreshEntityIds fresh = FreshEntityIds.of(kit.system().classicSystem());
   private int drawn;
 
   @AfterEach
@@ -40,36 +40,38 @@ class NewRunsTest {
   @Test
   void aNodeWithItsShareOfShardsGivesIdsThatLiveInThem() {
     List<ActorRef<Object>> here = List.of(shard(), shard());
-    here.forEach(it -> shards.note(draw(), it));
-    assertThat(IntStream.range(0, 50).mapToObj(_ -> shards.shard(shards.near(this::draw, 3))))
+    here.forEach(it -> shards.register(draw(), it));
+    assertThat(
+            IntStream.range(0, 50)
+                .mapToObj(_ -> shards.findShard(shards.pickLocalId(this::draw, 3))))
         .allSatisfy(it -> assertThat(it.orElseThrow()).isIn(here));
   }
 
   @Test
   void aNodeWithFewShardsTakesAnyIdSoThatMoreArePlaced() {
-    shards.note(draw(), shard());
-    assertThat(shards.near(this::draw, 3)).isEqualTo(new RunId("t", "r1"));
+    shards.register(draw(), shard());
+    assertThat(shards.pickLocalId(this::draw, 3)).isEqualTo(new RunId("t", "r1"));
   }
 
   @Test
   void whereNoIdFitsTheDrawingEnds() {
-    shards.note(draw(), shard());
+    shards.register(draw(), shard());
     RunId elsewhere = draw();
-    assertThat(shards.near(() -> elsewhere, 6)).isEqualTo(elsewhere);
+    assertThat(shards.pickLocalId(() -> elsewhere, 6)).isEqualTo(elsewhere);
   }
 
   @Test
   void aShardThatHasLeftIsForgotten() {
     RunId run = draw();
     ActorRef<Object> shard = shard();
-    shards.note(run, shard);
-    assertThat(shards.shard(run)).contains(shard);
+    shards.register(run, shard);
+    assertThat(shards.findShard(run)).contains(shard);
     kit.stop(shard);
     kit.createTestProbe()
         .awaitAssert(
             Duration.ofSeconds(20),
             () -> {
-              assertThat(shards.shard(run)).isEmpty();
+              assertThat(shards.findShard(run)).isEmpty();
               return run;
             });
   }
@@ -78,16 +80,16 @@ class NewRunsTest {
   void aNewRunLooksForNoRowsAtItsFirstAwakeningAlone() {
     ActorRef<Object> shard = shard();
     fresh.add("run|t|a", shard);
-    fresh.wakes("run|t|a", shard);
+    fresh.recordStart("run|t|a", shard);
     assertThat(fresh.take("run|t|a")).isTrue();
-    fresh.wakes("run|t|a", shard);
+    fresh.recordStart("run|t|a", shard);
     assertThat(fresh.take("run|t|a")).isFalse();
   }
 
   @Test
   void aNewRunWhoseShardWasAwayMeanwhileLooksForItsRows() {
     fresh.add("run|t|a", shard());
-    fresh.wakes("run|t|a", shard());
+    fresh.recordStart("run|t|a", shard());
     assertThat(fresh.take("run|t|a")).isFalse();
   }
 }

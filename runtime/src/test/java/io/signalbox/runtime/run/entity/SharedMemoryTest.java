@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 
 class SharedMemoryTest {
   private final List<String> told = new ArrayList<>();
-  private final Holdings holdings = new Holdings(100, 150);
-  private final TurnMemory turns = new TurnMemory(10 << 20);
+  private final RunMemoryAccounting holdings = new RunMemoryAccounting(100, 150);
+  private final DecisionMemoryLimiter turns = new DecisionMemoryLimiter(10 << 20);
 
   private void hold(String run, long bytes) {
-    holdings.hold(RunId.parse(run), bytes, why -> told.add(run + " " + why.bound()));
+    holdings.update(RunId.parse(run), bytes, why -> told.add(run + " " + why.bound()));
   }
 
-  private TurnMemory.Seat seat(String run, int mebibytes, boolean atOnce) {
-    var seat = turns.seat(RunId.parse(run).tenant(), () -> told.add(run));
-    assertThat(seat.take(mebibytes << 20)).as(run).isEqualTo(atOnce);
+  private DecisionMemoryLimiter.Permit seat(String run, int mebibytes, boolean atOnce) {
+    var seat = turns.newPermit(RunId.parse(run).tenant(), () -> told.add(run));
+    assertThat(seat.tryAcquire(mebibytes << 20)).as(run).isEqualTo(atOnce);
     return seat;
   }
 
@@ -55,11 +55,11 @@ class SharedMemoryTest {
     seat("a|2", 4, false);
     seat("b|1", 4, false);
     seat("a|light", 0, true);
-    alone.leave();
-    alone.leave();
+    alone.release();
+    alone.release();
     assertThat(told).containsExactly("a|1", "b|1");
-    assertThat(first.take(4 << 20)).isTrue();
-    first.leave();
+    assertThat(first.tryAcquire(4 << 20)).isTrue();
+    first.release();
     assertThat(told).endsWith("a|2");
   }
 
@@ -68,7 +68,7 @@ class SharedMemoryTest {
     seat("a|1", 6, true);
     var gone = seat("a|2", 6, false);
     seat("a|3", 2, false);
-    gone.leave();
+    gone.release();
     assertThat(told).containsExactly("a|3");
   }
 }

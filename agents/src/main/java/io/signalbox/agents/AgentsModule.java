@@ -1,0 +1,294 @@
+package io.signalbox.agents;
+
+import io.signalbox.agents.builtin.SharedServiceExecutor;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.call.ModelCallExecutor;
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.routing.ModelFallbackRouter;
+import io.signalbox.agents.notify.NotificationDispatcher;
+import io.signalbox.agents.session.SessionDependencies;
+import io.signalbox.agents.session.SessionEntity;
+import io.signalbox.agents.tool.BlobOffloadingRunClient;
+import io.signalbox.agents.tool.CallDispatcher;
+import io.signalbox.agents.tool.InlineExecutor;
+import io.signalbox.agents.tool.RunCommandSender;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.agents.tool.a2a.A2aPushSender;
+import io.signalbox.agents.tool.connector.ConnectorExecutor;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.http.DocumentFetcher;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.mcp.McpConnectionPool;
+import io.signalbox.agents.tool.mcp.McpQueryService;
+import io.signalbox.agents.tool.mcp.McpServerMonitor;
+import io.signalbox.agents.tool.mcp.McpSessionClient;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.agents.tool.quota.QuotaEntityClient;
+import io.signalbox.agents.tool.quota.TenantLimitsSource;
+import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.guardrail.DetectorCatalog;
+import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.mcp.McpDirectRequest;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolHealth;
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+
+/** Starts the agents module: agent sessions and the executors that make outbound calls. */
+public final class AgentsModule {
+  /**
+   * Restarts with a backoff, because an actor that fails again immediately would otherwise overflow
+   * the stack.
+   */
+  private static final SupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2);
+
+  private AgentsModule() {}
+
+  /**
+   * The services that this module offers to other modules. Sessions are reached through cluster
+   * sharding.
+   *
+   * @param inlineExecutor executes trivial calls on the caller's thread
+   * @param quotaPrefetch reserves quota for a call while its event batch is being written
+   * @param dispatcher executes all other calls
+   * @param builtins the tools that exist without being deployed
+   * @param mcp sends read-only requests to MCP servers
+   * @param openMcpServers this node's connections to MCP servers
+   * @param processes the kinds of process that the operator allows workflows to start
+   * @param tools the health of each tool on this node
+   * @param permits the permits held by calls in flight
+   * @param secrets tests whether a secret with the given name exists
+   */
+  public record Services(
+      InlineExecutor inlineExecutor,
+      QuotaPrefetcher quotaPrefetch,
+      ActorRef<Perform> dispatcher,
+      ActorRef<McpDirectRequest> mcp,
+      McpConnectionPool openMcpServers,
+      List<ToolDefinition> builtins,
+      Set<String> processes,
+      ToolHealth.Source tools,
+      FairConcurrencyLimiter permits,
+      Predicate<String> secrets,
+      DetectorCatalog detectors) {
+    public Services {
+      builtins = List.copyOf(builtins);
+      processes = Set.copyOf(processes);
+    }
+  }
+
+  /** Starts the actor that sends notifications to people from this node. */
+  public static ActorRef<NotificationRequest> startNotifier(
+      ActorSystem<?> system, AgentsSettings settings) {
+    InstantSource clock = InstantSource.system();
+    return system.systemActorOf(
+        Behaviors.supervise(
+                NotificationDispatcher.create(
+                    settings.courier(),
+                    () ->
+                        new OutboundHttpTransport(
+                            settings.hands().web(), settings.hands().egress(), clock),
+                    new SecretStore(settings.hands().secrets(), clock),
+                    clock))
+            .onFailure(RESTART),
+        "signalbox-courier",
+        Props.empty());
+  }
+
+  /**
+   * Starts session sharding and the call dispatcher on this node.
+   *
+   * @param blobs the store for large values
+   * @param limits the source of the tenant limits that apply to model calls
+   * @param pseudonyms provides the pseudonyms that replace masked values
+   */
+  public static Services start(
+      ActorSystem<?> system,
+      AgentsSettings settings,
+      BlobStore blobs,
+      TenantLimitsSource limits,
+      PseudonymStore pseudonyms,
+      SharedAgentServices sharedServices) {
+    GuardrailEnforcer guardrails =
+        GuardrailEnforcer.create(
+            settings.guard(), new EgressGuard(settings.hands().egress()), pseudonyms);
+    ClusterSharding sharding = ClusterSharding.get(system);
+    ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.hands().egress());
+    QuotaAccounting accounts =
+        new QuotaAccounting(
+            QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
+    ModelAccounting modelAccounts =
+        new ModelAccounting(
+            limits,
+            accounts,
+            settings.models().prices(),
+            settings.estimate(),
+            settings.sessions().modelTimeout(),
+            new ModelFallbackRouter(InstantSource.system()),
+            InstantSource.system());
+    RunCommandSender runs = BlobOffloadingRunClient.wrap(RunCommandSender.sharded(system), blobs);
+    SessionDependencies dependencies =
+        new SessionDependencies(
+            settings.sessions(), models, modelAccounts, runs, guardrails, blobs, sharedServices);
+    sharding.init(
+        Entity.of(
+                SessionCommand.KEY,
+                entity ->
+                    SessionEntity.create(
+                        SessionId.parse(entity.getEntityId()), dependencies, entity.getShard()))
+            // Sessions passivate themselves, because only they know whether a model call is in
+            // flight.
+            .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
+            .withRole(NodeRole.AGENTS.text()));
+    McpConnectionPool servers = openMcpServers(settings.hands(), McpSessionClient.sharded(system));
+    ActorRef<McpDirectRequest> mcp =
+        system.systemActorOf(McpQueryService.create(servers), "signalbox-mcp", Props.empty());
+    InlineExecutor inlineExecutor = new InlineExecutor();
+    SecretStore secrets = new SecretStore(settings.hands().secrets(), InstantSource.system());
+    FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.hands().maxInFlight());
+    ToolCircuitBreakers circuitBreakers =
+        new ToolCircuitBreakers(settings.hands().fuse(), system.classicSystem().scheduler());
+    ActorRef<Perform> dispatcher =
+        system.systemActorOf(
+            Behaviors.supervise(
+                    CallDispatcher.create(
+                        settings.hands(),
+                        servers,
+                        builtinOrConnector(
+                            new SharedServiceExecutor(sharedServices),
+                            new ConnectorExecutor(system, blobs)),
+                        new ModelCallExecutor(models, modelAccounts, guardrails, runs)::execute,
+                        runs,
+                        accounts,
+                        guardrails,
+                        circuitBreakers,
+                        inlineExecutor,
+                        permits))
+                .onFailure(RESTART),
+            "signalbox-hands",
+            Props.empty());
+    return new Services(
+        inlineExecutor,
+        accounts,
+        dispatcher,
+        mcp,
+        servers,
+        CallDispatcher.builtins(settings.hands()),
+        settings.hands().processes().kinds(),
+        circuitBreakers,
+        permits,
+        secrets::has,
+        guardrails.detectors());
+  }
+
+  /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */
+  public static void startMcpMonitor(
+      ActorSystem<?> system,
+      AgentsSettings settings,
+      McpConnectionPool servers,
+      ActorRef<CatalogCommand> catalog) {
+    McpServerMonitor.start(system, settings.hands().mcp(), servers, catalog);
+  }
+
+  private static McpConnectionPool openMcpServers(
+      ToolSettings dispatcher, McpSessionClient sessions) {
+    return McpConnectionPool.open(
+        dispatcher.mcp(),
+        dispatcher.secrets(),
+        dispatcher.tokens(),
+        dispatcher.web(),
+        dispatcher.egress(),
+        sessions);
+  }
+
+  private static ToolExecutor builtinOrConnector(ToolExecutor builtin, ToolExecutor connector) {
+    return new ToolExecutor() {
+      @Override
+      public Outcome send(Perform call) throws CallException {
+        return (call.tool().filter(InternalTools::isInternal).isPresent() ? builtin : connector)
+            .send(call);
+      }
+
+      @Override
+      public Outcome probe(Perform call) throws CallException {
+        return connector.probe(call);
+      }
+    };
+  }
+
+  /**
+   * Returns a function that downloads documents, subject to the egress rules. The function blocks
+   * and throws {@link RefusalException} on failure.
+   */
+  public static Function<URI, byte[]> documentFetcher(AgentsSettings settings) {
+    return address -> {
+      try (OutboundHttpTransport transport =
+          new OutboundHttpTransport(
+              settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+        return DocumentFetcher.get(
+                transport
+                    .scope(Duration.ofMinutes(1))
+                    .withMaxBytes(KnowledgeService.MAX_DOCUMENT_BYTES),
+                address,
+                RequestAuthorization.NONE,
+                "the document")
+            .toArray();
+      } catch (CallException e) {
+        throw RefusalException.invalid(
+            e.outcome() instanceof Outcome.Failed failed
+                ? failed.detail()
+                : "No response was received for the document.");
+      }
+    };
+  }
+
+  /**
+   * Returns a function that sends A2A push notifications, subject to the egress rules. The function
+   * blocks and returns whether the receiver accepted the notification.
+   */
+  public static BiPredicate<A2aPushConfigStore.PushConfig, String> pushNotifier(
+      AgentsSettings settings) {
+    return (push, state) -> {
+      try (OutboundHttpTransport transport =
+          new OutboundHttpTransport(
+              settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+        return A2aPushSender.send(transport.scope(Duration.ofSeconds(15)), push, state);
+      }
+    };
+  }
+}

@@ -1,0 +1,51 @@
+package io.signalbox.agents.builtin;
+
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/**
+ * Computes embeddings with the bundled model. It caches no text, so erased data leaves no copy
+ * here.
+ */
+public final class LocalEmbedder implements TextEmbeddingModel {
+  /**
+   * Platform threads run the model, because native code would pin the carrier of a virtual thread,
+   * which the journal needs.
+   */
+  private static final Executor THREADS =
+      Executors.newFixedThreadPool(
+          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+          Thread.ofPlatform().daemon().name("signalbox-meaning-", 0).factory());
+
+  private final MiniLmEmbedder model = new MiniLmEmbedder(0);
+
+  @Override
+  public String model() {
+    return "all-MiniLM-L6-v2-q";
+  }
+
+  @Override
+  public List<float[]> of(List<String> texts) {
+    // Texts are submitted one at a time, so that a query waits for one chunk of a long document and
+    // not for all of them.
+    return texts.stream()
+        .map(text -> Blocking.await(CompletableFuture.supplyAsync(() -> embed(text), THREADS)))
+        .toList();
+  }
+
+  private float[] embed(String text) {
+    try {
+      return model.embed(text + " ."); // The model fails on a text that has no tokens.
+    } catch (DetectorUnavailableException e) {
+      throw RefusalException.conflict(
+          "Memory is unavailable because the embedding model failed: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.signalbox.agents.builtin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Executes the conversation and memory tools. Each call takes effect once per idempotency key. The
+ * run has already added scopes and trust to the arguments.
+ */
+public record SharedServiceExecutor(SharedAgentServices services) implements ToolExecutor {
+  @Override
+  public Outcome send(Perform call) throws CallException {
+    try {
+      return new Outcome.Succeeded(invoke(call, call.arguments()), Usage.NONE);
+    } catch (RefusalException e) {
+      throw e.refusal() instanceof Refusal.TooBusy
+          ? CallException.unknown(e.refusal().detail())
+          : CallException.invalid(e.refusal().detail());
+    }
+  }
+
+  private JsonNode invoke(Perform call, JsonNode arguments) {
+    var conversation = new ConversationId(call.run(), arguments.path("conversation").asText());
+    List<MemoryScope> scopes =
+        arguments
+            .path("scopes")
+            .valueStream()
+            .map(it -> new MemoryScope(call.run().tenant(), it.asText()))
+            .toList();
+    return switch (call.tool().orElseThrow().name()) {
+      case InternalTools.SAY -> appendMessage(conversation, call.key(), arguments);
+      case InternalTools.READ ->
+          readMessage(
+              conversation,
+              arguments.has("position")
+                  ? arguments.get("position").asLong()
+                  : services.conversations().lastPosition(conversation));
+      case InternalTools.SEARCH ->
+          Json.object()
+              .set(
+                  "items",
+                  Json.tree(
+                      services
+                          .memories()
+                          .search(
+                              scopes,
+                              new MemoryService.Query(
+                                  arguments.path("query").asText(),
+                                  arguments.path("limit").asInt(5),
+                                  arguments.path("recency").asDouble()))));
+      case InternalTools.ADD -> addMemory(scopes.getFirst(), call, arguments);
+      default ->
+          throw RefusalException.invalid(
+              "This tool is for agents alone. A workflow or job cannot call it.");
+    };
+  }
+
+  private JsonNode appendMessage(ConversationId id, String key, JsonNode arguments) {
+    Remark message =
+        Remark.say(
+            key,
+            arguments.path("by").asText(),
+            optionalText(arguments, "to"),
+            arguments.path("text").asText(),
+            arguments.path("vouched").asText());
+    return Json.object()
+        .put("by", message.by())
+        .put("position", services.conversations().append(id, message, "").position())
+        .set(
+            "mentions",
+            Json.tree(
+                message.mentions(
+                    arguments.path("mentions").valueStream().map(JsonNode::asText).toList())));
+  }
+
+  private JsonNode readMessage(ConversationId id, long position) {
+    Remark message =
+        services.conversations().readAfter(id, Math.max(0, position - 1), 1).stream()
+            .filter(it -> it.position() == position)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    RefusalException.notFound(
+                        "The conversation has no message at position " + position + "."))
+            .remark();
+    ObjectNode result =
+        Json.object()
+            .put("by", message.by())
+            .put("position", position)
+            .put("message", message.text());
+    message.data().ifPresent(it -> result.set("data", it));
+    return result;
+  }
+
+  private JsonNode addMemory(MemoryScope scope, Perform call, JsonNode arguments) {
+    MemoryNote note =
+        new MemoryNote(
+            arguments.path("text").asText(),
+            arguments.path("by").asText(),
+            arguments.path("trust").asText(),
+            Instant.now(),
+            Optional.empty(),
+            optionalText(arguments, "about"),
+            arguments.path("importance").asDouble(MemoryNote.DEFAULT_IMPORTANCE),
+            MemoryNote.sourceOf(call.run(), call.key()));
+    var addition =
+        new MemoryService.NewMemory(
+            call.key(),
+            note,
+            Optional.ofNullable(arguments.get("supersedes")).map(JsonNode::asLong),
+            Optional.ofNullable(arguments.get("keepDays")).map(it -> Duration.ofDays(it.asLong())));
+    return Json.object()
+        .put("scope", scope.name())
+        .put("id", services.memories().add(scope, List.of(addition)).getFirst())
+        .put("trust", note.trust());
+  }
+
+  private static Optional<String> optionalText(JsonNode arguments, String name) {
+    return Optional.ofNullable(arguments.path(name).textValue());
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Model calls that runs make directly, for workflows, jobs and clients of the OpenAI-compatible
- * API.
- */
-@NullMarked
-package io.signalbox.agents.door;
-
-import org.jspecify.annotations.NullMarked;

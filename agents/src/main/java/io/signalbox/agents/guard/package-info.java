@@ -1,8 +1,0 @@
-/**
- * Guardrail evaluation: detectors that inspect content, verdicts and redaction. The package
- * contains no actors.
- */
-@NullMarked
-package io.signalbox.agents.guard;
-
-import org.jspecify.annotations.NullMarked;

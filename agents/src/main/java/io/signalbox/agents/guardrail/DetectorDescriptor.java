@@ -1,0 +1,48 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.injection.InspectionScope;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.guardrail.DetectorSpec;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.util.List;
+
+/**
+ * A guardrail detector together with the rules for its options. To add a detector, implement this
+ * interface and list the class in {@link DetectorRegistry}. Implementations must be thread-safe and
+ * may block.
+ */
+public interface DetectorDescriptor extends DetectorSpec {
+  /**
+   * One text to inspect.
+   *
+   * @param fieldName the JSON field that holds the text, or the nearest one above it
+   * @param options the check's options, which the API has validated
+   * @param scope the size of the whole content and the deadline for inspecting it
+   */
+  record Input(
+      String text,
+      String fieldName,
+      JsonNode options,
+      GuardrailStage stage,
+      InspectionScope scope) {}
+
+  /**
+   * Returns the matches in the text.
+   *
+   * @throws DetectorUnavailableException if the detector cannot decide; the guardrail's {@code
+   *     onError} then applies
+   */
+  List<DetectorMatch> detect(Input input) throws DetectorUnavailableException;
+
+  /** Returns false for a detector that the workflow runtime evaluates without reading content. */
+  default boolean inspectsContent() {
+    return true;
+  }
+
+  /** Returns whether the system and assistant messages of a chat request are inspected too. */
+  default boolean inspectsOwnMessages() {
+    return true;
+  }
+}

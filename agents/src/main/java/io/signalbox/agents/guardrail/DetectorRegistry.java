@@ -1,0 +1,94 @@
+package io.signalbox.agents.guardrail;
+
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.injection.InjectionDetector;
+import io.signalbox.agents.guardrail.injection.InspectionScope;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.guardrail.DetectorCatalog;
+import io.signalbox.protocol.guardrail.DetectorSpec;
+import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The guardrail detectors that a check can name. Instances are immutable. */
+public final class DetectorRegistry implements DetectorCatalog {
+  private final Map<String, DetectorDescriptor> descriptors;
+
+  private DetectorRegistry(Map<String, DetectorDescriptor> descriptors) {
+    this.descriptors = Map.copyOf(descriptors);
+  }
+
+  /**
+   * Returns the detectors that ship with Signalbox.
+   *
+   * @param region the country of phone numbers without a country code, if a check names none
+   */
+  public static DetectorRegistry builtIn(
+      InjectionDetector injection, TopicDetector topics, JudgeDetector judges, String region) {
+    return new DetectorRegistry(Map.of())
+        .with(new InjectionDescriptor(injection))
+        .with(SensitiveDataDescriptor.of("secret"))
+        .with(SensitiveDataDescriptor.of("card"))
+        .with(SensitiveDataDescriptor.of("iban"))
+        .with(SensitiveDataDescriptor.of("national-id"))
+        .with(SensitiveDataDescriptor.of("email"))
+        .with(SensitiveDataDescriptor.of("ip"))
+        .with(SensitiveDataDescriptor.of("name"))
+        .with(SensitiveDataDescriptor.regional("phone", region))
+        .with(SensitiveDataDescriptor.regional("personal", region))
+        .with(new WordListDescriptor())
+        .with(new PatternDescriptor())
+        .with(new TopicDescriptor(topics))
+        .with(new LengthDescriptor())
+        .with(new LoopDescriptor())
+        .with(new JudgeDescriptor(judges));
+  }
+
+  /** Returns a registry that also contains the given detector, whose name must be new. */
+  public DetectorRegistry with(DetectorDescriptor descriptor) {
+    Map<String, DetectorDescriptor> extended = new TreeMap<>(descriptors);
+    if (extended.put(descriptor.name(), descriptor) != null) {
+      throw new IllegalArgumentException(
+          "The detector \"" + descriptor.name() + "\" is already registered.");
+    }
+    return new DetectorRegistry(extended);
+  }
+
+  @Override
+  public Map<String, DetectorSpec> specs() {
+    return Map.copyOf(descriptors);
+  }
+
+  /** Returns whether the check also applies to system and assistant messages. Unknown ones do. */
+  public boolean inspectsOwnMessages(GuardrailCheck check) {
+    return find(check).map(DetectorDescriptor::inspectsOwnMessages).orElse(true);
+  }
+
+  /** Returns whether the check reads content. Unknown ones do, so that they fail visibly. */
+  boolean inspectsContent(GuardrailCheck check) {
+    return find(check).map(DetectorDescriptor::inspectsContent).orElse(true);
+  }
+
+  List<DetectorMatch> detect(
+      GuardrailCheck check,
+      GuardrailStage stage,
+      JsonTextExtractor.Text text,
+      InspectionScope scope)
+      throws DetectorUnavailableException {
+    return find(check)
+        .orElseThrow(
+            () ->
+                new DetectorUnavailableException(
+                    "unknown-detector",
+                    "The detector \"" + check.detector() + "\" is not registered."))
+        .detect(
+            new DetectorDescriptor.Input(text.text(), text.key(), check.options(), stage, scope));
+  }
+
+  private Optional<DetectorDescriptor> find(GuardrailCheck check) {
+    return Optional.ofNullable(descriptors.get(check.detector()));
+  }
+}

@@ -1,0 +1,220 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.injection.InspectionScope;
+import io.signalbox.agents.guardrail.injection.InspectionTimeoutException;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Looks at content on its way: every check of every guardrail that fits, one verdict. Reaches
+ * nothing outside but what {@link DetectorRegistry} is given; may take long, so never on an actor.
+ */
+public final class GuardrailEvaluator {
+  private final DetectorRegistry detectors;
+  private final int maxCharacters;
+  private final Duration timeout;
+
+  /**
+   * @param maxCharacters the number of characters inspected; any remainder counts as a finding
+   * @param timeout the time limit for one piece of content; text not inspected in time also counts
+   *     as a finding
+   */
+  public GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, Duration timeout) {
+    this.detectors = detectors;
+    this.maxCharacters = maxCharacters;
+    this.timeout = timeout;
+  }
+
+  /** Returns the detectors that checks can name. */
+  public DetectorRegistry detectors() {
+    return detectors;
+  }
+
+  /**
+   * The result of an evaluation.
+   *
+   * @param redactions the spans to redact before the content is passed on, by the JSON pointer of
+   *     their text
+   */
+  public record Evaluation(
+      Verdict verdict,
+      List<GuardrailFinding> findings,
+      Map<String, List<DetectorMatch>> redactions) {
+    /** The result when there are no findings or no check applies. */
+    public static final Evaluation CLEAN = new Evaluation(Verdict.PASSED, List.of(), Map.of());
+
+    public Evaluation {
+      findings = List.copyOf(findings);
+      redactions = Map.copyOf(redactions);
+    }
+
+    /** Returns the report for the run, or empty if there are no findings. */
+    public Optional<GuardrailReport> toReport(List<Guardrail> rules, long micros) {
+      if (findings.isEmpty()) {
+        return Optional.empty();
+      }
+      Set<String> approvers = new TreeSet<>();
+      for (GuardrailFinding finding : findings) {
+        if (finding.action() == GuardrailAction.ASK) {
+          rules.stream()
+              .filter(it -> it.name().equals(finding.guardrail()))
+              .forEach(it -> approvers.addAll(it.approvers()));
+        }
+      }
+      return Optional.of(new GuardrailReport(verdict, findings, List.copyOf(approvers), micros));
+    }
+
+    /** Describes the most severe findings for the caller whose content was blocked or held. */
+    public String describeFindings() {
+      return findings.stream()
+          .filter(it -> it.action() == GuardrailAction.BLOCK || it.action() == GuardrailAction.ASK)
+          .limit(3)
+          .map(
+              it ->
+                  "guardrail %s: %s (%s) in %s at %s"
+                      .formatted(
+                          it.guardrail(),
+                          it.detector(),
+                          it.rule(),
+                          it.stage().text(),
+                          it.place().isEmpty() ? "/" : it.place()))
+          .reduce((a, b) -> a + "; " + b)
+          .orElse("");
+    }
+  }
+
+  /** Inspects all texts in the content. */
+  public Evaluation evaluate(GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+    if (!guardrails.inspects(stage)) {
+      return Evaluation.CLEAN;
+    }
+    JsonTextExtractor.Texts texts = JsonTextExtractor.extract(content, maxCharacters);
+    int characters = texts.all().stream().mapToInt(it -> it.text().length()).sum();
+    InspectionScope scope = new InspectionScope(characters, Instant.now().plus(timeout));
+    List<LocatedFinding> found = new ArrayList<>();
+    for (Guardrail rule : guardrails.rules()) {
+      for (GuardrailCheck check : rule.checks()) {
+        if (check.on().contains(stage) && detectors.inspectsContent(check)) {
+          evaluate(stage, rule, check, texts.all(), scope, found);
+          if (!texts.complete()) {
+            found.add(uninspectedFinding(rule, check, stage, ""));
+          }
+        }
+      }
+    }
+    return verdict(found, guardrails.cleared());
+  }
+
+  /** Returns a finding for uninspected text, which is treated as if the check had matched. */
+  private static LocatedFinding uninspectedFinding(
+      Guardrail rule, GuardrailCheck check, GuardrailStage stage, String place) {
+    // Text that was not inspected cannot be redacted, so it is blocked instead.
+    GuardrailAction action =
+        check.action() == GuardrailAction.REDACT ? GuardrailAction.BLOCK : check.action();
+    return new LocatedFinding(
+        finding(rule, check.detector(), "not-looked-at", stage, place, action),
+        Optional.empty(),
+        place);
+  }
+
+  /** A finding, the span to redact for it, and its location. */
+  private record LocatedFinding(
+      GuardrailFinding finding, Optional<DetectorMatch> redaction, String place) {}
+
+  private void evaluate(
+      GuardrailStage stage,
+      Guardrail rule,
+      GuardrailCheck check,
+      List<JsonTextExtractor.Text> texts,
+      InspectionScope scope,
+      List<LocatedFinding> found) {
+    for (JsonTextExtractor.Text text : texts) {
+      try {
+        scope.checkDeadline();
+        for (DetectorMatch hit : detectors.detect(check, stage, text, scope)) {
+          found.add(
+              new LocatedFinding(
+                  new GuardrailFinding(
+                      rule.name(),
+                      check.detector(),
+                      hit.rule(),
+                      stage,
+                      text.pointer(),
+                      check.action(),
+                      Optional.of(hit.score())),
+                  Optional.of(hit),
+                  text.location()));
+        }
+      } catch (InspectionTimeoutException e) {
+        found.add(uninspectedFinding(rule, check, stage, text.pointer()));
+        return;
+      } catch (DetectorUnavailableException e) {
+        found.add(
+            new LocatedFinding(
+                finding(rule, check.detector(), e.rule(), stage, text.pointer(), rule.onError()),
+                Optional.empty(),
+                text.location()));
+        return;
+      }
+    }
+  }
+
+  private static GuardrailFinding finding(
+      Guardrail rule,
+      String detector,
+      String ruleName,
+      GuardrailStage stage,
+      String place,
+      GuardrailAction action) {
+    return new GuardrailFinding(
+        rule.name(), detector, ruleName, stage, place, action, Optional.empty());
+  }
+
+  private static Evaluation verdict(List<LocatedFinding> found, boolean cleared) {
+    GuardrailAction mostSevere =
+        found.stream()
+            .map(it -> it.finding().action())
+            .max(Comparator.naturalOrder())
+            .orElse(GuardrailAction.ALLOW);
+    Map<String, List<DetectorMatch>> redactions = new HashMap<>();
+    List<GuardrailFinding> findings = new ArrayList<>();
+    for (LocatedFinding located : found) {
+      if (located.finding().action() == GuardrailAction.ALLOW) {
+        continue;
+      }
+      findings.add(located.finding());
+      if (located.finding().action() == GuardrailAction.REDACT) {
+        located
+            .redaction()
+            .ifPresent(
+                hit ->
+                    redactions.computeIfAbsent(located.place(), _ -> new ArrayList<>()).add(hit));
+      }
+    }
+    findings.sort(Comparator.comparing(GuardrailFinding::action).reversed());
+    Verdict verdict =
+        cleared || mostSevere.compareTo(GuardrailAction.ASK) < 0
+            ? Verdict.PASSED
+            : mostSevere == GuardrailAction.ASK ? Verdict.HELD : Verdict.BLOCKED;
+    return new Evaluation(verdict, findings, redactions);
+  }
+}

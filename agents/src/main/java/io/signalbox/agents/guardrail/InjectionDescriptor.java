@@ -1,0 +1,42 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.injection.InjectionDetector;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** Detects prompt injection with rules and, unless {@code model} is false, a classifier. */
+record InjectionDescriptor(InjectionDetector detector) implements DetectorDescriptor {
+  @Override
+  public String name() {
+    return "injection";
+  }
+
+  @Override
+  public Set<String> optionNames() {
+    return Set.of("threshold", "model");
+  }
+
+  @Override
+  public void validate(JsonNode options, BiConsumer<String, String> errors) {
+    DetectorOptionRules.checkThreshold(options, errors);
+  }
+
+  @Override
+  public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+    return detector.find(
+        input.text(),
+        input.options().path("threshold").asDouble(InjectionDetector.DEFAULT_THRESHOLD),
+        input.options().path("model").asBoolean(true),
+        input.scope());
+  }
+
+  /** A system prompt consists of instructions, so it would always match. */
+  @Override
+  public boolean inspectsOwnMessages() {
+    return false;
+  }
+}

@@ -1,0 +1,98 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@code url} detector, which calls an external classifier or model over HTTP. The request is
+ * {@code POST {"text", "stage"}}. The response has a {@code score} from 0 to 1 and an optional
+ * {@code label}.
+ */
+public final class JudgeDetector {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
+
+  private final HttpClient client;
+  private final EgressGuard egress;
+  private final Map<String, String> credentials;
+
+  /**
+   * Creates a detector whose requests are subject to the egress rules.
+   *
+   * @param credentials values of the Authorization header, by the name that a check uses
+   */
+  public JudgeDetector(HttpClient client, EgressGuard egress, Map<String, String> credentials) {
+    this.client = client;
+    this.egress = egress;
+    this.credentials = Map.copyOf(credentials);
+  }
+
+  List<DetectorMatch> find(JsonNode options, GuardrailStage stage, String text)
+      throws DetectorUnavailableException {
+    JsonNode response = requestScore(options, stage, text);
+    double score = response.path("score").asDouble(-1);
+    if (score < 0 || score > 1) {
+      throw new DetectorUnavailableException(
+          "judge-unclear", "The judge's response has no score between 0 and 1.");
+    }
+    String label = response.path("label").asText("judged").replaceAll("[^A-Za-z0-9._-]", "-");
+    return score >= options.path("threshold").asDouble(0.5)
+        ? List.of(
+            new DetectorMatch(
+                "judge", label.substring(0, Math.min(64, label.length())), 0, text.length(), score))
+        : List.of();
+  }
+
+  private JsonNode requestScore(JsonNode options, GuardrailStage stage, String text)
+      throws DetectorUnavailableException {
+    String body = Json.object().put("text", text).put("stage", stage.text()).toString();
+    Duration timeout =
+        options.has("timeout") ? Duration.parse(options.get("timeout").asText()) : DEFAULT_TIMEOUT;
+    URI url = URI.create(options.path("url").asText());
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(url)
+            .timeout(timeout)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+    String credential = credentials.get(options.path("credential").asText());
+    if (credential != null) {
+      request.header("Authorization", credential);
+    }
+    try (EgressGuard.Permit _ = egress.permit(url)) {
+      HttpResponse<String> response =
+          client.send(
+              request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
+      if (response.statusCode() != 200) {
+        throw new DetectorUnavailableException(
+            "judge-" + response.statusCode(),
+            "The judge responded with HTTP status " + response.statusCode() + " instead of 200.");
+      }
+      return Json.MAPPER.readTree(response.body());
+    } catch (CallException e) {
+      throw new DetectorUnavailableException(
+          "judge-refused", "The request to the judge is not allowed: " + e.getMessage());
+    } catch (IOException e) {
+      throw new DetectorUnavailableException(
+          "judge-unreachable", "The request to the judge failed: " + e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DetectorUnavailableException(
+          "judge-interrupted", "The request to the judge was interrupted.");
+    }
+  }
+}

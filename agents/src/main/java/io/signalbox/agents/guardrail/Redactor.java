@@ -1,0 +1,111 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Replaces detected values with pseudonyms, and restores the original values. */
+public final class Redactor {
+  private static final Pattern PSEUDONYM = Pattern.compile("\\[[A-Z-]{2,24}_[0-9a-z]{10}\\]");
+
+  private Redactor() {}
+
+  /** Returns the values that need a pseudonym before {@link #apply} is called. */
+  public static Set<SensitiveValue> valuesToRedact(
+      JsonNode content, Map<String, List<DetectorMatch>> redactions) {
+    Set<SensitiveValue> values = new LinkedHashSet<>();
+    redactions.forEach(
+        (pointer, hits) -> {
+          String text = JsonTextExtractor.textAt(content, pointer);
+          mergeOverlapping(hits)
+              .forEach(
+                  hit ->
+                      values.add(
+                          new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end()))));
+        });
+    return values;
+  }
+
+  /** Returns the content with the values replaced by their pseudonyms. */
+  public static JsonNode apply(
+      JsonNode content,
+      Map<String, List<DetectorMatch>> redactions,
+      Map<SensitiveValue, String> pseudonyms) {
+    Map<String, String> texts = new HashMap<>();
+    redactions.forEach(
+        (pointer, hits) -> {
+          String text = JsonTextExtractor.textAt(content, pointer);
+          StringBuilder out = new StringBuilder();
+          int position = 0;
+          for (DetectorMatch hit : mergeOverlapping(hits)) {
+            SensitiveValue sensitive =
+                new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end()));
+            out.append(text, position, hit.start()).append(pseudonyms.get(sensitive));
+            position = hit.end();
+          }
+          texts.put(pointer, out.append(text, position, text.length()).toString());
+        });
+    return JsonTextExtractor.replace(content, texts);
+  }
+
+  /** Merges overlapping matches, so that no part of either stays visible. */
+  private static List<DetectorMatch> mergeOverlapping(List<DetectorMatch> hits) {
+    List<DetectorMatch> sorted = new ArrayList<>(hits);
+    sorted.sort(Comparator.comparingInt(DetectorMatch::start).thenComparingInt(it -> -it.end()));
+    List<DetectorMatch> merged = new ArrayList<>();
+    for (DetectorMatch hit : sorted) {
+      if (!merged.isEmpty() && hit.start() < merged.getLast().end()) {
+        DetectorMatch last = merged.removeLast();
+        int end = Math.max(last.end(), hit.end());
+        merged.add(new DetectorMatch(last.kind(), last.rule(), last.start(), end, last.score()));
+      } else {
+        merged.add(hit);
+      }
+    }
+    return merged;
+  }
+
+  /**
+   * Returns every text in the content that has the form of a pseudonym, whether or not this gateway
+   * issued it.
+   */
+  public static Set<String> findPseudonyms(JsonNode content) {
+    Set<String> found = new LinkedHashSet<>();
+    for (JsonTextExtractor.Text text :
+        JsonTextExtractor.extract(content, Integer.MAX_VALUE).all()) {
+      Matcher matcher = PSEUDONYM.matcher(text.text());
+      while (matcher.find()) {
+        found.add(matcher.group());
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns the content with the given pseudonyms replaced by their values. Other pseudonyms are
+   * unchanged.
+   */
+  public static JsonNode restore(JsonNode content, Map<String, String> values) {
+    Map<String, String> texts = new HashMap<>();
+    for (JsonTextExtractor.Text text :
+        JsonTextExtractor.extract(content, Integer.MAX_VALUE).all()) {
+      Matcher matcher = PSEUDONYM.matcher(text.text());
+      String restored =
+          matcher.replaceAll(
+              it -> Matcher.quoteReplacement(values.getOrDefault(it.group(), it.group())));
+      if (!restored.equals(text.text())) {
+        texts.put(text.location(), restored);
+      }
+    }
+    return JsonTextExtractor.replace(content, texts);
+  }
+}

@@ -1,0 +1,38 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** Detects passages whose meaning is close to one of the check's examples. */
+record TopicDescriptor(TopicDetector topics) implements DetectorDescriptor {
+  @Override
+  public String name() {
+    return "topic";
+  }
+
+  @Override
+  public Set<String> optionNames() {
+    return Set.of("examples", "threshold");
+  }
+
+  @Override
+  public void validate(JsonNode options, BiConsumer<String, String> errors) {
+    DetectorOptionRules.checkThreshold(options, errors);
+    DetectorOptionRules.checkStrings(options, "examples", errors);
+  }
+
+  @Override
+  public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+    return topics.find(input.options(), input.text(), input.scope());
+  }
+
+  /** A system prompt may name a topic in order to forbid it. */
+  @Override
+  public boolean inspectsOwnMessages() {
+    return false;
+  }
+}

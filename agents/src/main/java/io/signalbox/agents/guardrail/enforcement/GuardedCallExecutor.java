@@ -1,0 +1,118 @@
+package io.signalbox.agents.guardrail.enforcement;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand.Performed;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Applies guardrails around a call: to the arguments before they are sent, and to the result before
+ * it is returned.
+ */
+public final class GuardedCallExecutor {
+  private final GuardrailEnforcer enforcer;
+
+  public GuardedCallExecutor(GuardrailEnforcer enforcer) {
+    this.enforcer = enforcer;
+  }
+
+  /** Executes the call if its arguments pass, and returns the outcome after inspecting it. */
+  public Performed execute(Perform request, Function<Perform, Outcome> executor) {
+    if (request.guards().isEmpty()) {
+      return new Performed(request.key(), request.attempt(), executor.apply(request));
+    }
+    AppliedGuardrails guardrails = request.guards().get();
+    if (request.mode() == Perform.Mode.PROBE) {
+      return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
+    }
+    var inspection =
+        enforcer.inspect(request.run(), GuardrailStage.ARGUMENTS, guardrails, request.arguments());
+    if (!inspection.passed()) {
+      return new Performed(
+          request.key(),
+          request.attempt(),
+          GuardrailRefusals.toOutcome(inspection.report(), inspection.reason()),
+          inspection.report());
+    }
+    JsonNode arguments = enforcer.reveal(request.run(), guardrails, inspection.content());
+    Outcome outcome =
+        executor.apply(
+            arguments == request.arguments() ? request : request.withArguments(arguments));
+    return inspectResult(request, guardrails, outcome, inspection.report());
+  }
+
+  private Performed inspectResult(
+      Perform request,
+      AppliedGuardrails guardrails,
+      Outcome outcome,
+      Optional<GuardrailReport> before) {
+    Outcome inspected =
+        outcome.mapMessages(text -> enforcer.inspectErrorText(request.run(), guardrails, text));
+    return inspected instanceof Outcome.Succeeded succeeded
+        ? inspectResult(request, guardrails, succeeded, before)
+        : toResult(request, inspected, before);
+  }
+
+  private Performed inspectResult(
+      Perform request,
+      AppliedGuardrails guardrails,
+      Outcome.Succeeded succeeded,
+      Optional<GuardrailReport> before) {
+    var inspection =
+        enforcer.inspect(request.run(), GuardrailStage.RESULT, guardrails, succeeded.result());
+    Optional<GuardrailReport> merged = mergeReports(before, inspection.report());
+    boolean blocked = inspection.report().map(it -> it.verdict() == Verdict.BLOCKED).orElse(false);
+    if (!blocked) {
+      return toResult(
+          request,
+          new Outcome.Succeeded(inspection.content(), succeeded.usage(), succeeded.note()),
+          merged);
+    }
+    // A call that had a side effect is never reported as failed, because it would be retried.
+    boolean readOnly = request.tool().map(it -> it.risk() == ToolRisk.READ).orElse(false);
+    return toResult(
+        request,
+        readOnly
+            ? GuardrailRefusals.toOutcome(inspection.report(), inspection.reason())
+            : new Outcome.Succeeded(
+                Json.object().put("withheld", inspection.reason()), succeeded.usage()),
+        merged);
+  }
+
+  private static Performed toResult(
+      Perform request, Outcome outcome, Optional<GuardrailReport> report) {
+    return new Performed(request.key(), request.attempt(), outcome, report);
+  }
+
+  /**
+   * Merges the findings for the arguments and for the result, and keeps the verdict for the result.
+   */
+  public static Optional<GuardrailReport> mergeReports(
+      Optional<GuardrailReport> before, Optional<GuardrailReport> after) {
+    if (before.isEmpty() || after.isEmpty()) {
+      return after.isPresent() ? after : before;
+    }
+    List<GuardrailFinding> findings = new ArrayList<>(before.get().findings());
+    findings.addAll(after.get().findings());
+    findings.sort((a, b) -> b.action().compareTo(a.action()));
+    var approvers = new TreeSet<>(after.get().approvers());
+    return Optional.of(
+        new GuardrailReport(
+            after.get().verdict(),
+            findings,
+            List.copyOf(approvers),
+            before.get().micros() + after.get().micros()));
+  }
+}

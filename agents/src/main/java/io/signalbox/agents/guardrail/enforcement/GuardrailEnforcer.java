@@ -1,0 +1,198 @@
+package io.signalbox.agents.guardrail.enforcement;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.guardrail.DetectorRegistry;
+import io.signalbox.agents.guardrail.GuardrailEvaluator;
+import io.signalbox.agents.guardrail.JudgeDetector;
+import io.signalbox.agents.guardrail.Redactor;
+import io.signalbox.agents.guardrail.TopicDetector;
+import io.signalbox.agents.guardrail.injection.InjectionClassifier;
+import io.signalbox.agents.guardrail.injection.InjectionDetector;
+import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Evaluates guardrails on content and returns the content with sensitive values replaced by
+ * pseudonyms. Methods block, so call them on a virtual thread.
+ */
+public final class GuardrailEnforcer {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardrailEnforcer.class);
+
+  private final GuardrailEvaluator evaluator;
+  private final PseudonymStore pseudonyms;
+  private final Duration timeout;
+
+  private GuardrailEnforcer(
+      GuardrailEvaluator evaluator, PseudonymStore pseudonyms, Duration timeout) {
+    this.evaluator = evaluator;
+    this.pseudonyms = pseudonyms;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Creates an enforcer with the given settings.
+   *
+   * @param egress the egress rules for requests to external judges
+   */
+  public static GuardrailEnforcer create(
+      GuardrailSettings settings, EgressGuard egress, PseudonymStore pseudonyms) {
+    var embedder = new MiniLmEmbedder(settings.remembered());
+    var client = HttpClient.newBuilder().connectTimeout(settings.patience()).build();
+    var detectors =
+        DetectorRegistry.builtIn(
+            new InjectionDetector(embedder, InjectionClassifier.loadBundled()),
+            new TopicDetector(embedder),
+            new JudgeDetector(client, egress, settings.credentials()),
+            settings.region());
+    return new GuardrailEnforcer(
+        new GuardrailEvaluator(detectors, settings.mostCharacters(), settings.longest()),
+        pseudonyms,
+        settings.patience());
+  }
+
+  /** Returns the detectors that checks can name. */
+  public DetectorRegistry detectors() {
+    return evaluator.detectors();
+  }
+
+  /**
+   * The result of inspecting content.
+   *
+   * @param content the content to pass on, if it passed
+   * @param report the report for the run, or empty if there are no findings
+   * @param reason the reason, if the content did not pass
+   */
+  public record Inspection(JsonNode content, Optional<GuardrailReport> report, String reason) {
+    /** Returns whether the content may be passed on. */
+    public boolean passed() {
+      return report.map(it -> it.verdict() == Verdict.PASSED).orElse(true);
+    }
+  }
+
+  /** Inspects the content and redacts it where a guardrail requires that. */
+  public Inspection inspect(
+      RunId run, GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+    if (!guardrails.inspects(stage)) {
+      return new Inspection(content, Optional.empty(), "");
+    }
+    long startNanos = System.nanoTime();
+    var evaluation = evaluator.evaluate(stage, guardrails, content);
+    JsonNode redacted = content;
+    if (evaluation.verdict() == Verdict.PASSED && !evaluation.redactions().isEmpty()) {
+      try {
+        var names =
+            await(
+                pseudonyms.assign(run, Redactor.valuesToRedact(content, evaluation.redactions())));
+        redacted = Redactor.apply(content, evaluation.redactions(), names);
+      } catch (TimeoutException | ExecutionException e) {
+        LOG.warn("Could not assign pseudonyms for run {}. The content is blocked.", run, e);
+        return redactionFailed(content, guardrails, stage, microsSince(startNanos));
+      }
+    }
+    long elapsedMicros = microsSince(startNanos);
+    GuardrailMetrics.recordEvaluation(stage, evaluation.verdict(), elapsedMicros);
+    return new Inspection(
+        redacted,
+        evaluation.toReport(guardrails.rules(), elapsedMicros),
+        evaluation.describeFindings());
+  }
+
+  /** Blocks content that could not be redacted. */
+  private static Inspection redactionFailed(
+      JsonNode content, AppliedGuardrails guardrails, GuardrailStage stage, long micros) {
+    var finding =
+        new GuardrailFinding(
+            guardrails.rules().getFirst().name(),
+            "pseudonyms",
+            "unavailable",
+            stage,
+            "",
+            GuardrailAction.BLOCK,
+            Optional.empty());
+    return new Inspection(
+        content,
+        Optional.of(new GuardrailReport(Verdict.BLOCKED, List.of(finding), List.of(), micros)),
+        "The content could not be redacted because the pseudonym store did not respond.");
+  }
+
+  /**
+   * Returns the content with the original values restored for the pseudonyms that the target tool
+   * may see.
+   */
+  public JsonNode reveal(RunId run, AppliedGuardrails guardrails, JsonNode content) {
+    String tool = guardrails.where().target();
+    if (guardrails.rules().stream().allMatch(it -> it.reveal().isEmpty())) {
+      return content;
+    }
+    var found = Redactor.findPseudonyms(content);
+    if (found.isEmpty()) {
+      return content;
+    }
+    try {
+      Map<String, String> values = new HashMap<>();
+      await(pseudonyms.resolve(run, found))
+          .forEach((name, sensitive) -> addIfRevealed(guardrails, tool, name, sensitive, values));
+      return Redactor.restore(content, values);
+    } catch (TimeoutException | ExecutionException e) {
+      LOG.warn("Could not resolve the pseudonyms of run {}. They are left in place.", run, e);
+      return content;
+    }
+  }
+
+  private static void addIfRevealed(
+      AppliedGuardrails guardrails,
+      String tool,
+      String name,
+      SensitiveValue sensitive,
+      Map<String, String> values) {
+    if (guardrails.rules().stream()
+        .flatMap(rule -> rule.reveal().stream())
+        .anyMatch(it -> it.allows(tool, sensitive.kind()))) {
+      values.put(name, sensitive.value());
+    }
+  }
+
+  /**
+   * Inspects an error message, which also comes from outside, and returns the text that may be
+   * reported.
+   */
+  public String inspectErrorText(RunId run, AppliedGuardrails guardrails, String text) {
+    var inspection = inspect(run, GuardrailStage.RESULT, guardrails, TextNode.valueOf(text));
+    return inspection.passed() ? inspection.content().asText() : "withheld, " + inspection.reason();
+  }
+
+  private <T> T await(CompletionStage<T> stage) throws TimeoutException, ExecutionException {
+    try {
+      return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TimeoutException("interrupted");
+    }
+  }
+
+  private static long microsSince(long startNanos) {
+    return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
+  }
+}

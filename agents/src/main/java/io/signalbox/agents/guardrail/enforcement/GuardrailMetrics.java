@@ -1,0 +1,28 @@
+package io.signalbox.agents.guardrail.enforcement;
+
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import kamon.Kamon;
+import kamon.metric.Metric;
+import kamon.tag.TagSet;
+
+/** Records the number and duration of guardrail evaluations by stage and verdict. */
+final class GuardrailMetrics {
+  private static final Metric.Timer DURATION =
+      Kamon.timer(
+          "signalbox.guard.duration",
+          "Time taken by the guardrails to reach a verdict on one piece of content");
+
+  private GuardrailMetrics() {}
+
+  static void recordEvaluation(GuardrailStage stage, Verdict verdict, long micros) {
+    DURATION
+        .withTags(
+            TagSet.of("stage", stage.text())
+                .withTag("verdict", verdict.name().toLowerCase(Locale.ROOT)))
+        .record(Duration.of(micros, ChronoUnit.MICROS));
+  }
+}

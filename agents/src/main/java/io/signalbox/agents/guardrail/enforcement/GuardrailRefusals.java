@@ -1,0 +1,34 @@
+package io.signalbox.agents.guardrail.enforcement;
+
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.WorkflowError;
+import java.util.Optional;
+
+/**
+ * Builds the outcome of a call or message that a guardrail stops. The gateway itself refuses it.
+ */
+public final class GuardrailRefusals {
+  private GuardrailRefusals() {}
+
+  /**
+   * Returns a definite failure that names the guardrail of the most severe finding as the refusing
+   * rule.
+   */
+  public static Outcome toOutcome(Optional<GuardrailReport> report, String reason) {
+    String rule =
+        report.stream()
+            .flatMap(it -> it.findings().stream())
+            .findFirst()
+            .map(it -> "guardrail:" + it.guardrail())
+            .orElse("guardrail");
+    return new Outcome.Failed(
+        "authorization",
+        403,
+        reason,
+        Optional.empty(),
+        Optional.of(
+            WorkflowError.standard("authorization", 403, "Not allowed", reason, "")
+                .withRule(rule)));
+  }
+}

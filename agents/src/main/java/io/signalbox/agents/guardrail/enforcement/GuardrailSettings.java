@@ -1,0 +1,57 @@
+package io.signalbox.agents.guardrail.enforcement;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Guardrail settings, read at startup.
+ *
+ * @param mostCharacters the maximum number of characters inspected in one piece of content
+ * @param longest the time limit for inspecting one piece of content
+ * @param region the region of phone numbers without a country code, or empty for any common region
+ * @param remembered the maximum number of cached embeddings
+ * @param patience the timeout for the pseudonym store
+ * @param credentials the credentials sent to external judges, by name
+ */
+public record GuardrailSettings(
+    int mostCharacters,
+    Duration longest,
+    String region,
+    int remembered,
+    Duration patience,
+    Map<String, String> credentials) {
+  public GuardrailSettings {
+    credentials = Map.copyOf(credentials);
+    if (mostCharacters < 1 || remembered < 1) {
+      throw new IllegalArgumentException(
+          "The settings most-characters and remembered must be at least 1.");
+    }
+    if (!patience.isPositive() || !longest.isPositive()) {
+      throw new IllegalArgumentException(
+          "The settings patience and longest must be positive durations.");
+    }
+    if (!region.matches("([A-Z]{2})?")) {
+      throw new IllegalArgumentException(
+          "The setting region must be a country code such as DE, but is \"" + region + "\".");
+    }
+  }
+
+  /** Reads {@code signalbox.agents.guard}. */
+  public static GuardrailSettings from(Config config) {
+    Map<String, String> credentials = new TreeMap<>();
+    Config credentialsConfig = config.getConfig("credentials");
+    credentialsConfig
+        .root()
+        .keySet()
+        .forEach(it -> credentials.put(it, credentialsConfig.getString("\"" + it + "\"")));
+    return new GuardrailSettings(
+        config.getInt("most-characters"),
+        config.getDuration("longest"),
+        config.getString("region"),
+        config.getInt("remembered"),
+        config.getDuration("patience"),
+        credentials);
+  }
+}

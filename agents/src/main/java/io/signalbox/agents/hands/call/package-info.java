@@ -1,5 +1,0 @@
-/** Executors for the workflow DSL's own call types, {@code http} and {@code openapi}. */
-@NullMarked
-package io.signalbox.agents.hands.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The executor that reaches private networks through the connectors that run in them. */
-@NullMarked
-package io.signalbox.agents.hands.connector;
-
-import org.jspecify.annotations.NullMarked;

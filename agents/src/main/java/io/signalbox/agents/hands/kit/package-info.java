@@ -1,8 +1,0 @@
-/**
- * Types shared by all tool executors: the executor interface, its exception, idempotency markers
- * and schema validation.
- */
-@NullMarked
-package io.signalbox.agents.hands.kit;
-
-import org.jspecify.annotations.NullMarked;

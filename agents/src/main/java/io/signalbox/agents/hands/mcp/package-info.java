@@ -1,8 +1,0 @@
-/**
- * The client side of the Model Context Protocol (MCP): connections to servers, tool calls and
- * health checks.
- */
-@NullMarked
-package io.signalbox.agents.hands.mcp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides in one place, for all executors, which outcome of a call is reported to the run. */
-@NullMarked
-package io.signalbox.agents.hands.outcome;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The tool executors, which make every call that reads or changes a system outside the gateway. */
-@NullMarked
-package io.signalbox.agents.hands;
-
-import org.jspecify.annotations.NullMarked;

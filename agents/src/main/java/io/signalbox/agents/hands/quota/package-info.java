@@ -1,5 +1,0 @@
-/** Quota accounting for calls. Quota is reserved before a call and settled afterwards. */
-@NullMarked
-package io.signalbox.agents.hands.quota;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Loads secret values and ensures that they appear only in outbound requests. */
-@NullMarked
-package io.signalbox.agents.hands.secrets;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tools of kind sql, which run one read-only query with bound parameters. */
-@NullMarked
-package io.signalbox.agents.hands.sql;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Model providers: one interface, the formats of several providers, and a scripted stub. */
-@NullMarked
-package io.signalbox.agents.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that a model needs to continue processing a message.
+ *
+ * @param tenant the calling tenant
+ * @param call the number of this model call within the message, starting at 1
+ * @param scriptInputs the content of {@code messages} as structured data for scripts, under the
+ *     keys message, data, turn, heard and result
+ * @param live receives the response as it is streamed
+ */
+public record ModelRequest(
+    String tenant,
+    AgentDefinition agent,
+    List<ToolDefinition> tools,
+    String system,
+    List<PromptMessage> messages,
+    int call,
+    JsonNode scriptInputs,
+    Optional<StreamedOutput> live,
+    ModelTimeouts timeouts) {
+  public ModelRequest {
+    tools = List.copyOf(tools);
+    messages = List.copyOf(messages);
+  }
+
+  /** Returns the model's name without its provider. */
+  public String model() {
+    return agent.model().substring(agent.model().indexOf('/') + 1);
+  }
+
+  /** Returns this request for one model of a route. */
+  public ModelRequest forRouteModel(ModelRoute.Target leg, ModelTimeouts routeTimeouts) {
+    int maxTokens =
+        Math.min(agent.limits().maxOutputTokens(), leg.maxOutputTokens().orElse(Integer.MAX_VALUE));
+    return new ModelRequest(
+        tenant,
+        new AgentDefinition(
+            agent.name(),
+            agent.role(),
+            agent.goal(),
+            agent.instructions(),
+            leg.model(),
+            agent.tools(),
+            agent.outputSchema(),
+            new AgentDefinition.Limits(agent.limits().modelCalls(), maxTokens),
+            agent.script()),
+        tools,
+        system,
+        messages,
+        call,
+        scriptInputs,
+        live,
+        routeTimeouts);
+  }
+}

@@ -1,0 +1,20 @@
+package io.signalbox.agents.model.provider;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The timeouts of a model call that apply in addition to the provider's own timeout.
+ *
+ * @param deadline the time by which the response must be complete
+ */
+public record ModelTimeouts(
+    Optional<Duration> firstToken, Optional<Duration> betweenTokens, Optional<Instant> deadline) {
+  public static final ModelTimeouts NONE =
+      new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.empty());
+
+  boolean needsStream() {
+    return firstToken.isPresent() || betweenTokens.isPresent();
+  }
+}

@@ -1,0 +1,126 @@
+package io.signalbox.agents.model.provider;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The model providers and the limits that they share.
+ *
+ * @param maxInFlight the maximum number of concurrent model calls on this node
+ * @param maxAnswerBytes the maximum size of a response
+ */
+public record ModelsSettings(
+    int maxInFlight,
+    long maxAnswerBytes,
+    Map<String, ProviderConfig> providers,
+    Set<String> publicHosts,
+    ModelPriceTable prices) {
+  public ModelsSettings {
+    providers = Map.copyOf(providers);
+    publicHosts = Set.copyOf(publicHosts);
+    if (maxInFlight < 1) {
+      throw new IllegalArgumentException("max-in-flight must be at least 1, not " + maxInFlight);
+    }
+    if (maxAnswerBytes < 1024) {
+      throw new IllegalArgumentException(
+          "max-answer-bytes must be at least 1024, not " + maxAnswerBytes);
+    }
+  }
+
+  private static final Set<String> RESERVED_NAMES = Set.of("scripted", "route", "a2a");
+
+  /**
+   * Trusts the provider addresses that the operator configured, on any network. The well-known
+   * public hosts must still resolve to public addresses.
+   */
+  EgressSettings withTrustedProviders(EgressSettings egressSettings) {
+    Set<String> trusted = new TreeSet<>(egressSettings.trusted());
+    providers.values().stream()
+        .flatMap(ProviderConfig::addresses)
+        .filter(it -> !publicHosts.contains(it.getHost()))
+        .map(EgressSettings::hostAndPort)
+        .forEach(trusted::add);
+    return new EgressSettings(
+        egressSettings.hosts(), egressSettings.networks(), egressSettings.loopback(), trusted);
+  }
+
+  public static ModelsSettings from(Config config) {
+    return from(config, ProviderRegistry.BUILT_IN);
+  }
+
+  static ModelsSettings from(Config config, ProviderRegistry registry) {
+    Set<String> publicHosts = new TreeSet<>();
+    Map<String, ProviderConfig> providers = providers(config, registry, publicHosts);
+    return new ModelsSettings(
+        config.getInt("max-in-flight"),
+        config.getBytes("max-answer-bytes"),
+        providers,
+        publicHosts,
+        new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices"))));
+  }
+
+  private static Config settingsOf(ProviderDescriptor descriptor, Config config) {
+    return config
+        .withFallback(descriptor.defaults().atKey(descriptor.kind()))
+        .getConfig(descriptor.kind());
+  }
+
+  private static Config blankCredentials(ProviderDescriptor descriptor) {
+    return ConfigFactory.parseMap(
+        descriptor.credentialKeys().stream().collect(Collectors.toMap(key -> key, _ -> "")));
+  }
+
+  /** Builds every configured provider and adds its public hosts to {@code publicHosts}. */
+  private static Map<String, ProviderConfig> providers(
+      Config config, ProviderRegistry registry, Set<String> publicHosts) {
+    Map<String, ProviderConfig> all = new TreeMap<>();
+    for (ProviderDescriptor descriptor : registry.descriptors()) {
+      Config settings = settingsOf(descriptor, config);
+      descriptor.configure(settings).ifPresent(it -> all.put(descriptor.kind(), it));
+      publicHosts.addAll(descriptor.publicHosts(settings));
+    }
+    for (String name : config.getObject("providers").keySet()) {
+      if (!name.matches("[a-z0-9-]+")
+          || RESERVED_NAMES.contains(name)
+          || registry.find(name).isPresent()) {
+        throw new IllegalArgumentException(
+            "providers."
+                + name
+                + ": needs a name of its own that consists of lowercase letters, digits and"
+                + " dashes");
+      }
+      Config providerConfig = config.getConfig("providers." + name);
+      String kind = providerConfig.hasPath("kind") ? providerConfig.getString("kind") : "openai";
+      ProviderDescriptor descriptor =
+          registry
+              .find(kind)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "providers." + name + ".kind must be one of " + registry.kinds()));
+      Config defaults = settingsOf(descriptor, config);
+      for (var setting : providerConfig.withoutPath("kind").entrySet()) {
+        if (!defaults.hasPath(setting.getKey())) {
+          throw new IllegalArgumentException(
+              "providers." + name + "." + setting.getKey() + ": unknown key");
+        }
+      }
+      Config settings =
+          providerConfig.withFallback(blankCredentials(descriptor)).withFallback(defaults);
+      publicHosts.addAll(descriptor.publicHosts(settings));
+      all.put(
+          name,
+          descriptor
+              .configure(settings)
+              .orElseThrow(
+                  () -> new IllegalArgumentException("providers." + name + " needs a base-url")));
+    }
+    return all;
+  }
+}

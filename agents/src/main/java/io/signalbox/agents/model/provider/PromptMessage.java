@@ -1,0 +1,31 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.ModelAnswer.Call;
+import java.util.List;
+import java.util.Optional;
+
+/** One message of the conversation that is sent to a model. */
+public sealed interface PromptMessage {
+  /** A request to the agent. */
+  record User(String text) implements PromptMessage {}
+
+  /**
+   * An earlier response of the agent, with the tool calls it requested.
+   *
+   * @param attached provider-specific data that must be sent back with the message
+   */
+  record Agent(String text, List<Call> calls, Optional<JsonNode> attached)
+      implements PromptMessage {
+    public Agent {
+      calls = List.copyOf(calls);
+    }
+
+    public Agent(String text, List<Call> calls) {
+      this(text, calls, Optional.empty());
+    }
+  }
+
+  /** The result of one of those tool calls. */
+  record Tool(String callId, String tool, String text, boolean failed) implements PromptMessage {}
+}

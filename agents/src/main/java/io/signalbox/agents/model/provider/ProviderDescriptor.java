@@ -1,0 +1,45 @@
+package io.signalbox.agents.model.provider;
+
+import com.typesafe.config.Config;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Describes one kind of model provider: its wire format, stream parsing, authentication and default
+ * host. To add a provider, implement this interface and list the class in {@link ProviderRegistry}.
+ */
+interface ProviderDescriptor {
+  /** Returns the provider's name in settings and in model names such as {@code openai/MODEL}. */
+  String kind();
+
+  /**
+   * Builds a provider from its settings.
+   *
+   * @return empty if the settings do not determine an address
+   */
+  Optional<ProviderConfig> configure(Config settings);
+
+  /**
+   * Returns the settings that apply when the operator sets nothing. By default they are the
+   * provider's block in {@code reference.conf}, without environment variables.
+   */
+  default Config defaults() {
+    return ProviderDefaults.of(kind());
+  }
+
+  /** Returns the secret settings, which additional providers of this kind never inherit. */
+  default Set<String> credentialKeys() {
+    return Set.of("api-key");
+  }
+
+  /**
+   * Returns the hosts to which the egress rules apply even though they are provider addresses. By
+   * default this is the host that the provider calls when the operator leaves {@code base-url}
+   * unchanged. It is derived instead of listed, so an omission cannot make a host trusted.
+   */
+  default Set<String> publicHosts(Config settings) {
+    return configure(settings.withValue("base-url", defaults().getValue("base-url")))
+        .map(it -> Set.of(it.settings().baseUrl().getHost()))
+        .orElse(Set.of());
+  }
+}

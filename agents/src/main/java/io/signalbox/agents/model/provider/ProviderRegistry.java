@@ -1,0 +1,47 @@
+package io.signalbox.agents.model.provider;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The kinds of model provider that the configuration can use. Instances are immutable. */
+final class ProviderRegistry {
+  /** The providers that ship with Signalbox. */
+  static final ProviderRegistry BUILT_IN =
+      new ProviderRegistry(List.of())
+          .with(new OpenAiDescriptor())
+          .with(new AnthropicDescriptor())
+          .with(new OllamaDescriptor())
+          .with(new AzureDescriptor())
+          .with(new GeminiDescriptor())
+          .with(new MistralDescriptor())
+          .with(new BedrockDescriptor());
+
+  private final List<ProviderDescriptor> descriptors;
+
+  private ProviderRegistry(List<ProviderDescriptor> descriptors) {
+    this.descriptors = descriptors;
+  }
+
+  /** Returns a registry that also contains the given provider, whose kind must be new. */
+  ProviderRegistry with(ProviderDescriptor descriptor) {
+    if (find(descriptor.kind()).isPresent()) {
+      throw new IllegalArgumentException(
+          "The provider kind \"" + descriptor.kind() + "\" is already registered.");
+    }
+    return new ProviderRegistry(
+        Stream.concat(descriptors.stream(), Stream.of(descriptor)).toList());
+  }
+
+  Optional<ProviderDescriptor> find(String kind) {
+    return descriptors.stream().filter(it -> it.kind().equals(kind)).findFirst();
+  }
+
+  List<ProviderDescriptor> descriptors() {
+    return descriptors;
+  }
+
+  List<String> kinds() {
+    return descriptors.stream().map(ProviderDescriptor::kind).toList();
+  }
+}

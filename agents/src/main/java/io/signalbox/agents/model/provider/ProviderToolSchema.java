@@ -1,0 +1,177 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Rewrites a tool's parameter schema into the form that providers accept. The root is an object
+ * with properties and no alternatives, and every reference points to a definition that is included
+ * in the schema.
+ */
+final class ProviderToolSchema {
+  /** Keywords whose keys are user-defined names, each with a schema. */
+  private static final Set<String> SCHEMA_MAP_KEYWORDS =
+      Set.of("properties", "patternProperties", "dependentSchemas");
+
+  /** Keywords that contain values and not schemas. */
+  private static final Set<String> VALUE_KEYWORDS = Set.of("enum", "const", "default", "examples");
+
+  /**
+   * Keywords that serve only as reference targets or identifiers. Their targets are copied instead.
+   */
+  private static final Set<String> OMITTED_KEYWORDS =
+      Set.of("$schema", "$id", "id", "$anchor", "$defs", "definitions");
+
+  private static final int MAX_DEPTH = 16;
+
+  private final JsonNode root;
+  private final Map<String, JsonNode> anchors = new HashMap<>();
+  private final Map<String, String> names = new HashMap<>();
+  private final ObjectNode definitions = Json.object();
+
+  private ProviderToolSchema(JsonNode root) {
+    this.root = root;
+    indexAnchors(root);
+  }
+
+  static ObjectNode of(JsonNode schema) {
+    return new ProviderToolSchema(schema).build();
+  }
+
+  private ObjectNode build() {
+    ObjectNode result = Json.object().put("type", "object");
+    ObjectNode properties = Json.object();
+    Set<String> required = new LinkedHashSet<>();
+    collectProperties(root, result, properties, required, 0);
+    result.set("properties", properties);
+    if (!required.isEmpty()) {
+      required.forEach(result.putArray("required")::add);
+    }
+    if (!definitions.isEmpty()) {
+      result.set("$defs", definitions);
+    }
+    return result;
+  }
+
+  /** Collects the properties of the object and of all schemas that it is composed of. */
+  private void collectProperties(
+      JsonNode schema, ObjectNode result, ObjectNode properties, Set<String> required, int depth) {
+    if (depth > MAX_DEPTH) {
+      return;
+    }
+    if (schema.path("$ref").isTextual()) {
+      collectProperties(
+          target(schema.get("$ref").textValue()), result, properties, required, depth + 1);
+    }
+    schema.path("properties").properties().forEach(e -> properties.set(e.getKey(), copy(e)));
+    schema.path("required").forEach(name -> required.add(name.asText()));
+    for (String name : new String[] {"description", "additionalProperties"}) {
+      if (schema.has(name)) {
+        result.set(name, copy(schema.get(name)));
+      }
+    }
+    schema
+        .path("allOf")
+        .forEach(it -> collectProperties(it, result, properties, required, depth + 1));
+    for (String choice : new String[] {"anyOf", "oneOf"}) {
+      // Which properties are required depends on the alternative, so none is.
+      schema
+          .path(choice)
+          .forEach(
+              it -> collectProperties(it, result, properties, new LinkedHashSet<>(), depth + 1));
+    }
+  }
+
+  private JsonNode copy(Map.Entry<String, JsonNode> named) {
+    return copy(named.getValue());
+  }
+
+  private JsonNode copy(JsonNode schema) {
+    if (schema instanceof ArrayNode list) {
+      ArrayNode copies = Json.MAPPER.createArrayNode();
+      list.forEach(it -> copies.add(copy(it)));
+      return copies;
+    }
+    if (!schema.isObject()) {
+      return schema;
+    }
+    ObjectNode copy = Json.object();
+    for (Map.Entry<String, JsonNode> field : schema.properties()) {
+      String name = field.getKey();
+      JsonNode value = field.getValue();
+      if (name.equals("$ref") && value.isTextual()) {
+        String ref = reference(value.textValue());
+        if (!ref.isEmpty()) {
+          copy.put("$ref", ref);
+        }
+      } else if (SCHEMA_MAP_KEYWORDS.contains(name) && value.isObject()) {
+        ObjectNode schemas = copy.putObject(name);
+        value.properties().forEach(it -> schemas.set(it.getKey(), copy(it)));
+      } else if (!OMITTED_KEYWORDS.contains(name)) {
+        copy.set(name, VALUE_KEYWORDS.contains(name) ? value : copy(value));
+      }
+    }
+    return copy;
+  }
+
+  /**
+   * Returns the reference's target in the rewritten schema. Returns an empty string if the target
+   * does not exist, which allows any value.
+   */
+  private String reference(String ref) {
+    if (ref.equals("#")) {
+      return ref;
+    }
+    String existing = names.get(ref);
+    if (existing != null) {
+      return existing;
+    }
+    JsonNode target = target(ref);
+    if (target.isMissingNode()) {
+      return "";
+    }
+    String plain = ref.substring(ref.lastIndexOf('/') + 1).replaceAll("[^a-zA-Z0-9_.-]", "_");
+    String name = plain;
+    for (int n = 2; definitions.has(name); n++) {
+      name = plain + "_" + n;
+    }
+    String location = "#/$defs/" + name;
+    names.put(ref, location);
+    definitions.putObject(
+        name); // Reserves the name while the definition's own references are copied.
+    definitions.set(name, copy(target));
+    return location;
+  }
+
+  private JsonNode target(String ref) {
+    if (!ref.startsWith("#/")) {
+      return ref.equals("#") ? root : anchors.getOrDefault(ref, Json.object().path("none"));
+    }
+    try {
+      String pointer =
+          URLDecoder.decode(ref.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8);
+      return root.at(JsonPointer.compile(pointer));
+    } catch (IllegalArgumentException e) {
+      return Json.object().path("none");
+    }
+  }
+
+  private void indexAnchors(JsonNode node) {
+    if (node.path("$anchor").isTextual()) {
+      anchors.putIfAbsent("#" + node.get("$anchor").textValue(), node);
+    }
+    if (node.path("$id").isTextual()) {
+      anchors.putIfAbsent(node.get("$id").textValue(), node);
+    }
+    node.forEach(this::indexAnchors);
+  }
+}

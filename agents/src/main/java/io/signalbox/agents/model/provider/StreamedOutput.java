@@ -1,0 +1,72 @@
+package io.signalbox.agents.model.provider;
+
+import java.util.function.Consumer;
+
+/**
+ * The text and reasoning that a model has streamed so far for one response. One thread writes it
+ * and others read it.
+ */
+public final class StreamedOutput {
+  /**
+   * The limit in characters, for text and reasoning separately. The rest becomes available with the
+   * complete response.
+   */
+  private static final int MAX_LENGTH = 30_000;
+
+  private final StringBuilder textSoFar = new StringBuilder();
+  private final StringBuilder reasoningSoFar = new StringBuilder();
+
+  private final Consumer<String> listener;
+  private long length;
+
+  public StreamedOutput() {
+    this(_ -> {});
+  }
+
+  /**
+   * Creates an instance that passes all text to the listener as it arrives. The listener must not
+   * block.
+   */
+  public StreamedOutput(Consumer<String> listener) {
+    this.listener = listener;
+  }
+
+  /** Returns the total number of text and reasoning characters received. */
+  synchronized long length() {
+    return length;
+  }
+
+  /** Discards the output because another model takes over. */
+  public synchronized void clear() {
+    textSoFar.setLength(0);
+    reasoningSoFar.setLength(0);
+    length = 0;
+  }
+
+  synchronized void add(String textDelta, String reasoningDelta) {
+    length += textDelta.length() + reasoningDelta.length();
+    if (!textDelta.isEmpty()) {
+      listener.accept(textDelta);
+    }
+    if (textSoFar.length() < MAX_LENGTH) {
+      textSoFar.append(textDelta);
+    }
+    if (reasoningSoFar.length() < MAX_LENGTH) {
+      reasoningSoFar.append(reasoningDelta);
+    }
+  }
+
+  public synchronized String text() {
+    return truncate(textSoFar);
+  }
+
+  public synchronized String reasoning() {
+    return truncate(reasoningSoFar);
+  }
+
+  private static String truncate(StringBuilder text) {
+    int end = Math.min(text.length(), MAX_LENGTH);
+    return text.substring(
+        0, end > 0 && Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end);
+  }
+}

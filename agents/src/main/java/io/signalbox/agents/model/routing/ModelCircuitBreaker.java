@@ -1,0 +1,77 @@
+package io.signalbox.agents.model.routing;
+
+import io.signalbox.agents.resilience.CircuitBreaker;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.model.ModelRoute;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The circuit breaker of one model of a route on this node. Unlike Pekko's breaker, it also stays
+ * open for the duration of a Retry-After header.
+ */
+final class ModelCircuitBreaker {
+  private final CircuitBreaker breaker;
+  private volatile int status;
+
+  ModelCircuitBreaker(ModelRoute.CircuitBreakerConfig rule) {
+    this.breaker =
+        new CircuitBreaker(
+            rule.failures(), rule.resetAfter(), CircuitBreaker.LateCalls.COUNT, _ -> {});
+  }
+
+  /** Makes the call if the circuit admits it, and otherwise returns the reason as a failure. */
+  ModelAnswer execute(ModelRoute.Target target, InstantSource clock, Supplier<ModelAnswer> call) {
+    Instant now = clock.instant();
+    return switch (breaker.acquire(now, target.maxInFlight().orElse(Integer.MAX_VALUE))) {
+      case CircuitBreaker.Open(Instant openUntil) ->
+          skipped(
+                  status,
+                  "skipped because its circuit is open until " + openUntil,
+                  Duration.between(now, openUntil))
+              .withCode(ErrorCode.CIRCUIT_OPEN);
+      case CircuitBreaker.Saturated(int inFlight) ->
+          skipped(
+                  429,
+                  "skipped because it has " + inFlight + " calls in flight",
+                  Duration.ofSeconds(1))
+              .withCode(ErrorCode.OVERLOADED);
+      case CircuitBreaker.Permit permit -> {
+        ModelAnswer answer;
+        try {
+          answer = call.get();
+        } catch (RuntimeException | Error e) {
+          permit.release(clock.instant());
+          throw e;
+        }
+        recordAnswer(permit, answer, clock.instant());
+        yield answer;
+      }
+    };
+  }
+
+  private static ModelAnswer.Failed skipped(int status, String reason, Duration retryAfter) {
+    return new ModelAnswer.Failed(status, reason, Optional.of(retryAfter));
+  }
+
+  /**
+   * Records an answer. Failures caused by one caller's request or budget do not count against the
+   * model.
+   */
+  private void recordAnswer(CircuitBreaker.Permit permit, ModelAnswer answer, Instant now) {
+    if (!(answer instanceof ModelAnswer.Failed failed)) {
+      permit.succeed(now);
+    } else if (ModelFallbackRouter.isTransient(failed)
+        || failed.status() == 401
+        || failed.status() == 404) {
+      status = failed.status() == 429 ? 429 : 503;
+      permit.fail(now, failed.retryAfter().orElse(Duration.ZERO));
+    } else {
+      permit.release(now);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.signalbox.agents.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.http.OutboundResponse;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.notify.NotificationRequest;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Delivers a notification through its kind of channel. It blocks, so call it on a virtual thread.
+ */
+final class NotificationChannels {
+  private final NotificationSettings settings;
+  private final OutboundHttpTransport transport;
+  private final SecretStore secretStore;
+  private final InstantSource clock;
+
+  NotificationChannels(
+      NotificationSettings settings,
+      OutboundHttpTransport transport,
+      SecretStore secretStore,
+      InstantSource clock) {
+    this.settings = settings;
+    this.transport = transport;
+    this.secretStore = secretStore;
+    this.clock = clock;
+  }
+
+  /**
+   * Delivers the notification and returns a reference to the posted message, if the channel
+   * provides one.
+   */
+  Optional<JsonNode> deliver(NotificationRequest notification) throws CallException {
+    return switch (notification.channel().kind()) {
+      case SLACK -> new SlackNotifier(this, settings.slack()).deliver(notification);
+      case TEAMS -> {
+        JsonNode card = TeamsApprovalCard.of(notification);
+        requireSuccess(
+            post(URI.create(secret(notification, "url")), bytes(card), Map.of(), notification),
+            "Teams");
+        yield Optional.empty();
+      }
+      case EMAIL -> {
+        new EmailNotifier(settings.timeout()).send(notification, password(notification));
+        yield Optional.empty();
+      }
+      case WEBHOOK -> {
+        sendWebhook(notification);
+        yield Optional.empty();
+      }
+    };
+  }
+
+  private void sendWebhook(NotificationRequest notification) throws CallException {
+    Instant now = clock.instant();
+    byte[] body = bytes(ApprovalWebhookBody.of(notification, now));
+    Map<String, List<String>> headers = new HashMap<>();
+    StandardWebhookSigner.sign(secret(notification, "secret"), notification.id(), now, body)
+        .forEach((name, value) -> headers.put(name, List.of(value)));
+    URI url = URI.create(notification.channel().config().path("url").asText());
+    requireSuccess(post(url, body, headers, notification), "The webhook's receiver");
+  }
+
+  private String password(NotificationRequest notification) throws CallException {
+    return notification.channel().config().path("username").asText("").isEmpty()
+        ? ""
+        : secret(notification, "password");
+  }
+
+  /** Returns the value of the secret that the channel's config names in this field. */
+  String secret(NotificationRequest notification, String field) throws CallException {
+    String name = notification.channel().config().path(field).asText("");
+    String value = secretStore.fields(name).get("");
+    if (value == null) {
+      throw CallException.failed(
+              "configuration",
+              424,
+              "The channel needs a single value, but the secret '" + name + "' has several values.")
+          .withCode(ErrorCode.SECRET_INVALID);
+    }
+    return value;
+  }
+
+  /** Posts JSON and returns the response, whatever its status. */
+  OutboundResponse post(
+      URI url, byte[] body, Map<String, List<String>> headers, NotificationRequest notification)
+      throws CallException {
+    Map<String, List<String>> allHeaders = new HashMap<>(headers);
+    allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
+    Instant deadline = clock.instant().plus(settings.timeout());
+    return transport
+        .scope(deadline, notification.leaseUntil())
+        .send(
+            new OutboundRequest(
+                "POST", url, allHeaders, Optional.of(ByteString.fromArray(body)), true));
+  }
+
+  private static void requireSuccess(OutboundResponse response, String receiver)
+      throws CallException {
+    if (!response.isSuccess()) {
+      throw CallException.failed(
+          "communication", response.status(), receiver + " answered " + response.status());
+    }
+  }
+
+  static byte[] bytes(JsonNode body) {
+    return body.toString().getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,26 @@
+package io.signalbox.agents.notify;
+
+import com.typesafe.config.Config;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * The settings of notification delivery.
+ *
+ * @param timeout the timeout of one delivery
+ * @param slack the address of Slack's Web API for channels that do not set one
+ */
+public record NotificationSettings(Duration timeout, URI slack) {
+  public NotificationSettings {
+    if (!timeout.isPositive() || timeout.compareTo(Duration.ofSeconds(45)) > 0) {
+      throw new IllegalArgumentException(
+          "signalbox.agents.courier.timeout must be positive and at most 45 s");
+    }
+  }
+
+  /** Reads the notification section of the agents module's settings. */
+  public static NotificationSettings from(Config config) {
+    return new NotificationSettings(
+        config.getDuration("timeout"), URI.create(config.getString("slack-base-url")));
+  }
+}

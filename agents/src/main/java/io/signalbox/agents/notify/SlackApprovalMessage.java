@@ -1,0 +1,91 @@
+package io.signalbox.agents.notify;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.run.ApprovalView;
+import java.util.Map;
+
+/**
+ * Renders an approval request as a Slack Block Kit message. All external content is plain text or
+ * escaped, so an argument cannot mention people or add a button.
+ */
+final class SlackApprovalMessage {
+  private static final int MAX_LENGTH = 2800;
+
+  private SlackApprovalMessage() {}
+
+  static ObjectNode of(NotificationRequest notification) {
+    ApprovalView approval = notification.approval();
+    String headline = ApprovalSummary.headline(notification);
+    ObjectNode message = Json.object().put("text", escape(headline));
+    message.put("unfurl_links", false).put("unfurl_media", false);
+    ArrayNode blocks = message.putArray("blocks");
+    ObjectNode header = blocks.addObject().put("type", "header").putObject("text");
+    header.put("type", "plain_text").put("text", truncate(headline, 150)).put("emoji", false);
+    ArrayNode fields = blocks.addObject().put("type", "section").putArray("fields");
+    for (Map.Entry<String, String> it : ApprovalSummary.fields(approval).entrySet()) {
+      if (fields.size() < 10) { // Slack accepts at most ten fields.
+        fields
+            .addObject()
+            .put("type", "mrkdwn")
+            .put("text", truncate("*" + it.getKey() + "*\n" + escape(it.getValue()), 1900));
+      }
+    }
+    ObjectNode section = blocks.addObject().put("type", "section").putObject("text");
+    section
+        .put("type", "mrkdwn")
+        .put(
+            "text",
+            "```"
+                + truncate(escape(notification.shown()).replace("```", "'''"), MAX_LENGTH)
+                + "```");
+    if (notification.what() != Topic.SETTLED) {
+      addDecisionBlocks(blocks, notification);
+    }
+    return message;
+  }
+
+  private static void addDecisionBlocks(ArrayNode blocks, NotificationRequest notification) {
+    ObjectNode input = blocks.addObject().put("type", "input").put("block_id", "signalbox.reason");
+    input.put("optional", !notification.approval().termsOrDefault().reasonRequired());
+    input.putObject("label").put("type", "plain_text").put("text", "Reason");
+    input
+        .putObject("element")
+        .put("type", "plain_text_input")
+        .put("action_id", "reason")
+        .put("max_length", 2000);
+    ObjectNode actions = blocks.addObject().put("type", "actions");
+    ArrayNode buttons = actions.put("block_id", "signalbox.decide").putArray("elements");
+    addButton(buttons, notification, "approve", "Approve", "primary");
+    addButton(buttons, notification, "reject", "Reject", "danger");
+  }
+
+  private static void addButton(
+      ArrayNode buttons,
+      NotificationRequest notification,
+      String decision,
+      String label,
+      String style) {
+    ObjectNode button = buttons.addObject().put("type", "button").put("style", style);
+    button.put("action_id", "signalbox." + decision);
+    button.putObject("text").put("type", "plain_text").put("text", label);
+    button.put(
+        "value",
+        Json.object()
+            .put("approval", notification.approval().id())
+            .put("hash", notification.approval().argumentsHash().orElse(""))
+            .put("channel", notification.channel().name())
+            .toString());
+  }
+
+  private static String escape(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+  }
+
+  private static String truncate(String text, int maxLength) {
+    return text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text;
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.agents.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.http.OutboundResponse;
+import io.signalbox.agents.tool.http.ResponseBodyParser;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Posts an approval request to a Slack channel and updates the message when the approval is
+ * decided.
+ */
+final class SlackNotifier {
+  private final NotificationChannels channels;
+  private final URI defaultBaseUrl;
+
+  SlackNotifier(NotificationChannels channels, URI defaultBaseUrl) {
+    this.channels = channels;
+    this.defaultBaseUrl = defaultBaseUrl;
+  }
+
+  Optional<JsonNode> deliver(NotificationRequest notification) throws CallException {
+    ObjectNode body = SlackApprovalMessage.of(notification);
+    if (notification.what() == Topic.SETTLED) {
+      JsonNode posted = notification.reference().orElseThrow();
+      body.set("channel", posted.path("channel"));
+      body.set("ts", posted.path("ts"));
+      call("chat.update", body, notification);
+      return Optional.empty();
+    }
+    body.put("channel", notification.channel().config().path("channel").asText());
+    JsonNode response = call("chat.postMessage", body, notification);
+    ObjectNode reference = Json.object();
+    reference.set("channel", response.path("channel"));
+    reference.set("ts", response.path("ts"));
+    return Optional.of(reference);
+  }
+
+  private JsonNode call(String method, JsonNode body, NotificationRequest notification)
+      throws CallException {
+    String base = notification.channel().config().path("baseUrl").asText(defaultBaseUrl.toString());
+    OutboundResponse response =
+        channels.post(
+            URI.create(base.replaceAll("/+$", "") + "/" + method),
+            NotificationChannels.bytes(body),
+            Map.of("Authorization", List.of("Bearer " + channels.secret(notification, "token"))),
+            notification);
+    if (!response.isSuccess()) {
+      throw CallException.failed(
+          "communication", response.status(), "Slack answered " + response.status());
+    }
+    JsonNode result = ResponseBodyParser.json(response, OutcomeClassifier.WRITE);
+    if (!result.path("ok").asBoolean(false)) {
+      String error = result.path("error").asText("neither ok nor an error");
+      throw CallException.failed(
+          "communication", status(error), "Slack refused " + method + ": " + error);
+    }
+    return result;
+  }
+
+  /** Errors that an operator can fix are retried. Errors in the message itself are permanent. */
+  private static int status(String error) {
+    return switch (error) {
+      case "invalid_blocks",
+          "msg_too_long",
+          "no_text",
+          "message_not_found",
+          "cant_update_message" ->
+          422;
+      default -> 503;
+    };
+  }
+}

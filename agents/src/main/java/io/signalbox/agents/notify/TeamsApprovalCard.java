@@ -1,0 +1,58 @@
+package io.signalbox.agents.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.NotificationRequest;
+
+/**
+ * Renders an approval request as an Adaptive Card for a Teams Workflows webhook. Such a card cannot
+ * post a response, so it links to a page.
+ */
+final class TeamsApprovalCard {
+  private TeamsApprovalCard() {}
+
+  static JsonNode of(NotificationRequest notification) {
+    ObjectNode envelope = Json.object().put("type", "message");
+    ObjectNode attachment = envelope.putArray("attachments").addObject();
+    attachment.put("contentType", "application/vnd.microsoft.card.adaptive");
+    attachment.putNull("contentUrl");
+    ObjectNode card = attachment.putObject("content");
+    card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");
+    card.put("type", "AdaptiveCard").put("version", "1.4");
+    ArrayNode body = card.putArray("body");
+    addTextBlock(body, ApprovalSummary.headline(notification))
+        .put("weight", "Bolder")
+        .put("size", "Medium");
+    ArrayNode factSet = body.addObject().put("type", "FactSet").putArray("facts");
+    ApprovalSummary.fields(notification.approval())
+        .forEach(
+            (name, value) ->
+                factSet.addObject().put("title", name).put("value", escapeLinks(value)));
+    addTextBlock(body, notification.shown()).put("fontType", "Monospace");
+    if (notification.link().isPresent()) {
+      card.putArray("actions")
+          .addObject()
+          .put("type", "Action.OpenUrl")
+          .put("title", "Review and decide")
+          .put("url", notification.link().get());
+    } else {
+      addTextBlock(
+          body, "Decide with the API or the command line: " + notification.approval().id());
+    }
+    return envelope;
+  }
+
+  private static ObjectNode addTextBlock(ArrayNode body, String text) {
+    return body.addObject()
+        .put("type", "TextBlock")
+        .put("text", escapeLinks(text))
+        .put("wrap", true);
+  }
+
+  /** Text blocks render some Markdown, and an argument must not become a link. */
+  private static String escapeLinks(String text) {
+    return text.replace("[", "\\[").replace("](", "\\](");
+  }
+}

@@ -1,0 +1,244 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.agent.SessionEvent.ModelReplied;
+import io.signalbox.protocol.agent.SessionEvent.ToolSettled;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One message that is being answered: the request, and the responses of the model and tools so far.
+ *
+ * @param asked the number of model calls started
+ * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
+ */
+record AgentExchange(MessageReceived received, int asked, List<SessionEvent> steps) {
+  AgentExchange {
+    steps = List.copyOf(steps);
+  }
+
+  static AgentExchange of(MessageReceived received) {
+    return new AgentExchange(received, 0, List.of());
+  }
+
+  String key() {
+    return received.key();
+  }
+
+  /** Returns the exchange with its message text filled in from the loaded blob. */
+  AgentExchange withResolvedMessage() {
+    return new AgentExchange(received.withResolvedMessage(), asked, steps);
+  }
+
+  AgentExchange withModelCall(int call) {
+    return new AgentExchange(received, call, steps);
+  }
+
+  AgentExchange with(SessionEvent step) {
+    List<SessionEvent> extended = new ArrayList<>(steps);
+    extended.add(step);
+    return new AgentExchange(received, asked, extended);
+  }
+
+  boolean awaitsModel() {
+    return asked > modelReplies().count();
+  }
+
+  MessageContext brief() {
+    return received.brief().orElse(MessageContext.NONE);
+  }
+
+  /** Returns whether the sender does not wait for an answer. */
+  boolean oneWay() {
+    return brief().hop().filter(it -> it.kind().equals("tell")).isPresent();
+  }
+
+  Optional<String> sender() {
+    return brief().hop().map(it -> it.from().session().agent());
+  }
+
+  /** Returns whether this is a turn in a conversation, which stores it instead of the session. */
+  boolean inConversation() {
+    return brief().floor().isPresent() && brief().hop().isEmpty();
+  }
+
+  /** Returns the latest step if it has this type. */
+  <T extends SessionEvent> Optional<T> lastStep(Class<T> kind) {
+    return steps.isEmpty()
+        ? Optional.empty()
+        : Optional.of(steps.getLast()).filter(kind::isInstance).map(kind::cast);
+  }
+
+  boolean undelivered() {
+    return lastStep(SessionEvent.Undelivered.class).isPresent();
+  }
+
+  /** Returns whether an operator has resumed the exchange and it has not yet continued. */
+  boolean resumedByOperator() {
+    return lastStep(SessionEvent.Steered.class).isPresent() && !awaitsModel();
+  }
+
+  boolean working() {
+    return asked > 0 && !undelivered() && !resumedByOperator();
+  }
+
+  /** Returns the purpose of a model call that was not made for the reply. */
+  Optional<String> purpose(int call) {
+    return steps.stream()
+        .flatMap(
+            it ->
+                it instanceof SessionEvent.ModelAsked ask && ask.call() == call
+                    ? ask.purpose().stream()
+                    : Stream.empty())
+        .findFirst();
+  }
+
+  /**
+   * Returns the replies that count against the limits, which are those since an operator last
+   * resumed the exchange.
+   */
+  List<ModelReplied> repliesSinceResume() {
+    return steps.reversed().stream()
+        .takeWhile(it -> !(it instanceof SessionEvent.Steered))
+        .filter(ModelReplied.class::isInstance)
+        .map(ModelReplied.class::cast)
+        .toList()
+        .reversed();
+  }
+
+  /** Returns the first of the agent's models that has not failed. */
+  Optional<String> model() {
+    return Stream.concat(
+            Stream.of(received.agent().model()), received.agent().abilities().fallbacks().stream())
+        .skip(
+            repliesSinceResume().stream()
+                .filter(
+                    it -> it.answer() instanceof ModelAnswer.Failed && purpose(it.call()).isEmpty())
+                .count())
+        .findFirst();
+  }
+
+  /** A tool call and its outcome. */
+  record Settled(ModelAnswer.Call call, Outcome outcome) {}
+
+  List<Settled> settled() {
+    List<ModelAnswer.Call> all = calls();
+    return steps.stream()
+        .flatMap(
+            step ->
+                step instanceof ToolSettled it
+                    ? all.stream()
+                        .filter(call -> call.id().equals(it.callId()))
+                        .map(call -> new Settled(call, it.outcome()))
+                    : Stream.empty())
+        .toList();
+  }
+
+  /** Returns the gateway's own tool of this name, if it was offered to the model. */
+  Optional<ToolDefinition> offeredTool(String tool) {
+    return received.tools().stream()
+        .filter(it -> it.name().equals(tool) && InternalTools.isInternal(it))
+        .findFirst();
+  }
+
+  /** Returns the tool results as text. */
+  String toolResultsText() {
+    return settled().stream()
+        .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
+        .map(
+            it ->
+                it.call().tool()
+                    + " "
+                    + it.call().arguments()
+                    + ": "
+                    + (it.call().tool().equals(InternalTools.ASK)
+                            && it.outcome() instanceof Outcome.Succeeded ok
+                        ? ok.result().path("message")
+                        : SessionText.describe(it.outcome())))
+        .collect(Collectors.joining("\n"));
+  }
+
+  long repeatedCalls() {
+    return steps.stream()
+        .filter(it -> it instanceof SessionEvent.ModelAsked ask && ask.again())
+        .count();
+  }
+
+  Stream<ModelReplied> modelReplies() {
+    return steps.stream().filter(ModelReplied.class::isInstance).map(ModelReplied.class::cast);
+  }
+
+  /** Returns every tool call that the model requested, in order. */
+  List<ModelAnswer.Call> calls() {
+    return modelReplies()
+        .map(ModelReplied::answer)
+        .filter(ModelAnswer.ToolCalls.class::isInstance)
+        .flatMap(answer -> ((ModelAnswer.ToolCalls) answer).calls().stream())
+        .toList();
+  }
+
+  /** Returns the tool calls that have no outcome yet. */
+  List<ModelAnswer.Call> pending() {
+    List<String> settled =
+        steps.stream()
+            .filter(ToolSettled.class::isInstance)
+            .map(step -> ((ToolSettled) step).callId())
+            .toList();
+    return calls().stream().filter(call -> !settled.contains(call.id())).toList();
+  }
+
+  /**
+   * Counts the text replies that were sent back to the model for repair. It is called only before
+   * the final reply.
+   */
+  long textReplyCount() {
+    return repliesSinceResume().stream()
+        .filter(
+            reply -> reply.answer() instanceof ModelAnswer.Text && purpose(reply.call()).isEmpty())
+        .count();
+  }
+
+  Usage usage() {
+    return steps.stream().map(SessionEvent::consumedUsage).reduce(Usage.NONE, Usage::plus);
+  }
+
+  /**
+   * Returns the pending calls that may start now. Messages that may reach the same agent are sent
+   * one at a time.
+   */
+  List<ModelAnswer.Call> readyCalls() {
+    List<ModelAnswer.Call> all = pending();
+    return all.stream()
+        .filter(
+            call ->
+                all.stream()
+                    .takeWhile(it -> !it.equals(call))
+                    .noneMatch(it -> mayShareRecipient(it, call)))
+        .toList();
+  }
+
+  static boolean sendsMessage(ModelAnswer.Call call) {
+    return InternalTools.isMessage(call.tool());
+  }
+
+  private static boolean mayShareRecipient(ModelAnswer.Call one, ModelAnswer.Call other) {
+    JsonNode firstRecipient = one.arguments().path("to");
+    JsonNode secondRecipient = other.arguments().path("to");
+    return sendsMessage(one)
+        && sendsMessage(other)
+        && (firstRecipient.equals(secondRecipient)
+            || firstRecipient.isMissingNode()
+            || secondRecipient.isMissingNode());
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.concurrent.EcmaPattern;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Validates an agent's final text against its output schema. It never fetches remote schemas. */
+final class AgentOutputValidator {
+  private static final int MAX_ERRORS = 20;
+  private static final Pattern FENCED =
+      Pattern.compile("\\s*```(?:json)?\\s*\\n(.*)\\n\\s*```\\s*", Pattern.DOTALL);
+  private static final ObjectReader STRICT =
+      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final SchemaRegistry SCHEMAS =
+      SchemaRegistry.withDefaultDialect(
+          SpecificationVersion.DRAFT_2020_12,
+          registry ->
+              registry
+                  .schemaCacheEnabled(false)
+                  .schemaRegistryConfig(
+                      SchemaRegistryConfig.builder()
+                          .regularExpressionFactory(it -> EcmaPattern.of(it)::find)
+                          .build())
+                  .schemaLoader(loader -> loader.fetchRemoteResources(false)));
+
+  private AgentOutputValidator() {}
+
+  /** The result of the validation. */
+  sealed interface Verdict {
+    /** The output is valid. The parsed value is present if the agent has a schema. */
+    record Valid(Optional<JsonNode> data) implements Verdict {}
+
+    record Invalid(List<String> schemaErrors) implements Verdict {}
+  }
+
+  static Verdict validate(Optional<JsonNode> schema, String text) {
+    if (schema.isEmpty()) {
+      return new Verdict.Valid(Optional.empty());
+    }
+    JsonNode value;
+    try {
+      Matcher fenced = FENCED.matcher(text);
+      value = STRICT.readTree(fenced.matches() ? fenced.group(1) : text);
+    } catch (JsonProcessingException e) {
+      return new Verdict.Invalid(List.of("not one JSON value: " + e.getOriginalMessage()));
+    }
+    if (value.isMissingNode()) {
+      return new Verdict.Invalid(List.of("not one JSON value: empty"));
+    }
+    List<String> errors = schemaErrors(schema.get(), value);
+    return errors.isEmpty() ? new Verdict.Valid(Optional.of(value)) : new Verdict.Invalid(errors);
+  }
+
+  private static List<String> schemaErrors(JsonNode schema, JsonNode value) {
+    try {
+      Schema compiled = SCHEMAS.getSchema(schema);
+      return compiled.validate(value).stream()
+          .limit(MAX_ERRORS)
+          .map(error -> locationPrefix(error.getInstanceLocation().toString()) + error.getMessage())
+          .toList();
+    } catch (RuntimeException e) {
+      // The library throws many exception types for an invalid schema or an external reference.
+      return List.of("the agent's output schema cannot be used: " + e.getMessage());
+    }
+  }
+
+  private static String locationPrefix(String pointer) {
+    return (pointer.isEmpty() ? "/" : pointer) + ": ";
+  }
+}

@@ -1,0 +1,91 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionEvent;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Lists a session's open messages for an operator and applies the operator's actions. This class is
+ * pure.
+ */
+final class MailboxOperations {
+  /** The limit for all messages together, because the reply is sent between nodes. */
+  private static final int MAX_TOTAL_CHARACTERS = 50_000;
+
+  private static final int MAX_LISTED = 101;
+
+  private MailboxOperations() {}
+
+  static Mailbox of(SessionState state) {
+    return new Mailbox(
+        state.paused(),
+        state.open().stream()
+            .limit(MAX_LISTED)
+            .map(
+                it -> toEntry(it, MAX_TOTAL_CHARACTERS / Math.min(MAX_LISTED, state.open().size())))
+            .toList());
+  }
+
+  private static Mailbox.Letter toEntry(AgentExchange it, int maxLength) {
+    var received = it.received();
+    return new Mailbox.Letter(
+        it.key(),
+        received.run().id(),
+        it.brief().hop().map(MessageContext.Hop::kind).orElse("message"),
+        it.sender(),
+        it.undelivered() ? "undelivered" : it.working() ? "working" : "waiting",
+        SessionText.truncate(received.message(), maxLength),
+        received.claimed().isPresent() || received.message().length() > maxLength,
+        it.lastStep(SessionEvent.Undelivered.class)
+            .map(event -> SessionText.truncate(event.why(), 300)));
+  }
+
+  static Optional<Refusal> findRefusal(SessionState state, SessionEvent.Steered action) {
+    if (state.erased()) {
+      return Optional.of(
+          new Refusal.Conflict("The session was erased.").withCode(ErrorCode.CONTENT_ERASED));
+    }
+    if (action.act() == Mailbox.Act.PAUSE || action.act() == Mailbox.Act.RESUME) {
+      return Optional.empty();
+    }
+    Optional<AgentExchange> target = state.open(action.key());
+    return target.isEmpty()
+        ? Optional.of(new Refusal.NotFound("No such message is in the mailbox."))
+        : target
+            .filter(AgentExchange::working)
+            .map(
+                _ ->
+                    new Refusal.Conflict("The agent is already processing this message.")
+                        .withCode(ErrorCode.SESSION_BUSY));
+  }
+
+  static SessionDecider.Decision applyAction(
+      SessionState state, SessionEvent.Steered action, Instant at) {
+    return action.act() == Mailbox.Act.DROP
+        ? SessionDecider.advance(
+            state,
+            at,
+            action,
+            new SessionEvent.Replied(
+                action.key(),
+                SessionStepPlanner.failed(
+                    "runtime", 409, action.by() + " has dropped the message.")))
+        : SessionDecider.advance(state, at, action);
+  }
+
+  /**
+   * Returns the reason why this session cannot continue from the given one now, if there is one.
+   */
+  static Optional<Refusal> findRefusal(SessionState state, SessionId from) {
+    return (from.equals(state.id())
+            ? SessionDecider.findRefusal(state)
+            : Optional.of("A session with this name already exists.")
+                .filter(_ -> !state.digest().isEmpty()))
+        .map(Refusal.Conflict::new);
+  }
+}

@@ -1,0 +1,195 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores a reply in its conversation and in memory. Repeating it is harmless. It blocks, so call it
+ * on a virtual thread.
+ */
+record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnforcer guardrails) {
+  /** Stores the reply and returns the outcome for the run. Throws if a retry may succeed. */
+  Outcome store(SessionId session, AgentExchange offloaded) {
+    AgentExchange exchange =
+        Blocking.await(blobs.resolve(session.tenant(), offloaded)).withResolvedMessage();
+    ObjectNode result =
+        exchange.lastStep(SessionEvent.Concluded.class).orElseThrow().result().deepCopy();
+    Optional<Outcome> withheld = checkToolReply(exchange, result);
+    if (withheld.isPresent()) {
+      return withheld.get();
+    }
+    try {
+      exchange.brief().keepIn().ifPresent(scope -> addToMemory(session, scope, exchange, result));
+      exchange
+          .brief()
+          .floor()
+          .ifPresent(floor -> appendToConversation(session, floor, exchange, result));
+    } catch (RefusalException e) {
+      if (e.refusal() instanceof Refusal.TooBusy) {
+        throw e;
+      }
+      return SessionStepPlanner.failed(
+          "validation", 422, "The reply cannot be stored: " + e.refusal().detail());
+    }
+    return new Outcome.Succeeded(result, exchange.usage());
+  }
+
+  /**
+   * Checks a reply that came from a tool call which ended the turn, because the agent's output
+   * guardrails have not seen it.
+   */
+  private Optional<Outcome> checkToolReply(AgentExchange exchange, ObjectNode result) {
+    if (SessionGuardrails.isHeld(result) && exchange.brief().floor().isPresent()) {
+      return Optional.of(
+          GuardrailRefusals.toOutcome(
+              Optional.empty(),
+              "A guardrail holds the reply, so it is not added to the conversation."));
+    }
+    return exchange
+        .received()
+        .guards()
+        .filter(_ -> result.has("finished") || result.has("handoff") || result.has("answeredBy"))
+        .flatMap(
+            guards -> {
+              var inspection =
+                  guardrails.inspect(
+                      exchange.received().run(),
+                      GuardrailStage.OUTPUT,
+                      guards,
+                      result.deepCopy().retain("message", "data"));
+              result.setAll((ObjectNode) inspection.content());
+              return inspection.passed()
+                  ? Optional.empty()
+                  : Optional.of(
+                      GuardrailRefusals.toOutcome(inspection.report(), inspection.reason()));
+            });
+  }
+
+  private void appendToConversation(
+      SessionId session,
+      MessageContext.ConversationAccess floor,
+      AgentExchange exchange,
+      ObjectNode result) {
+    var id = new ConversationId(exchange.received().run(), floor.conversation());
+    exchange
+        .brief()
+        .hop()
+        .ifPresent(
+            hop ->
+                services
+                    .conversations()
+                    .append(
+                        id,
+                        new Remark(
+                            exchange.key() + "/sent",
+                            exchange.oneWay() ? "tell" : "ask",
+                            hop.from().session().agent(),
+                            Optional.of(session.agent()),
+                            exchange.received().message(),
+                            Optional.empty(),
+                            "",
+                            Optional.empty(),
+                            false),
+                        ""));
+    Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
+    boolean sensitive =
+        exchange.received().tools().stream()
+            .anyMatch(
+                tool ->
+                    tool.trust().sensitive()
+                        && exchange.calls().stream().anyMatch(it -> it.tool().equals(tool.name())));
+    var entry =
+        new Remark(
+            exchange.key(),
+            !exchange.inConversation() ? "answer" : successor.isPresent() ? "handoff" : "reply",
+            session.agent(),
+            successor.or(() -> exchange.sender().filter(_ -> !exchange.oneWay())),
+            result.path("message").asText(),
+            Optional.ofNullable(result.get("data")),
+            "",
+            Optional.of(session),
+            sensitive);
+    ConversationStore.AppendResult placed =
+        services.conversations().append(id, entry, exchange.toolResultsText());
+    if (exchange.inConversation()) {
+      result.remove("message");
+      result
+          .put("by", session.agent())
+          .put("position", placed.position())
+          .put("stalled", placed.stalled());
+      result.set("mentions", Json.tree(entry.mentions(floor.mentions())));
+      result.set("usage", Json.tree(exchange.usage()));
+    }
+  }
+
+  private void addToMemory(
+      SessionId session, String scope, AgentExchange exchange, JsonNode result) {
+    var received = exchange.received();
+    List<MemoryService.NewMemory> notes = new ArrayList<>();
+    if (!exchange.inConversation()) {
+      addNotes(
+          session,
+          exchange,
+          received.message(),
+          exchange
+              .sender()
+              .or(() -> received.origin().map(MessageOrigin::startedBy))
+              .orElse("user"),
+          received.vouched().isEmpty() && MemoryScope.isPersonal(scope),
+          notes);
+    }
+    if (!SessionGuardrails.isHeld(result)) {
+      addNotes(session, exchange, result.path("message").asText(), session.agent(), false, notes);
+    }
+    services.memories().add(new MemoryScope(session.tenant(), scope), notes);
+  }
+
+  private static void addNotes(
+      SessionId session,
+      AgentExchange exchange,
+      String text,
+      String by,
+      boolean trusted,
+      List<MemoryService.NewMemory> into) {
+    for (String part :
+        Splitter.fixedLength(MemoryNote.MAX_TEXT_LENGTH).omitEmptyStrings().split(text)) {
+      into.add(
+          new MemoryService.NewMemory(
+              exchange.key() + "/" + into.size(),
+              new MemoryNote(
+                  part,
+                  by,
+                  trusted ? MemoryNote.TRUSTED : MemoryNote.UNTRUSTED,
+                  Instant.now(),
+                  Optional.of(session.agent() + "/" + session.session()),
+                  Optional.empty(),
+                  MemoryNote.DEFAULT_IMPORTANCE,
+                  MemoryNote.sourceOf(exchange.received().run(), exchange.key()))));
+    }
+  }
+}

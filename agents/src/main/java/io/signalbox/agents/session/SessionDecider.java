@@ -1,0 +1,217 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next step of a session's loop of message, model call, tool calls and reply, without
+ * performing it. Once an input is recorded, the rest of the turn follows from the state alone.
+ */
+record SessionDecider(int maxQueue) {
+  static final int MAX_PARALLEL_CALLS = 32;
+
+  /** The events to store and the effects to perform. */
+  record Decision(List<SessionEvent> events, List<SessionEffect> effects) {
+    static final Decision NOTHING = new Decision(List.of(), List.of());
+  }
+
+  Decision converse(SessionState state, SessionCommand.Converse message, Instant at) {
+    Optional<SessionState.Answered> previousAnswer = state.answered(message.key());
+    if (previousAnswer.isPresent()) {
+      return effectOnly(
+          new SessionEffect.SendReply(
+              message.run(), message.key(), message.attempt(), previousAnswer.get().outcome()));
+    }
+    if (state.open(message.key()).isPresent()) {
+      return Decision.NOTHING;
+    }
+    if (state.erased()) {
+      String reason = "Session " + state.id().session() + " was erased; use another one.";
+      Outcome erased =
+          new Outcome.Failed("runtime", 409, reason, Optional.empty())
+              .withCode(ErrorCode.CONTENT_ERASED);
+      return effectOnly(
+          new SessionEffect.SendReply(message.run(), message.key(), message.attempt(), erased));
+    }
+    if (!state.isOpenTo(message.origin())) {
+      String reason =
+          ("Session %s belongs to %s; use a session with another name."
+                  .formatted(
+                      state.id().session(),
+                      state
+                          .home()
+                          .map(it -> "the namespace " + it.getFirst())
+                          .orElse("another owner")))
+              .formatted(
+                  state.id().session(),
+                  state.home().map(it -> "the namespace " + it.getFirst()).orElse("somebody"));
+      Outcome forbidden =
+          new Outcome.Failed("authorization", 403, reason, Optional.empty())
+              .withCode(ErrorCode.NOT_ALLOWED);
+      return effectOnly(
+          new SessionEffect.SendReply(message.run(), message.key(), message.attempt(), forbidden));
+    }
+    Optional<MessageContext.Hop> hop = message.brief().flatMap(MessageContext::hop);
+    boolean oneWay = hop.filter(it -> it.kind().equals("tell")).isPresent();
+    boolean outOfOrder =
+        hop.flatMap(MessageContext.Hop::after)
+            .filter(it -> state.open(it).isEmpty() && state.answered(it).isEmpty())
+            .isPresent();
+    if (outOfOrder || (oneWay && state.open().size() > maxQueue)) {
+      return Decision.NOTHING; // The run still has the message and sends it again.
+    }
+    if (!oneWay
+        && state.busy()
+        && SessionStepPlanner.whenBusy(message.agent(), message.brief()).equals("reject")) {
+      return effectOnly(
+          new SessionEffect.SendReply(
+              message.run(),
+              message.key(),
+              message.attempt(),
+              SessionStepPlanner.failed("runtime", 409, "The agent is processing another message.")
+                  .withCode(ErrorCode.SESSION_BUSY)));
+    }
+    if (state.open().size() > maxQueue) {
+      Outcome queueFull =
+          new Outcome.Failed(
+                  "communication",
+                  503,
+                  maxQueue
+                      + " messages already wait in session "
+                      + state.id().session()
+                      + ". Retry in 5 s.",
+                  Optional.of(Duration.ofSeconds(5)))
+              .withCode(ErrorCode.SESSION_BUSY);
+      return effectOnly(
+          new SessionEffect.SendReply(message.run(), message.key(), message.attempt(), queueFull));
+    }
+    return advance(
+        state,
+        at,
+        new SessionEvent.MessageReceived(
+            message.key(),
+            message.run(),
+            message.attempt(),
+            message.agent(),
+            message.tools(),
+            message.message(),
+            message.data(),
+            message.claimed(),
+            message.vouched(),
+            message.guards(),
+            message.origin(),
+            message.brief()));
+  }
+
+  Decision modelReplied(SessionState state, SessionCommand.ModelReplied reply, Instant at) {
+    boolean awaited =
+        state
+            .active()
+            .filter(exchange -> exchange.key().equals(reply.key()))
+            .filter(exchange -> exchange.awaitsModel() && exchange.asked() == reply.call())
+            .isPresent();
+    if (!awaited) {
+      return Decision.NOTHING;
+    }
+    var replied =
+        new SessionEvent.ModelReplied(
+            reply.key(), reply.call(), ToolCallIds.assign(reply.answer(), reply.call()));
+    // This is a safe point to interrupt: the answer is recorded, and none of its tool calls has
+    // started.
+    return replied.answer() instanceof ModelAnswer.ToolCalls
+            && new SessionStepPlanner(state, state.active().orElseThrow()).isInterrupted()
+        ? advance(
+            state,
+            at,
+            replied,
+            new SessionEvent.Replied(reply.key(), SessionStepPlanner.INTERRUPTED))
+        : advance(state, at, replied);
+  }
+
+  /** Handles recovery. A model call that was in flight is journalled as repeated. */
+  static Decision recovered(SessionState state, Instant at) {
+    return state
+        .active()
+        .filter(AgentExchange::awaitsModel)
+        .map(
+            it ->
+                advance(
+                    state,
+                    at,
+                    new SessionEvent.ModelAsked(
+                        it.key(), it.asked(), it.purpose(it.asked()), true)))
+        .orElseGet(() -> new Decision(List.of(), SessionEffectPlanner.inFlight(state)));
+  }
+
+  /** Handles a reply that was stored or that can never be stored. */
+  static Decision replyStored(SessionState state, String key, Outcome outcome, Instant at) {
+    return state
+        .open(key)
+        .filter(it -> it.lastStep(SessionEvent.Concluded.class).isPresent())
+        .map(
+            it ->
+                advance(
+                    state,
+                    at,
+                    outcome instanceof Outcome.Succeeded
+                        ? new SessionEvent.Replied(key, outcome)
+                        : new SessionStepPlanner(state, it).fail(outcome)))
+        .orElse(Decision.NOTHING);
+  }
+
+  Decision toolSettled(SessionState state, SessionCommand.ToolSettled settled, Instant at) {
+    boolean awaited =
+        state.active().filter(exchange -> exchange.key().equals(settled.key())).stream()
+            .flatMap(exchange -> exchange.pending().stream())
+            .anyMatch(call -> call.id().equals(settled.callId()));
+    return awaited
+        ? advance(
+            state,
+            at,
+            new SessionEvent.ToolSettled(settled.key(), settled.callId(), settled.outcome()))
+        : Decision.NOTHING;
+  }
+
+  Decision abandon(SessionState state, SessionCommand.Abandon abandon, Instant at) {
+    return state.open(abandon.key()).isPresent()
+        ? advance(state, at, new SessionEvent.Abandoned(abandon.key()))
+        : Decision.NOTHING;
+  }
+
+  /** Returns the reason why the session's content cannot be erased now, if there is one. */
+  static Optional<String> findRefusal(SessionState state) {
+    if (state.digest().isEmpty()) {
+      return Optional.of("There is no such session.");
+    }
+    return state.busy() ? Optional.of("The session is answering a message.") : Optional.empty();
+  }
+
+  private static Decision effectOnly(SessionEffect effect) {
+    return new Decision(List.of(), List.of(effect));
+  }
+
+  /** Returns a decision with these events and all events that follow from them. */
+  static Decision advance(SessionState state, Instant at, SessionEvent... initial) {
+    List<SessionEvent> events = new ArrayList<>(List.of(initial));
+    SessionState current = state;
+    for (SessionEvent event : initial) {
+      current = current.after(event, at);
+    }
+    for (Optional<SessionEvent> next = SessionStepPlanner.next(current);
+        next.isPresent();
+        next = SessionStepPlanner.next(current)) {
+      events.add(next.get());
+      current = current.after(next.get(), at);
+    }
+    return new Decision(List.copyOf(events), SessionEffectPlanner.of(current, events));
+  }
+}

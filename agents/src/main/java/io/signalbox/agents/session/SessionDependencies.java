@@ -1,0 +1,26 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.tool.RunCommandSender;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.blob.BlobStore;
+
+/** The dependencies that all sessions on a node share. */
+public record SessionDependencies(
+    SessionSettings settings,
+    ModelClient model,
+    ModelAccounting accounts,
+    RunCommandSender runs,
+    GuardrailEnforcer guardrails,
+    BlobStore blobs,
+    SharedAgentServices services) {
+  ConversationContextLoader contextLoader() {
+    return new ConversationContextLoader(services, blobs, guardrails);
+  }
+
+  ReplyRecorder replyRecorder() {
+    return new ReplyRecorder(services, blobs, guardrails);
+  }
+}

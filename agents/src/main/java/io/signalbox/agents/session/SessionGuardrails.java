@@ -1,0 +1,191 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand.Converse;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Applies guardrails to a session's incoming messages and to the model's replies before they are
+ * accepted.
+ */
+final class SessionGuardrails {
+
+  private static final ExecutorService THREADS = Executors.newVirtualThreadPerTaskExecutor();
+
+  private final GuardrailEnforcer guardrails;
+  private final BlobStore blobs;
+
+  SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
+    this.guardrails = guardrails;
+    this.blobs = blobs;
+  }
+
+  /**
+   * The result of checking a message.
+   *
+   * @param message the message as the session may accept it; empty if it is rejected
+   * @param told the command to send to the message's run immediately
+   */
+  record CheckedMessage(Optional<Converse> message, Optional<RunCommand> told) {}
+
+  static boolean hasInputGuardrails(Converse message) {
+    return message.guards().map(it -> it.inspects(GuardrailStage.INPUT)).orElse(false);
+  }
+
+  /** Checks the message and its data together. */
+  CompletableFuture<CheckedMessage> checkInputAsync(Converse message) {
+    return CompletableFuture.supplyAsync(() -> checkInput(message), THREADS);
+  }
+
+  private CheckedMessage checkInput(Converse message) {
+    AppliedGuardrails guards = message.guards().orElseThrow();
+    String tenant = message.run().tenant();
+    // Large values arrive as blob references and are checked like all others.
+    Converse resolved = Blocking.await(blobs.resolve(tenant, message));
+    ObjectNode content = Json.object();
+    content.set("message", messageText(resolved));
+    content.set("data", resolved.data());
+    var inspection = guardrails.inspect(message.run(), GuardrailStage.INPUT, guards, content);
+    if (!inspection.passed()) {
+      var refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
+      return new CheckedMessage(
+          Optional.empty(),
+          Optional.of(
+              new RunCommand.Performed(
+                  message.key(), message.attempt(), refused, inspection.report())));
+    }
+    JsonNode allowed = inspection.content();
+    Optional<RunCommand> noticed =
+        inspection.report().map(it -> new RunCommand.Noticed(message.key(), it));
+    return new CheckedMessage(
+        Optional.of(
+            allowed == content
+                ? message
+                : Blocking.await(
+                    blobs.externalize(
+                        tenant,
+                        message.withCheckedContent(
+                            allowed.path("message").asText(), allowed.path("data"))))),
+        noticed);
+  }
+
+  private static JsonNode messageText(Converse resolved) {
+    return resolved
+        .claimed()
+        .map(it -> it.isTextual() ? it : TextNode.valueOf(it.toString()))
+        .orElseGet(() -> TextNode.valueOf(resolved.message()));
+  }
+
+  /** Returns whether a person must approve this reply first. */
+  static boolean isHeld(JsonNode result) {
+    return findings(result.path("metadata")).filter(it -> it.verdict() == Verdict.HELD).isPresent();
+  }
+
+  /**
+   * Returns the model's answer after the output guardrails. Cancelling the result cancels the model
+   * call.
+   */
+  CompletableFuture<ModelAnswer> checkOutputAsync(
+      AgentExchange exchange, CompletableFuture<ModelAnswer> answer) {
+    if (exchange.received().guards().filter(it -> it.inspects(GuardrailStage.OUTPUT)).isEmpty()) {
+      return answer;
+    }
+    CompletableFuture<ModelAnswer> checked =
+        answer.thenApplyAsync(it -> checkOutput(exchange, it), THREADS);
+    var _ =
+        checked.whenComplete(
+            (_, _) -> {
+              if (checked.isCancelled()) {
+                answer.cancel(false);
+              }
+            });
+    return checked;
+  }
+
+  /** Checks a model's final text and adds the findings to its metadata. */
+  private ModelAnswer checkOutput(AgentExchange exchange, ModelAnswer answer) {
+    Optional<AppliedGuardrails> guards =
+        exchange.received().guards().filter(it -> it.inspects(GuardrailStage.OUTPUT));
+    if (guards.isEmpty() || !(answer instanceof ModelAnswer.Text text)) {
+      return answer;
+    }
+    var content = Json.object().put("message", text.content());
+    var inspection =
+        guardrails.inspect(exchange.received().run(), GuardrailStage.OUTPUT, guards.get(), content);
+    if (inspection.report().isEmpty()) {
+      return answer;
+    }
+    GuardrailReport guarded = inspection.report().get();
+    ObjectNode metadata =
+        text.metadata() instanceof ObjectNode object ? object.deepCopy() : Json.object();
+    metadata.set("guarded", Json.tree(guarded));
+    if (guarded.verdict() == Verdict.BLOCKED) {
+      metadata.put("withheld", inspection.reason());
+      return new ModelAnswer.Text("", metadata, text.usage());
+    }
+    return new ModelAnswer.Text(
+        inspection.content().path("message").asText(), metadata, text.usage());
+  }
+
+  /** Returns the outcome of a reply that a guardrail withheld. */
+  static Optional<Outcome> withheldOutcome(ModelAnswer.Text text) {
+    return Optional.of(text.metadata().path("withheld"))
+        .filter(JsonNode::isTextual)
+        .map(why -> GuardrailRefusals.toOutcome(findings(text.metadata()), why.textValue()));
+  }
+
+  /**
+   * Describes a model's refusal. Its text is omitted if a person would have to approve it first.
+   */
+  static String describeRefusal(ModelAnswer.Text text) {
+    boolean held = findings(text.metadata()).filter(it -> it.verdict() == Verdict.HELD).isPresent();
+    return "the model declined: " + (held ? "(held back by a guardrail)" : text.content());
+  }
+
+  /**
+   * Returns the command that reports a reply to its run, with the findings if the reply is held.
+   */
+  static RunCommand toPerformed(SessionEffect.SendReply answer) {
+    Optional<GuardrailReport> held =
+        answer.outcome() instanceof Outcome.Succeeded done
+            ? findings(done.result().path("metadata")).filter(it -> it.verdict() == Verdict.HELD)
+            : Optional.empty();
+    return new RunCommand.Performed(answer.key(), answer.attempt(), answer.outcome(), held);
+  }
+
+  /**
+   * Returns the command that reports a reply's findings immediately. The findings of a held reply
+   * are sent with the reply instead.
+   */
+  static Optional<RunCommand> findingsCommand(String key, ModelAnswer answer) {
+    return answer instanceof ModelAnswer.Text text
+        ? findings(text.metadata())
+            .filter(it -> it.verdict() != Verdict.HELD)
+            .map(it -> new RunCommand.Noticed(key, it))
+        : Optional.empty();
+  }
+
+  private static Optional<GuardrailReport> findings(JsonNode metadata) {
+    JsonNode findings = metadata.path("guarded");
+    return findings.isObject()
+        ? Optional.of(Json.MAPPER.convertValue(findings, GuardrailReport.class))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,133 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.protocol.trace.Traces;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import kamon.Kamon;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls models for sessions on virtual threads with a timeout, and computes the delays between
+ * retries.
+ */
+record SessionModelService(ModelClient model, ModelAccounting accounts, SessionSettings settings) {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionModelService.class);
+
+  private static final Duration MAX_LIMIT_DELAY = Duration.ofSeconds(10);
+
+  /**
+   * Starts a model call. The result completes within the timeout, and cancelling it stops the
+   * thread.
+   *
+   * @param key the unique key under which the call is counted
+   */
+  CompletableFuture<ModelAnswer> callAsync(
+      String key, MessageReceived message, Supplier<ModelRequest> prompt) {
+    CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
+    Thread thread =
+        Thread.ofVirtual().name("model").start(() -> call(key, message, prompt, result));
+    var _ =
+        result
+            .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
+            .whenComplete((_, _) -> thread.interrupt());
+    return result;
+  }
+
+  private void call(
+      String key,
+      MessageReceived message,
+      Supplier<ModelRequest> prompt,
+      CompletableFuture<ModelAnswer> result) {
+    try {
+      ModelRequest request = prompt.get();
+      var parent =
+          message
+              .origin()
+              .flatMap(MessageOrigin::trace)
+              .map(Traces::parent)
+              .orElseGet(Kamon::currentSpan);
+      result.complete(
+          accounts.callWithinBudget(
+              key,
+              message,
+              request,
+              it -> Kamon.runWithSpan(parent, false, () -> model.generate(it))));
+    } catch (CancellationException e) {
+      result.cancel(false);
+    } catch (RefusalException e) {
+      result.completeExceptionally(e);
+    } catch (RuntimeException | Error e) {
+      LOG.error("The call of model {} failed unexpectedly.", message.agent().model(), e);
+      result.completeExceptionally(e);
+    }
+  }
+
+  /** Converts the exception of a call that ended without an answer to a failure. */
+  ModelAnswer.Failed toFailure(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof RefusalException refusal) {
+      return new ModelAnswer.Failed(
+              refusal.refusal() instanceof Refusal.NotAllowed ? 403 : 503,
+              refusal.refusal().detail())
+          .withCode(
+              refusal.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));
+    }
+    return cause instanceof TimeoutException
+        ? new ModelAnswer.Failed(
+                504, "There was no answer from the model within " + settings.modelTimeout() + ".")
+            .withCode(ErrorCode.TIMEOUT)
+        : new ModelAnswer.Failed(500, "The model call failed unexpectedly: " + cause)
+            .withCode(ErrorCode.INTERNAL_ERROR);
+  }
+
+  /** Returns how long to wait if a budget or a freeze requires the call to wait. */
+  static Optional<Duration> limitDelay(ModelAnswer answer) {
+    return answer instanceof ModelAnswer.Failed failed
+            && failed.limited().filter(LimitExceeded::waits).isPresent()
+        ? failed.retryAfter().map(it -> it.compareTo(MAX_LIMIT_DELAY) < 0 ? it : MAX_LIMIT_DELAY)
+        : Optional.empty();
+  }
+
+  boolean shouldRetry(ModelAnswer answer, int attempts) {
+    return answer instanceof ModelAnswer.Failed failed
+        && failed.limited().isEmpty()
+        && failed.retryable()
+        && attempts <= settings.retries()
+        && failed.retryAfter().map(wait -> wait.compareTo(settings.retryMax()) <= 0).orElse(true);
+  }
+
+  /**
+   * Returns a delay that doubles with every attempt. Jitter keeps many sessions from retrying at
+   * the same time.
+   */
+  Duration retryDelay(ModelAnswer answer, int attempts) {
+
+    Duration retryAfter =
+        answer instanceof ModelAnswer.Failed failed
+            ? failed.retryAfter().orElse(Duration.ZERO)
+            : Duration.ZERO;
+    return retryAfter.plus(
+        new ExponentialBackoff(settings.retryBase(), settings.retryMax()).after(attempts));
+  }
+}

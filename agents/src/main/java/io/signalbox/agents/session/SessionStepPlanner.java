@@ -1,0 +1,286 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.session.AgentOutputValidator.Verdict;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Determines the next event that follows from a session's state without further input. This class
+ * is pure.
+ */
+record SessionStepPlanner(SessionState state, AgentExchange exchange) {
+  static final String PLAN = "plan";
+  static final String SUMMARY = "summary";
+  static final Outcome INTERRUPTED =
+      failed("runtime", 409, "a newer message has interrupted this one");
+
+  /** Returns the next event, or empty while the session waits for the model, a tool or storage. */
+  static Optional<SessionEvent> next(SessionState state) {
+    return state
+        .active()
+        .filter(it -> !it.awaitsModel() && it.lastStep(SessionEvent.Concluded.class).isEmpty())
+        .flatMap(it -> new SessionStepPlanner(state, it).next());
+  }
+
+  static String whenBusy(AgentDefinition agent, Optional<MessageContext> brief) {
+    return brief.flatMap(MessageContext::whenBusy).or(agent.abilities()::whenBusy).orElse("queue");
+  }
+
+  private AgentDefinition agent() {
+    return exchange.received().agent();
+  }
+
+  private Optional<SessionEvent> next() {
+    List<ModelAnswer.Call> pending = exchange.pending();
+    if (!pending.isEmpty()) {
+      return pending.stream()
+          .flatMap(
+              call ->
+                  answerLocally(call)
+                      .<SessionEvent>map(
+                          it -> new SessionEvent.ToolSettled(exchange.key(), call.id(), it))
+                      .stream())
+          .findFirst();
+    }
+    List<SessionEvent.ModelReplied> answers = exchange.repliesSinceResume();
+    if (answers.isEmpty() || exchange.purpose(answers.getLast().call()).isPresent()) {
+      return Optional.of(nextModelCall());
+    }
+    return Optional.of(
+        switch (answers.getLast().answer()) {
+          case ModelAnswer.ToolCalls requested ->
+              concludeByTool(requested).orElseGet(this::nextModelCall);
+          case ModelAnswer.Failed it when it.limited().isEmpty() && exchange.model().isPresent() ->
+              nextModelCall();
+          case ModelAnswer.Failed it ->
+              fail(
+                  new Outcome.Failed(
+                          errorKind(it.status()),
+                          it.status(),
+                          it.detail(),
+                          it.retryAfter(),
+                          Optional.empty(),
+                          it.limited())
+                      .withCode(it.errorCode()));
+          case ModelAnswer.Text text -> conclude(text);
+        });
+  }
+
+  /** Returns whether a waiting message interrupts the current one. */
+  boolean isInterrupted() {
+    return exchange.asked() > 0
+        && state
+            .startable()
+            .anyMatch(
+                it -> whenBusy(it.received().agent(), it.received().brief()).equals("interrupt"));
+  }
+
+  private SessionEvent nextModelCall() {
+    if (isInterrupted()) {
+      return new SessionEvent.Replied(exchange.key(), INTERRUPTED);
+    }
+    return exceededLimit()
+        .map(this::fail)
+        .orElseGet(
+            () ->
+                new SessionEvent.ModelAsked(
+                    exchange.key(), exchange.asked() + 1, purpose(), false));
+  }
+
+  private Optional<String> purpose() {
+    boolean windowFull =
+        agent()
+            .abilities()
+            .window()
+            .filter(it -> it.summarise() && state.memory().size() >= it.exchanges())
+            .isPresent();
+    if (exchange.asked() == 0 && windowFull && !agent().model().startsWith("scripted/")) {
+      return Optional.of(SUMMARY);
+    }
+    boolean first =
+        exchange.asked() == 0 || exchange.purpose(exchange.asked()).equals(Optional.of(SUMMARY));
+    return Optional.of(PLAN).filter(_ -> first && agent().abilities().planning());
+  }
+
+  /** Returns a failure if one of the agent's limits forbids another model call. */
+  private Optional<Outcome> exceededLimit() {
+    AgentDefinition.Limits limits = agent().limits();
+    long calls =
+        exchange.repliesSinceResume().stream()
+            .filter(it -> exchange.purpose(it.call()).isEmpty())
+            .count();
+    Usage used =
+        exchange.repliesSinceResume().stream()
+            .map(SessionEvent::consumedUsage)
+            .reduce(Usage.NONE, Usage::plus);
+    return Optional.of(calls + " model calls")
+        .filter(_ -> calls >= limits.modelCalls())
+        .or(
+            () ->
+                limits
+                    .tokens()
+                    .filter(it -> used.inputTokens() + used.outputTokens() >= it)
+                    .map(it -> it + " tokens"))
+        .or(
+            () ->
+                limits
+                    .money()
+                    .filter(it -> BigDecimal.valueOf(used.costMicros(), 6).compareTo(it) >= 0)
+                    .map(it -> it + " dollars"))
+        .map(
+            it ->
+                failed(
+                        "runtime",
+                        500,
+                        "The agent gave no final reply within "
+                            + it
+                            + ", which is its limit for a message.")
+                    .withCode(ErrorCode.LIMIT_EXCEEDED));
+  }
+
+  private SessionEvent conclude(ModelAnswer.Text text) {
+    Optional<Outcome> withheld = SessionGuardrails.withheldOutcome(text);
+    if (withheld.isPresent()) {
+      return fail(withheld.get());
+    }
+    if (text.declined()) {
+      return fail(
+          failed("validation", 422, SessionGuardrails.describeRefusal(text))
+              .withCode(ErrorCode.MODEL_REFUSED));
+    }
+    return switch (AgentOutputValidator.validate(agent().outputSchema(), text.content())) {
+      case Verdict.Valid valid -> reply(result(text.content(), valid.data(), text.metadata()));
+      case Verdict.Invalid _
+          when exchange.textReplyCount() <= agent().limits().repairs().orElse(1)
+              && exceededLimit().isEmpty() ->
+          nextModelCall();
+      case Verdict.Invalid invalid ->
+          fail(
+              failed(
+                      "validation",
+                      422,
+                      "The agent's reply does not satisfy its output schema: "
+                          + String.join("; ", invalid.schemaErrors()))
+                  .withCode(ErrorCode.RESULT_INVALID));
+    };
+  }
+
+  private boolean endsTurn(ModelAnswer.Call call) {
+    return Set.of(InternalTools.HANDOFF, InternalTools.FINISH).contains(call.tool())
+        && exchange.offeredTool(call.tool()).isPresent();
+  }
+
+  /** A successful handoff or finish call becomes the reply. */
+  private Optional<SessionEvent> concludeByTool(ModelAnswer.ToolCalls requested) {
+    return exchange.settled().stream()
+        .flatMap(
+            it ->
+                endsTurn(it.call()) && it.outcome() instanceof Outcome.Succeeded ok
+                    ? Stream.of(concludeByTool(it.call(), ok.result(), requested.metadata()))
+                    : Stream.empty())
+        .findFirst()
+        .map(it -> new SessionEvent.Concluded(exchange.key(), it));
+  }
+
+  private JsonNode concludeByTool(ModelAnswer.Call call, JsonNode outcome, JsonNode metadata) {
+    if (call.tool().equals(InternalTools.FINISH)) {
+      return result(call.arguments().toString(), Optional.of(call.arguments()), metadata)
+          .put("finished", true);
+    }
+    if (outcome.has("handedTo")) {
+      return result(call.arguments().path("message").asText(), Optional.empty(), metadata)
+          .set("handoff", Json.object().set("to", outcome.get("handedTo")));
+    }
+    // The other agent has answered in place of this one.
+    return result("", Optional.ofNullable(outcome.get("data")), metadata)
+        .put("answeredBy", outcome.path("answeredBy").asText(call.arguments().path("to").asText()))
+        .set("message", outcome.path("message"));
+  }
+
+  private ObjectNode result(String message, Optional<JsonNode> data, JsonNode metadata) {
+    ObjectNode result = Json.object().put("message", message);
+    data.ifPresent(value -> result.set("data", value));
+    result.set(
+        "metadata",
+        metadata.has("thoughts") ? metadata.<ObjectNode>deepCopy().without("thoughts") : metadata);
+    result.put("toolCalls", exchange.calls().size());
+    return exchange.repeatedCalls() == 0
+        ? result
+        : result.put("repeatedModelCalls", exchange.repeatedCalls());
+  }
+
+  private SessionEvent reply(JsonNode result) {
+    return exchange.brief().floor().isPresent() || exchange.brief().keepIn().isPresent()
+        ? new SessionEvent.Concluded(exchange.key(), result)
+        : new SessionEvent.Replied(exchange.key(), new Outcome.Succeeded(result, exchange.usage()));
+  }
+
+  SessionEvent fail(Outcome failure) {
+    return exchange.oneWay() && failure instanceof Outcome.Failed it
+        ? new SessionEvent.Undelivered(exchange.key(), it.detail())
+        : new SessionEvent.Replied(exchange.key(), failure);
+  }
+
+  static Outcome.Failed failed(String kind, int status, String detail) {
+    return new Outcome.Failed(kind, status, detail, Optional.empty());
+  }
+
+  private static String errorKind(int status) {
+    return switch (status) {
+      case 401 -> "authentication";
+      case 403 -> "authorization";
+      case 422 -> "validation";
+      default -> "communication";
+    };
+  }
+
+  /** Answers the tool calls that do not need the run. */
+  private Optional<Outcome> answerLocally(ModelAnswer.Call call) {
+    if (!call.arguments().isObject()) {
+      return refuse("The arguments are not a JSON object.");
+    }
+    if (ToolCallIds.index(call.id()) > SessionDecider.MAX_PARALLEL_CALLS) {
+      return refuse(
+          "A response may contain at most "
+              + SessionDecider.MAX_PARALLEL_CALLS
+              + " calls at once.");
+    }
+    if (endsTurn(call)
+        && exchange.repliesSinceResume().getLast().answer() instanceof ModelAnswer.ToolCalls all
+        && all.calls().stream().takeWhile(it -> !it.equals(call)).anyMatch(this::endsTurn)) {
+      return refuse("A turn ends with one handoff or finish, and this turn already has one.");
+    }
+    if (call.tool().equals(InternalTools.PIN)
+        && state.history().pinned().size() >= CompactedHistory.MAX_PINNED) {
+      return refuse(CompactedHistory.MAX_PINNED + " facts are pinned already, which is the limit.");
+    }
+    return exchange
+        .offeredTool(call.tool())
+        .filter(it -> Set.of(InternalTools.FINISH, InternalTools.PIN).contains(it.name()))
+        .flatMap(
+            tool ->
+                AgentOutputValidator.validate(
+                            Optional.of(tool.parameters()), call.arguments().toString())
+                        instanceof Verdict.Invalid invalid
+                    ? refuse(String.join("; ", invalid.schemaErrors()))
+                    : Optional.of(new Outcome.Succeeded(Json.object(), Usage.NONE)));
+  }
+
+  private static Optional<Outcome> refuse(String failure) {
+    return Optional.of(failed("validation", 422, failure));
+  }
+}

@@ -1,0 +1,29 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.run.Outcome;
+
+/** Describes outcomes and truncates text for models and people to read. */
+final class SessionText {
+  private SessionText() {}
+
+  static String describe(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Succeeded done -> done.result().toString();
+      case Outcome.Failed failed ->
+          "The call was not carried out (%d, %s): %s"
+              .formatted(failed.status(), failed.kind(), failed.detail());
+      case Outcome.Unknown unknown ->
+          "It is unknown whether the call took effect: " + unknown.detail();
+      case Outcome.Absent _ -> "The call did not take effect.";
+    };
+  }
+
+  static String truncate(String text, int maxLength) {
+    return text.length() <= maxLength
+        ? text
+        : text.substring(0, maxLength)
+            + "… ["
+            + (text.length() - maxLength)
+            + " characters left out]";
+  }
+}

@@ -1,0 +1,134 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionView.Entry;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Renders session events as a conversation. It keeps the newest entries and truncates long ones.
+ */
+final class SessionTranscript {
+  static final int MAX_ENTRIES = 200;
+  static final int MAX_ENTRY_LENGTH = 4_000;
+  private static final int MAX_TRANSFER_CHARACTERS = 100_000;
+
+  private SessionTranscript() {}
+
+  static List<Entry> after(
+      List<Entry> transcript, AgentExchange exchange, SessionEvent event, Instant at) {
+    List<Entry> updated = new ArrayList<>(transcript);
+    ObjectNode context = Json.object().put("key", event.key());
+    context.put("run", exchange.received().run().id());
+    exchange.sender().ifPresent(it -> context.put("from", it));
+    switch (event) {
+      case SessionEvent.MessageReceived received ->
+          updated.add(entry(at, "user", received.message(), Optional.empty(), context));
+      case SessionEvent.ModelReplied replied ->
+          updated.addAll(modelEntries(replied.answer(), at, context));
+      case SessionEvent.ToolSettled settled ->
+          updated.add(
+              entry(
+                  at,
+                  "tool",
+                  SessionText.describe(settled.outcome()),
+                  tool(exchange, settled.callId()),
+                  context.put("callId", settled.callId())));
+      case SessionEvent.Replied(String _, Outcome.Failed failed) ->
+          updated.add(
+              entry(
+                  at,
+                  "agent",
+                  failed.detail(),
+                  Optional.empty(),
+                  context.put("failed", true).put("status", failed.status())));
+      case SessionEvent.Steered it ->
+          it.message()
+              .ifPresent(
+                  text ->
+                      updated.add(
+                          entry(
+                              at,
+                              "user",
+                              text,
+                              Optional.empty(),
+                              context.put("editedBy", it.by()))));
+      case SessionEvent.Undelivered it ->
+          updated.add(entry(at, "agent", it.why(), Optional.empty(), context.put("failed", true)));
+      case SessionEvent.Concluded _, SessionEvent.Continued _ -> {}
+      case SessionEvent.ModelAsked _, SessionEvent.Replied _, SessionEvent.SessionErased _ -> {}
+      case SessionEvent.Abandoned _ ->
+          updated.add(
+              entry(
+                  at,
+                  "agent",
+                  "The run abandoned this message.",
+                  Optional.empty(),
+                  context.put("failed", true).put("status", 409)));
+    }
+    return updated.subList(Math.max(0, updated.size() - MAX_ENTRIES), updated.size());
+  }
+
+  /** Returns the newest entries that fit into one message between nodes. */
+  static List<Entry> limitForTransfer(List<Entry> transcript) {
+    int size = 0;
+    int from = transcript.size();
+    while (from > 0) {
+      Entry entry = transcript.get(from - 1);
+      size += entry.content().length() + entry.metadata().toString().length();
+      if (size > MAX_TRANSFER_CHARACTERS) {
+        break;
+      }
+      from--;
+    }
+    return transcript.subList(from, transcript.size());
+  }
+
+  private static List<Entry> modelEntries(ModelAnswer answer, Instant at, ObjectNode context) {
+    return switch (answer) {
+      case ModelAnswer.Text text ->
+          List.of(
+              entry(
+                  at, "agent", text.content(), Optional.empty(), merge(context, text.metadata())));
+      case ModelAnswer.ToolCalls requested -> {
+        List<Entry> entries = new ArrayList<>();
+        JsonNode metadata = merge(context, requested.metadata());
+        if (!requested.content().isBlank()) {
+          entries.add(entry(at, "agent", requested.content(), Optional.empty(), metadata));
+        }
+        for (ModelAnswer.Call call : requested.calls()) {
+          ObjectNode callMetadata = metadata.<ObjectNode>deepCopy().put("callId", call.id());
+          Optional<String> tool = Optional.of(call.tool());
+          entries.add(entry(at, "agent", call.arguments().toString(), tool, callMetadata));
+        }
+        yield entries;
+      }
+      case ModelAnswer.Failed _ -> List.of(); // The Replied event that follows reports the failure.
+    };
+  }
+
+  private static Optional<String> tool(AgentExchange exchange, String callId) {
+    return exchange.calls().stream()
+        .filter(call -> call.id().equals(callId))
+        .map(ModelAnswer.Call::tool)
+        .findFirst();
+  }
+
+  private static ObjectNode merge(ObjectNode context, JsonNode metadata) {
+    ObjectNode merged = context.deepCopy();
+    metadata.properties().forEach(e -> merged.set(e.getKey(), e.getValue()));
+    return merged;
+  }
+
+  private static Entry entry(
+      Instant at, String role, String content, Optional<String> tool, JsonNode metadata) {
+    return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, metadata);
+  }
+}

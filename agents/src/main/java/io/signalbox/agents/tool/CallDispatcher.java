@@ -1,0 +1,214 @@
+package io.signalbox.agents.tool;
+
+import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.tool.mcp.McpConnectionPool;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/**
+ * Executes outbound calls, each on its own virtual thread, up to a concurrency limit. The outcome
+ * of each call is reported to its run exactly once, unless this node fails first.
+ */
+public final class CallDispatcher extends AbstractBehavior<Perform> {
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ToolExecutorRegistry executors;
+  private final InlineExecutor inlineExecutor;
+  private final RunCommandSender runs;
+  private final Function<Perform, RunCommand.Performed> models;
+  private final QuotaAccounting accounts;
+  private final GuardedCallExecutor guardedCalls;
+  private final ToolCircuitBreakers circuitBreakers;
+  private final FairConcurrencyLimiter permits;
+
+  private CallDispatcher(
+      ActorContext<Perform> context,
+      ToolSettings settings,
+      McpConnectionPool servers,
+      ToolExecutor clusterExecutor,
+      Function<Perform, RunCommand.Performed> models,
+      RunCommandSender runs,
+      QuotaAccounting accounts,
+      GuardrailEnforcer guardrails,
+      ToolCircuitBreakers circuitBreakers,
+      InlineExecutor inlineExecutor,
+      FairConcurrencyLimiter permits) {
+    super(context);
+    this.accounts = accounts;
+    this.executors =
+        ToolExecutorRegistry.open(settings, servers, clusterExecutor, InstantSource.system());
+    executors.warmUp();
+    this.inlineExecutor = inlineExecutor;
+    inlineExecutor.setExecutors(Optional.of(executors));
+    this.runs = runs;
+    this.models = models;
+    this.guardedCalls = new GuardedCallExecutor(guardrails);
+    this.circuitBreakers = circuitBreakers;
+    this.permits = permits;
+  }
+
+  public static Behavior<Perform> create(
+      ToolSettings settings,
+      RunCommandSender runs,
+      QuotaAccounting accounts,
+      GuardrailEnforcer guardrails,
+      ToolCircuitBreakers circuitBreakers) {
+    ToolExecutor clusterExecutor =
+        _ -> new Outcome.Unknown("Connectors are not available on this node.");
+    return create(
+        settings,
+        McpConnectionPool.none(),
+        clusterExecutor,
+        it ->
+            new RunCommand.Performed(
+                it.key(),
+                it.attempt(),
+                new Outcome.Unknown("Models are not available on this node.")),
+        runs,
+        accounts,
+        guardrails,
+        circuitBreakers,
+        new InlineExecutor(),
+        new FairConcurrencyLimiter(settings.maxInFlight()));
+  }
+
+  /**
+   * Creates a dispatcher that can also reach MCP servers, connectors and models.
+   *
+   * @param clusterExecutor the executor for tools that need the cluster: the gateway's own tools
+   *     and connector tools
+   * @param models executes model calls, applying its own guardrails and budgets
+   * @param inlineExecutor may use this dispatcher's executors until the dispatcher stops
+   * @param permits holds one permit for each call in flight
+   */
+  public static Behavior<Perform> create(
+      ToolSettings settings,
+      McpConnectionPool servers,
+      ToolExecutor clusterExecutor,
+      Function<Perform, RunCommand.Performed> models,
+      RunCommandSender runs,
+      QuotaAccounting accounts,
+      GuardrailEnforcer guardrails,
+      ToolCircuitBreakers circuitBreakers,
+      InlineExecutor inlineExecutor,
+      FairConcurrencyLimiter permits) {
+    return Behaviors.setup(
+        context ->
+            new CallDispatcher(
+                context,
+                settings,
+                servers,
+                clusterExecutor,
+                models,
+                runs,
+                accounts,
+                guardrails,
+                circuitBreakers,
+                inlineExecutor,
+                permits));
+  }
+
+  /** Returns the definitions of the tools that ship with the gateway. */
+  public static List<ToolDefinition> builtins(ToolSettings settings) {
+    try (var executors = ToolExecutorRegistry.open(settings, InstantSource.system())) {
+      return executors.builtins();
+    }
+  }
+
+  @Override
+  public Receive<Perform> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Perform.class, this::dispatch)
+        .onSignal(PreRestart.class, _ -> stop())
+        .onSignal(PostStop.class, _ -> stop())
+        .build();
+  }
+
+  private Behavior<Perform> dispatch(Perform call) {
+    Optional<Outcome> inlineOutcome = inlineExecutor.apply(call);
+    if (inlineOutcome.isPresent()) {
+      reportOutcome(call, inlineOutcome.get());
+      return this;
+    }
+    Runnable task =
+        () -> {
+          try {
+            reportOutcome(
+                call,
+                call.kind() == CallKind.MODEL
+                    ? models.apply(call)
+                    : guardedCalls.execute(call, this::executeWithinBudget));
+          } finally {
+            permits.release().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);
+          }
+        };
+    switch (permits.acquire(call.run().tenant(), task)) {
+      case FREE -> threads.execute(task);
+      case IN_LINE -> {} // The call starts when another call releases its permit.
+      case NONE -> reportOutcome(call, overloaded());
+    }
+    return this;
+  }
+
+  /**
+   * A call that the circuit breaker rejects was certainly not sent, so its reservation returns to
+   * the budgets.
+   */
+  private Outcome executeWithinBudget(Perform call) {
+    return accounts.executeWithinQuota(
+        call, () -> circuitBreakers.execute(call, () -> executors.execute(call)));
+  }
+
+  private void reportOutcome(Perform call, Outcome outcome) {
+    reportOutcome(call, new RunCommand.Performed(call.key(), call.attempt(), outcome));
+  }
+
+  /**
+   * Notifies the quota entity before the run. Otherwise the entity might release the reservation of
+   * the next attempt.
+   */
+  private void reportOutcome(Perform call, RunCommand.Performed performed) {
+    accounts.release(call);
+    runs.tell(call.run(), performed);
+  }
+
+  private static Outcome overloaded() {
+    return new Outcome.Failed(
+            "communication",
+            503,
+            "This node has too many calls in flight. Retry in " + RETRY_AFTER.toSeconds() + " s.",
+            Optional.of(RETRY_AFTER))
+        .withCode(ErrorCode.OVERLOADED);
+  }
+
+  private Behavior<Perform> stop() {
+    threads.shutdownNow();
+    inlineExecutor.setExecutors(Optional.empty());
+    executors.close();
+    return this;
+  }
+}

@@ -1,0 +1,261 @@
+package io.signalbox.agents.tool;
+
+import io.signalbox.agents.tool.a2a.A2aExecutor;
+import io.signalbox.agents.tool.auth.AuthorizationResolver;
+import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.call.HttpCallExecutor;
+import io.signalbox.agents.tool.call.OpenApiCallExecutor;
+import io.signalbox.agents.tool.http.HttpToolExecutor;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.mcp.McpConnectionPool;
+import io.signalbox.agents.tool.mcp.McpToolExecutor;
+import io.signalbox.agents.tool.openapi.OpenApiDocumentLoader;
+import io.signalbox.agents.tool.outcome.CallEnding;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.process.ProcessExecutor;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.sql.SqlDatasourceRegistry;
+import io.signalbox.agents.tool.sql.SqlToolExecutor;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.agents.tool.support.ToolSchemaValidator;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects the executor for a call and validates its arguments and result. Every failure becomes an
+ * outcome, which is unknown if the call may have taken effect.
+ */
+public final class ToolExecutorRegistry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ToolExecutorRegistry.class);
+
+  private final InstantSource clock;
+  private final OutboundHttpTransport transport;
+  private final SqlDatasourceRegistry datasources;
+  private final BuiltinToolRegistry builtins;
+  private final SecretStore secretStore;
+  private final ToolExecutor http;
+  private final ToolExecutor openapi;
+  private final ToolExecutor a2a;
+  private final ToolExecutor httpTool;
+  private final ToolExecutor sqlTool;
+  private final ToolExecutor process;
+  private final ToolExecutor mcp;
+  private final ToolExecutor clusterExecutor;
+
+  private ToolExecutorRegistry(
+      ToolSettings settings,
+      McpConnectionPool servers,
+      ToolExecutor clusterExecutor,
+      InstantSource clock) {
+    this.clock = clock;
+    this.transport = new OutboundHttpTransport(settings.web(), settings.egress(), clock);
+    this.datasources = new SqlDatasourceRegistry(settings.datasources(), settings.gateway());
+    this.builtins = new BuiltinToolRegistry(settings, transport);
+    this.secretStore = new SecretStore(settings.secrets(), clock);
+    var authorizations = new AuthorizationResolver(new OAuthTokenCache(settings.tokens()));
+    this.http = new HttpCallExecutor(transport, secretStore, authorizations);
+    this.openapi =
+        new OpenApiCallExecutor(
+            transport, secretStore, authorizations, new OpenApiDocumentLoader(settings.openapi()));
+    this.httpTool = new HttpToolExecutor(transport, settings.credentials());
+    this.process = new ProcessExecutor(settings.processes(), clock);
+    this.mcp = new McpToolExecutor(servers);
+    this.clusterExecutor = clusterExecutor;
+    this.a2a = new A2aExecutor(http, settings.credentials(), clock);
+    this.sqlTool = new SqlToolExecutor(datasources, clock, settings.web().maxResponseBytes());
+  }
+
+  /** Opens a registry without MCP servers and connectors. */
+  public static ToolExecutorRegistry open(ToolSettings settings, InstantSource clock) {
+    return open(
+        settings, McpConnectionPool.none(), ToolExecutorRegistry::rejectWithoutCluster, clock);
+  }
+
+  /**
+   * Opens a registry that can reach MCP servers and private networks. Closing it does not close the
+   * MCP servers.
+   *
+   * @param clusterExecutor the executor for tools that need the cluster: the gateway's own tools
+   *     and connector tools
+   */
+  static ToolExecutorRegistry open(
+      ToolSettings settings,
+      McpConnectionPool servers,
+      ToolExecutor clusterExecutor,
+      InstantSource clock) {
+    return new ToolExecutorRegistry(settings, servers, clusterExecutor, clock);
+  }
+
+  private static Outcome rejectWithoutCluster(Perform call) throws CallException {
+    throw CallException.invalid("Connectors are not available on this node.")
+        .withCode(ErrorCode.CONNECTOR_UNAVAILABLE);
+  }
+
+  /** Initializes resources in the background so that the first calls do not wait for them. */
+  public void warmUp() {
+    datasources.initialize();
+  }
+
+  List<ToolDefinition> builtins() {
+    return builtins.definitions();
+  }
+
+  public Outcome execute(Perform call) {
+    var startedAt = clock.instant();
+    var outcome = ToolCallSpans.trace(call, this::executeMasked);
+    ToolCallMetrics.recordCall(call, Duration.between(startedAt, clock.instant()), outcome);
+    return outcome;
+  }
+
+  /** Masks secret values in the outcome of every executor, so that they never reach a journal. */
+  private Outcome executeMasked(Perform call) {
+    SecretMasker masker;
+    try {
+      masker = SecretMasker.maskingOnly(secretStore);
+    } catch (CallException e) {
+      return e.outcome(); // The call is not sent if its response could not be masked.
+    }
+    return masker.mask(
+        switch (call.mode()) {
+          case SEND -> send(call);
+          case PROBE -> probe(call);
+        });
+  }
+
+  /** Returns whether the call never blocks, so that the caller may execute it on its own thread. */
+  static boolean runsInline(Perform call) {
+    return call.tool()
+        .filter(
+            tool -> tool.kind().equals("builtin") && BuiltinToolRegistry.runsInline(tool.name()))
+        .isPresent();
+  }
+
+  private Outcome send(Perform call) {
+    try {
+      var executor = findExecutor(call);
+      validateArguments(call);
+      if (!clock.instant().isBefore(call.leaseUntil())) {
+        throw CallException.leaseExpired();
+      }
+      var outcome = executor.send(call);
+      validateResult(call, outcome);
+      return outcome;
+    } catch (CallException e) {
+      return e.outcome();
+    } catch (RuntimeException e) {
+      LOG.error("Call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
+      return OutcomeClassifier.of(hasEffect(call), call)
+          .classify(
+              new CallEnding.NoResponse(
+                  CallException.error("runtime", 500, "The tool executor failed unexpectedly: " + e)
+                      .withCode(ErrorCode.INTERNAL_ERROR)));
+    }
+  }
+
+  /**
+   * Checks whether an earlier call took effect. If the probe fails, the outcome remains unknown.
+   */
+  private Outcome probe(Perform call) {
+    try {
+      return findExecutor(call).probe(call);
+    } catch (CallException e) {
+      return new Outcome.Unknown("The outcome could not be verified: " + e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("The probe of call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
+      return new Outcome.Unknown(
+          "The outcome could not be verified because the tool executor failed unexpectedly: " + e);
+    }
+  }
+
+  private ToolExecutor findExecutor(Perform call) throws CallException {
+    if (call.kind() == CallKind.HTTP) {
+      return http;
+    }
+    if (call.kind() == CallKind.OPENAPI) {
+      return openapi;
+    }
+    if (call.kind() == CallKind.A2A) {
+      return a2a;
+    }
+    if (call.kind() == CallKind.PROCESS) {
+      return process;
+    }
+    if (call.kind() != CallKind.TOOL || call.tool().isEmpty()) {
+      throw CallException.invalid(
+          "No tool executor handles calls of kind " + call.kind().text() + ".");
+    }
+    var tool = call.tool().get();
+    if (tool.connector().isPresent() || InternalTools.isInternal(tool)) {
+      return clusterExecutor;
+    }
+    return switch (tool.kind()) {
+      case "http" -> httpTool;
+      case "sql" -> sqlTool;
+      case "mcp" -> mcp;
+      case "a2a" -> a2a;
+      case "builtin" ->
+          builtins
+              .findExecutor(tool.name())
+              .orElseThrow(
+                  () ->
+                      CallException.invalid("There is no built-in tool named " + tool.name() + ".")
+                          .withCode(ErrorCode.TOOL_NOT_FOUND));
+      default ->
+          throw CallException.invalid("Tools of kind " + tool.kind() + " are not supported.");
+    };
+  }
+
+  private static void validateArguments(Perform call) throws CallException {
+    if (call.tool().isPresent()) {
+      var errors = ToolSchemaValidator.validate(call.tool().get().parameters(), call.arguments());
+      if (!errors.isEmpty()) {
+        throw CallException.invalid(
+                "The arguments do not fit the tool's schema: "
+                    + ToolSchemaValidator.describe(errors))
+            .withCode(ErrorCode.ARGUMENTS_INVALID);
+      }
+    }
+  }
+
+  private static void validateResult(Perform call, Outcome outcome) throws CallException {
+    var resultSchema = call.tool().flatMap(ToolDefinition::result);
+    if (resultSchema.isPresent()
+        && outcome instanceof Outcome.Succeeded(var result, var _, var _)) {
+      var errors = ToolSchemaValidator.validate(resultSchema.get(), result);
+      if (!errors.isEmpty()) {
+        var error =
+            CallException.error(
+                    "runtime",
+                    502,
+                    "The tool responded, but the result does not fit its declared schema: "
+                        + ToolSchemaValidator.describe(errors))
+                .withCode(ErrorCode.RESULT_INVALID);
+        throw new CallException(
+            OutcomeClassifier.of(hasEffect(call), call)
+                .classify(new CallEnding.ResultInvalid(error)));
+      }
+    }
+  }
+
+  private static boolean hasEffect(Perform call) {
+    return call.tool().map(tool -> tool.risk() != ToolRisk.READ).orElse(true);
+  }
+
+  @Override
+  public void close() {
+    transport.close();
+    datasources.close();
+  }
+}

@@ -1,0 +1,126 @@
+package io.signalbox.agents.tool;
+
+import com.typesafe.config.Config;
+import io.signalbox.agents.tool.auth.OAuthTokenSettings;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.github.GitHubSettings;
+import io.signalbox.agents.tool.http.OutboundHttpSettings;
+import io.signalbox.agents.tool.http.ToolCredential;
+import io.signalbox.agents.tool.jira.JiraSettings;
+import io.signalbox.agents.tool.mcp.McpSettings;
+import io.signalbox.agents.tool.openapi.OpenApiSettings;
+import io.signalbox.agents.tool.process.ProcessSettings;
+import io.signalbox.agents.tool.resilience.ToolResilienceSettings;
+import io.signalbox.agents.tool.secrets.SecretsSettings;
+import io.signalbox.agents.tool.slack.SlackSettings;
+import io.signalbox.agents.tool.sql.DatasourceSettings;
+import io.signalbox.agents.tool.sql.GatewayDatabase;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The settings of the tool executors, read at startup.
+ *
+ * @param gateway the gateway's own database, for datasources whose url is {@code gateway}
+ */
+public record ToolSettings(
+    int maxInFlight,
+    OutboundHttpSettings web,
+    EgressSettings egress,
+    Map<String, ToolCredential> credentials,
+    GitHubSettings github,
+    JiraSettings jira,
+    SlackSettings slack,
+    Map<String, DatasourceSettings> datasources,
+    SecretsSettings secrets,
+    OAuthTokenSettings tokens,
+    OpenApiSettings openapi,
+    Optional<GatewayDatabase> gateway,
+    ProcessSettings processes,
+    McpSettings mcp,
+    ToolResilienceSettings fuse) {
+  public ToolSettings {
+    credentials = Map.copyOf(credentials);
+    datasources = Map.copyOf(datasources);
+    if (maxInFlight < 1) {
+      throw new IllegalArgumentException("max-in-flight must be at least 1");
+    }
+  }
+
+  /**
+   * Returns these settings for executors that a remote gateway controls. They may reach the hosts
+   * listed in {@code egress} and the origins of their own credentials, but not the addresses of the
+   * built-in integrations.
+   */
+  public ToolSettings forRemoteControl() {
+    Set<String> trusted = new TreeSet<>();
+    credentials.values().forEach(it -> trusted.add(EgressSettings.hostAndPort(it.origin())));
+    return new ToolSettings(
+        maxInFlight,
+        web,
+        new EgressSettings(egress.hosts(), egress.networks(), egress.loopback(), trusted),
+        credentials,
+        github,
+        jira,
+        slack,
+        datasources,
+        secrets,
+        tokens,
+        openapi,
+        gateway,
+        processes,
+        mcp,
+        fuse);
+  }
+
+  /** Returns whether the gateway accepts connections only from this machine. */
+  private static boolean listensOnLoopback(Config config) {
+    return !config.hasPath("signalbox.http.host")
+        || Set.of("127.0.0.1", "localhost", "::1")
+            .contains(config.getString("signalbox.http.host"));
+  }
+
+  /** Reads the tool settings from the root configuration. */
+  public static ToolSettings from(Config config, Optional<GatewayDatabase> gateway) {
+    var section = config.getConfig("signalbox.agents.hands");
+    var datasources = new TreeMap<String, DatasourceSettings>();
+    var datasourceConfig = section.getConfig("datasources");
+    for (var name : datasourceConfig.root().keySet()) {
+      datasources.put(
+          name, DatasourceSettings.from(name, datasourceConfig.getConfig("\"" + name + "\"")));
+    }
+    var credentials = new TreeMap<String, ToolCredential>();
+    var credentialConfig = section.getConfig("credentials");
+    for (var name : credentialConfig.root().keySet()) {
+      credentials.put(
+          name, ToolCredential.from(name, credentialConfig.getConfig("\"" + name + "\"")));
+    }
+    var github = GitHubSettings.from(section.getConfig("github"));
+    var jira = JiraSettings.from(section.getConfig("jira"));
+    var slack = SlackSettings.from(section.getConfig("slack"));
+    var trusted = new TreeSet<String>();
+    trusted.add(EgressSettings.hostAndPort(github.baseUrl()));
+    jira.baseUrl().map(EgressSettings::hostAndPort).ifPresent(trusted::add);
+    trusted.add(EgressSettings.hostAndPort(slack.baseUrl()));
+    credentials.values().forEach(it -> trusted.add(EgressSettings.hostAndPort(it.origin())));
+    return new ToolSettings(
+        section.getInt("max-in-flight"),
+        OutboundHttpSettings.from(section.getConfig("http")),
+        EgressSettings.from(section.getConfig("egress"), listensOnLoopback(config), trusted),
+        credentials,
+        github,
+        jira,
+        slack,
+        datasources,
+        SecretsSettings.from(section.getConfig("secrets"), System.getenv()),
+        OAuthTokenSettings.from(section.getConfig("tokens")),
+        OpenApiSettings.from(section.getConfig("openapi")),
+        gateway,
+        ProcessSettings.from(section.getConfig("processes")),
+        McpSettings.from(section.getConfig("mcp")),
+        ToolResilienceSettings.from(section.getConfig("fuse")));
+  }
+}

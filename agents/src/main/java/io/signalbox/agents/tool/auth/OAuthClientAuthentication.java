@@ -1,0 +1,99 @@
+package io.signalbox.agents.tool.auth;
+
+import io.signalbox.agents.tool.auth.OAuthTokenRequest.FormField;
+import io.signalbox.agents.tool.http.HttpRequestEncoder;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import java.nio.charset.StandardCharsets;
+import java.security.InvalidKeyException;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** Authenticates a client at the token endpoint (OpenID Connect Core 1.0, section 9). */
+final class OAuthClientAuthentication {
+  private static final String JWT_ASSERTION_TYPE =
+      "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
+  private static final long JWT_LIFETIME_SECONDS = 60;
+
+  private OAuthClientAuthentication() {}
+
+  /**
+   * Adds the form fields of the client's authentication method and returns the Authorization
+   * header, if the method uses one.
+   */
+  static Optional<String> apply(
+      OAuthTokenRequest request, String endpoint, Instant now, List<FormField> fields)
+      throws CallException {
+    var id = request.client("id");
+    var secret = request.client("secret");
+    var method = request.client("authentication");
+    switch (method.isEmpty() ? "client_secret_post" : method) {
+      case "client_secret_basic" -> {
+        // RFC 6749, section 2.3.1: both values are form-encoded before they are joined.
+        var pair = HttpRequestEncoder.encode(id) + ":" + HttpRequestEncoder.encode(secret);
+        return Optional.of(
+            "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+      }
+      case "client_secret_post" -> {
+        fields.add(new FormField("client_id", id));
+        fields.add(new FormField("client_secret", secret));
+      }
+      case "client_secret_jwt" -> addAssertion(id, signJwt(id, secret, endpoint, now), fields);
+      case "private_key_jwt" -> addAssertion(id, request.client("assertion"), fields);
+      case "none" -> {
+        if (!id.isEmpty()) {
+          fields.add(new FormField("client_id", id));
+        }
+      }
+      default ->
+          throw OAuthTokenRequest.invalid(
+              "The client authentication method '" + method + "' is not supported.");
+    }
+    return Optional.empty();
+  }
+
+  private static void addAssertion(String id, String jwt, List<FormField> fields) {
+    if (!id.isEmpty()) {
+      fields.add(new FormField("client_id", id));
+    }
+    fields.add(new FormField("client_assertion_type", JWT_ASSERTION_TYPE));
+    fields.add(new FormField("client_assertion", jwt));
+  }
+
+  private static String signJwt(String id, String secret, String endpoint, Instant now)
+      throws CallException {
+    var header = Json.object().put("alg", "HS256").put("typ", "JWT");
+    var claims =
+        Json.object()
+            .put("iss", id)
+            .put("sub", id)
+            .put("aud", endpoint)
+            .put("jti", UUID.randomUUID().toString())
+            .put("iat", now.getEpochSecond())
+            .put("exp", now.getEpochSecond() + JWT_LIFETIME_SECONDS);
+    var body = encode(header.toString()) + "." + encode(claims.toString());
+    try {
+      var mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+      return body
+          + "."
+          + Base64.getUrlEncoder()
+              .withoutPadding()
+              .encodeToString(mac.doFinal(body.getBytes(StandardCharsets.US_ASCII)));
+    } catch (NoSuchAlgorithmException | InvalidKeyException | IllegalArgumentException e) {
+      throw OAuthTokenRequest.invalid("The client secret cannot sign a JWT: " + e.getMessage());
+    }
+  }
+
+  private static String encode(String text) {
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+}

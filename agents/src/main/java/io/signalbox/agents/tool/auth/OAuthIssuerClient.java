@@ -1,0 +1,180 @@
+package io.signalbox.agents.tool.auth;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.tool.auth.OAuthTokenRequest.FormField;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.HttpRequestEncoder;
+import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.http.OutboundResponse;
+import io.signalbox.agents.tool.http.ResponseBodyParser;
+import io.signalbox.agents.tool.http.RetryAfterHeader;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
+
+/** Requests tokens from a token endpoint (RFC 6749, RFC 8693) and reads an issuer's metadata. */
+final class OAuthIssuerClient {
+  private OAuthIssuerClient() {}
+
+  /** Returns the token endpoint from the issuer's metadata. */
+  static String discoverTokenEndpoint(HttpCallScope http, OAuthTokenRequest request)
+      throws CallException {
+    var metadataRequest =
+        OutboundRequest.get(
+            HttpRequestEncoder.uri(request.metadataUrl(), Json.object()),
+            Map.of("Accept", List.of("application/json")));
+    var response = http.send(metadataRequest);
+    if (!response.isSuccess()) {
+      throw errorResponse(
+          http, "The issuer's metadata endpoint " + request.metadataUrl(), response);
+    }
+    var metadata = ResponseBodyParser.json(response, OutcomeClassifier.READ);
+    var endpoint = metadata.path("token_endpoint").asText("");
+    var issuer = metadata.path("issuer").asText("");
+    var acceptedIssuers =
+        request.issuers().isEmpty() ? List.of(request.issuer()) : request.issuers();
+    if (acceptedIssuers.stream().noneMatch(it -> isSameIssuer(it, issuer))) {
+      throw authenticationFailure(
+          "The metadata at "
+              + request.metadataUrl()
+              + " belongs to the issuer '"
+              + issuer
+              + "', which is not the expected issuer.");
+    }
+    if (endpoint.isEmpty()) {
+      throw authenticationFailure(
+          "The metadata at " + request.metadataUrl() + " contains no token_endpoint.");
+    }
+    return endpoint;
+  }
+
+  /** Requests a token. */
+  static OAuthToken requestToken(
+      HttpCallScope http, OAuthTokenRequest request, String endpoint, Optional<String> refreshToken)
+      throws CallException {
+    var fields = new ArrayList<>(request.grantFields(refreshToken));
+    var headers = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
+    OAuthClientAuthentication.apply(request, endpoint, http.now(), fields)
+        .ifPresent(header -> headers.put("Authorization", List.of(header)));
+    headers.put("Accept", List.of("application/json"));
+    headers.put(
+        "Content-Type",
+        List.of(
+            request.usesJsonEncoding() ? "application/json" : "application/x-www-form-urlencoded"));
+    var body =
+        request.usesJsonEncoding() ? HttpRequestEncoder.json(toJson(fields)) : toForm(fields);
+    var uri = HttpRequestEncoder.uri(endpoint, Json.object());
+    var response = http.send(new OutboundRequest("POST", uri, headers, Optional.of(body), false));
+    if (!response.isSuccess()) {
+      throw errorResponse(http, "The token endpoint " + uri.getHost() + uri.getPath(), response);
+    }
+    return parseTokenResponse(
+        http, request, ResponseBodyParser.json(response, OutcomeClassifier.READ));
+  }
+
+  private static OAuthToken parseTokenResponse(
+      HttpCallScope http, OAuthTokenRequest request, JsonNode body) throws CallException {
+    var token = body.path("access_token").asText("");
+    if (token.isEmpty()) {
+      throw authenticationFailure("The token endpoint answered without an access_token.");
+    }
+    var type = body.path("token_type").asText("Bearer");
+    if (!type.equalsIgnoreCase("Bearer") && !type.equalsIgnoreCase("N_A")) {
+      throw authenticationFailure(
+          "The token endpoint returned a token of type '" + type + "', which is not supported.");
+    }
+    if (!request.issuers().isEmpty()) {
+      var issuer = issuerOf(token);
+      if (request.issuers().stream().noneMatch(it -> isSameIssuer(it, issuer))) {
+        throw authenticationFailure(
+            issuer.isEmpty()
+                ? "The token does not state its issuer, so it cannot be checked against 'issuers'."
+                : "The token is from the issuer '" + issuer + "', which is not one of 'issuers'.");
+      }
+    }
+    var refresh = body.path("refresh_token").asText("");
+    return new OAuthToken(
+        token,
+        body.path("expires_in").isNumber() || body.path("expires_in").isTextual()
+            ? Optional.of(http.now().plusSeconds(Math.max(0, body.path("expires_in").asLong(0))))
+            : Optional.empty(),
+        refresh.isEmpty() ? Optional.empty() : Optional.of(refresh));
+  }
+
+  /** Returns the issuer claim of a JWT. No other part of the token is used. */
+  private static String issuerOf(String token) {
+    var parts = token.split("\\.", -1);
+    if (parts.length != 3) {
+      return "";
+    }
+    try {
+      return Json.MAPPER.readTree(Base64.getUrlDecoder().decode(parts[1])).path("iss").asText("");
+    } catch (IllegalArgumentException | JsonProcessingException _) {
+      return "";
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  private static boolean isSameIssuer(String one, String other) {
+    return one.replaceAll("/+$", "").equals(other.replaceAll("/+$", ""));
+  }
+
+  /**
+   * Builds the error from the endpoint's response (RFC 6749, section 5.2). It includes nothing from
+   * the request.
+   */
+  private static CallException errorResponse(
+      HttpCallScope http, String source, OutboundResponse response) {
+    var detail = "%s answered %d: %s".formatted(source, response.status(), response.excerpt());
+    return response.status() >= 500 || response.status() == 429
+        ? CallException.failed(
+            "communication", response.status(), detail, RetryAfterHeader.of(response, http.now()))
+        : CallException.failed("authentication", 401, detail);
+  }
+
+  private static CallException authenticationFailure(String reason) {
+    return CallException.failed("authentication", 401, reason);
+  }
+
+  private static ByteString toForm(List<FormField> fields) {
+    return ByteString.fromString(
+        fields.stream()
+            .map(
+                it ->
+                    HttpRequestEncoder.encode(it.name())
+                        + "="
+                        + HttpRequestEncoder.encode(it.value()))
+            .collect(Collectors.joining("&")),
+        StandardCharsets.UTF_8);
+  }
+
+  private static ObjectNode toJson(List<FormField> fields) {
+    var object = Json.object();
+    for (var field : fields) {
+      var previous = object.get(field.name());
+      if (previous instanceof ArrayNode list) {
+        list.add(field.value());
+      } else if (previous != null) {
+        object.putArray(field.name()).add(previous).add(TextNode.valueOf(field.value()));
+      } else {
+        object.put(field.name(), field.value());
+      }
+    }
+    return object;
+  }
+}

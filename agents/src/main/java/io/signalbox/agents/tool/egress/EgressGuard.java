@@ -1,0 +1,91 @@
+package io.signalbox.agents.tool.egress;
+
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.Optional;
+
+/**
+ * Allows a request only to destinations that the egress rules permit. While a permit is held, every
+ * lookup of the host name in this process returns only checked addresses, which prevents DNS
+ * rebinding.
+ */
+public final class EgressGuard {
+  /** The prefix of every egress refusal. */
+  public static final String REFUSAL_PREFIX = "egress: nothing was sent: ";
+
+  private final EgressSettings settings;
+
+  public EgressGuard(EgressSettings settings) {
+    this.settings = settings;
+  }
+
+  /** A permit that is held while the request is in flight. */
+  public interface Permit extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /**
+   * Checks the host name and its addresses, and keeps checking lookups until the permit is closed.
+   */
+  public Permit permit(URI uri) throws CallException {
+    if (uri.getHost() == null) {
+      throw refused("the address has no host");
+    }
+    String host = uri.getHost();
+    if (settings.trusted().contains(EgressSettings.hostAndPort(uri))) {
+      return () -> {};
+    }
+    Optional<String> unlisted = settings.denialReason(host);
+    if (unlisted.isPresent()) {
+      throw refused(unlisted.get());
+    }
+    String name = stripBrackets(host);
+    // The guard is installed before the lookup. The addresses are then either resolved under the
+    // guard or taken from the JVM's cache, and both are checked here.
+    EgressResolverProvider.guard(name, settings);
+    try {
+      for (InetAddress address : InetAddress.getAllByName(name)) {
+        Optional<String> denialReason = settings.denialReason(address);
+        if (denialReason.isPresent()) {
+          throw refused(host + ": " + denialReason.get());
+        }
+      }
+    } catch (UnknownHostException e) {
+      EgressResolverProvider.release(name);
+      if (e instanceof EgressResolverProvider.BlockedAddressException blocked) {
+        throw CallException.failed("authorization", 403, blocked.reason())
+            .withCode(ErrorCode.EGRESS_DENIED);
+      }
+      throw CallException.failed(
+              "communication", 503, host + " is not reachable: the name does not resolve.")
+          .withCode(ErrorCode.SERVICE_UNREACHABLE);
+    } catch (CallException e) {
+      EgressResolverProvider.release(name);
+      throw e;
+    }
+    return () -> EgressResolverProvider.release(name);
+  }
+
+  /** Returns whether a connection failed because its host resolved to a forbidden address. */
+  public static boolean isDenial(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof EgressResolverProvider.BlockedAddressException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String stripBrackets(String host) {
+    return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+  }
+
+  private static CallException refused(String reason) {
+    return CallException.failed("authorization", 403, REFUSAL_PREFIX + reason)
+        .withCode(ErrorCode.EGRESS_DENIED);
+  }
+}

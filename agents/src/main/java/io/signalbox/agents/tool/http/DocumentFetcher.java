@@ -1,0 +1,51 @@
+package io.signalbox.agents.tool.http;
+
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+
+/** Downloads a document that a call needs before it can be made. */
+public final class DocumentFetcher {
+  private DocumentFetcher() {}
+
+  /** Returns the complete document, following redirects. */
+  public static ByteString get(
+      HttpCallScope http, URI address, RequestAuthorization authorization, String description)
+      throws CallException {
+    var call =
+        new PreparedHttpCall(
+            "GET",
+            address,
+            Map.of("Accept", List.of("application/json, application/yaml, */*;q=0.5")),
+            Set.of(),
+            Optional.empty(),
+            PreparedHttpCall.Output.RAW,
+            false,
+            true,
+            OutcomeClassifier.READ);
+    var response = RedirectFollower.follow(http, call, authorization).response();
+    if (!response.isSuccess()) {
+      throw CallException.failed(
+          HttpCallRunner.errorKind(response.status()),
+          response.status(),
+          ("Could not fetch %s at %s: the server answered %d: %s"
+                  .formatted(
+                      description,
+                      address.getHost() + address.getRawPath(),
+                      response.status(),
+                      response.excerpt()))
+              .formatted(
+                  description,
+                  address.getHost() + address.getRawPath(),
+                  response.status(),
+                  response.excerpt()),
+          RetryAfterHeader.of(response, http.now()));
+    }
+    return response.body();
+  }
+}

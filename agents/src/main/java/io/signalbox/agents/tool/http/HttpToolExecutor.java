@@ -1,0 +1,130 @@
+package io.signalbox.agents.tool.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.IdempotencyMarker;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Executes tools of kind http. The config has method, url, headers, query, body, output,
+ * credential, idempotencyHeader and probe, and its strings may contain {@code {name}} placeholders.
+ * Arguments that no placeholder uses go into the query of a GET or DELETE and into the JSON body of
+ * other methods, unless the config defines the query or body.
+ */
+public final class HttpToolExecutor implements ToolExecutor {
+  private final OutboundHttpTransport transport;
+  private final Map<String, ToolCredential> credentials;
+
+  public HttpToolExecutor(
+      OutboundHttpTransport transport, Map<String, ToolCredential> credentials) {
+    this.transport = transport;
+    this.credentials = Map.copyOf(credentials);
+  }
+
+  @Override
+  public Outcome send(Perform call) throws CallException {
+    var tool = call.tool().orElseThrow();
+    return HttpCallRunner.execute(transport.scope(call), buildCall(tool, call));
+  }
+
+  @Override
+  public Outcome probe(Perform call) throws CallException {
+    var tool = call.tool().orElseThrow();
+    if (!HttpToolProbe.isDeclared(tool)) {
+      return ToolExecutor.super.probe(call);
+    }
+    var uri = HttpToolProbe.address(call);
+    var template = new ArgumentTemplate(call.arguments());
+    var headers = HttpRequestEncoder.headers(template.fill(tool.config().path("headers")));
+    addCredential(tool.config().path("credential").asText(""), uri, headers);
+    return HttpToolProbe.execute(transport.scope(call), OutboundRequest.get(uri, headers));
+  }
+
+  private PreparedHttpCall buildCall(ToolDefinition tool, Perform call) throws CallException {
+    var config = tool.config();
+    var method = HttpRequestEncoder.method(config.path("method"));
+    var template = new ArgumentTemplate(call.arguments());
+    var address = template.fillAddress(config.path("url").asText());
+    var headers = HttpRequestEncoder.headers(template.fill(config.path("headers")));
+    boolean writes = tool.risk() != ToolRisk.READ;
+    var idempotencyHeader = config.path("idempotencyHeader").asText("");
+    if (!idempotencyHeader.isEmpty()) {
+      headers.put(idempotencyHeader, List.of(IdempotencyMarker.of(call).text()));
+    } else if (writes) {
+      headers.putIfAbsent("Idempotency-Key", List.of(IdempotencyMarker.of(call).text()));
+    }
+    var query = template.fill(config.path("query"));
+    var body = body(config.path("body"), template, call.arguments());
+    boolean bodyless = HttpRequestEncoder.isSafe(method) || method.equals("DELETE");
+    var unused = unusedArguments(template, call.arguments());
+    if (bodyless && config.path("query").isMissingNode()) {
+      query = unused;
+    }
+    if (!bodyless && body.isEmpty()) {
+      body = Optional.of(unused);
+    }
+    var bytes = Optional.<ByteString>empty();
+    if (body.isPresent()) {
+      bytes = Optional.of(HttpRequestEncoder.body(body.get(), headers));
+    }
+    var uri = HttpRequestEncoder.uri(address, query.isObject() ? query : Json.object());
+    var secretHeaders = addCredential(config.path("credential").asText(""), uri, headers);
+    return new PreparedHttpCall(
+        method,
+        uri,
+        headers,
+        secretHeaders,
+        bytes,
+        PreparedHttpCall.Output.parse(config.path("output")),
+        false,
+        false,
+        OutcomeClassifier.of(writes, call));
+  }
+
+  /** Adds the credential that the config names, if any, and returns the name of its header. */
+  private Set<String> addCredential(String name, URI uri, Map<String, List<String>> headers)
+      throws CallException {
+    if (name.isEmpty()) {
+      return Set.of();
+    }
+    var credential = credentials.get(name);
+    if (credential == null) {
+      throw CallException.invalid("/config/credential: '%s' is not configured".formatted(name))
+          .withCode(ErrorCode.CONFIGURATION_INVALID);
+    }
+    headers.put(credential.header(), List.of(credential.valueFor(uri)));
+    return Set.of(credential.header());
+  }
+
+  private static Optional<JsonNode> body(
+      JsonNode declared, ArgumentTemplate template, JsonNode arguments) {
+    if (declared.isMissingNode() || declared.isNull()) {
+      return Optional.empty();
+    }
+    boolean useAllArguments = declared.isTextual() && declared.asText().equals("arguments");
+    return Optional.of(useAllArguments ? arguments : template.fill(declared));
+  }
+
+  private static ObjectNode unusedArguments(ArgumentTemplate template, JsonNode arguments) {
+    var unused = JsonNodeFactory.instance.objectNode();
+    arguments.properties().stream()
+        .filter(argument -> !template.isUsed(argument.getKey()))
+        .forEach(argument -> unused.set(argument.getKey(), argument.getValue()));
+    return unused;
+  }
+}

@@ -1,0 +1,184 @@
+package io.signalbox.agents.tool.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ErrorExcerpt;
+import io.signalbox.protocol.run.Outcome;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A client for the JSON API of a built-in integration, with one base address, one credential and
+ * uniform error handling.
+ */
+public final class JsonApiClient {
+  /**
+   * GitHub's secondary rate limits may come without a Retry-After header. GitHub then asks clients
+   * to wait one minute.
+   */
+  private static final Pattern SECONDARY_RATE_LIMIT =
+      Pattern.compile("(?i)secondary rate limit|abuse detection");
+
+  private static final Duration SECONDARY_RETRY_AFTER = Duration.ofMinutes(1);
+
+  private final String service;
+  private final String base;
+  private final Map<String, String> headers;
+  private final HttpCallScope http;
+
+  public JsonApiClient(String service, URI base, Map<String, String> headers, HttpCallScope http) {
+    this.service = service;
+    this.base = base.toString().replaceAll("/+$", "");
+    this.headers = Map.copyOf(headers);
+    this.http = http;
+  }
+
+  /** Reads a resource. A lost response is an ordinary failure. */
+  public JsonNode get(String pathAndQuery) throws CallException {
+    return ResponseBodyParser.json(getPage(pathAndQuery), OutcomeClassifier.READ);
+  }
+
+  /** Reads one page of a list, including the headers that link to the next page. */
+  public OutboundResponse getPage(String pathAndQuery) throws CallException {
+    return send("GET", pathAndQuery, Optional.empty(), Map.of(), OutcomeClassifier.READ);
+  }
+
+  /** Reads a resource in another media type. */
+  public OutboundResponse get(String pathAndQuery, String accept) throws CallException {
+    return send(
+        "GET", pathAndQuery, Optional.empty(), Map.of("Accept", accept), OutcomeClassifier.READ);
+  }
+
+  /** Sends a read-only search that uses POST. */
+  public JsonNode search(String pathAndQuery, JsonNode body) throws CallException {
+    return ResponseBodyParser.json(
+        send(
+            "POST",
+            pathAndQuery,
+            Optional.of(HttpRequestEncoder.json(body)),
+            Map.of(),
+            OutcomeClassifier.READ),
+        OutcomeClassifier.READ);
+  }
+
+  /** Sends a write and returns its JSON result. */
+  public JsonNode post(String pathAndQuery, JsonNode body) throws CallException {
+    return ResponseBodyParser.json(postRaw(pathAndQuery, body), writeClassifier());
+  }
+
+  /** Sends a write whose response has no body. */
+  public OutboundResponse postRaw(String pathAndQuery, JsonNode body) throws CallException {
+    return send(
+        "POST",
+        pathAndQuery,
+        Optional.of(HttpRequestEncoder.json(body)),
+        Map.of(),
+        writeClassifier());
+  }
+
+  /** Returns the classifier for this call's writes. */
+  public OutcomeClassifier writeClassifier() {
+    return http.classifier(true);
+  }
+
+  public HttpCallScope http() {
+    return http;
+  }
+
+  private OutboundResponse send(
+      String method,
+      String pathAndQuery,
+      Optional<ByteString> body,
+      Map<String, String> extraHeaders,
+      OutcomeClassifier classifier)
+      throws CallException {
+    var allHeaders = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
+    headers.forEach((name, value) -> allHeaders.put(name, List.of(value)));
+    extraHeaders.forEach((name, value) -> allHeaders.put(name, List.of(value)));
+    if (body.isPresent()) {
+      allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
+    }
+    var response =
+        http.send(
+            new OutboundRequest(
+                method, URI.create(base + pathAndQuery), allHeaders, body, classifier));
+    if (!response.isSuccess()) {
+      throw toException(method, response, classifier);
+    }
+    return response;
+  }
+
+  private CallException toException(
+      String method, OutboundResponse response, OutcomeClassifier classifier) {
+    var errorText = errorMessage(response);
+    var retryAfter =
+        RetryAfterHeader.of(response, http.now())
+            .or(() -> quotaReset(response))
+            .or(
+                () ->
+                    SECONDARY_RATE_LIMIT.matcher(errorText).find()
+                        ? Optional.of(SECONDARY_RETRY_AFTER)
+                        : Optional.empty());
+    int status = retryAfter.isPresent() && response.status() == 403 ? 429 : response.status();
+    var error =
+        new Outcome.Failed(
+            errorKind(status),
+            status,
+            "%s answered %d: %s".formatted(service, response.status(), errorText),
+            retryAfter);
+    return new CallException(
+        classifier.classify(
+            HttpStatusClassifier.classify(
+                method, status, errorText, error, NullNode.getInstance())));
+  }
+
+  /**
+   * GitHub reports an exhausted quota with status 403 or 429 and the epoch second at which it
+   * resets.
+   */
+  private Optional<Duration> quotaReset(OutboundResponse response) {
+    boolean exhausted =
+        response.headers().firstValue("x-ratelimit-remaining").filter("0"::equals).isPresent();
+    var reset = response.headers().firstValueAsLong("x-ratelimit-reset");
+    return exhausted && reset.isPresent() && (response.status() == 403 || response.status() == 429)
+        ? Optional.of(
+            RetryAfterHeader.clamp(
+                Duration.between(http.now(), Instant.ofEpochSecond(reset.getAsLong()))))
+        : Optional.empty();
+  }
+
+  private static String errorKind(int status) {
+    return switch (status) {
+      case 400, 422 -> "validation";
+      case 401 -> "authentication";
+      case 403 -> "authorization";
+      case 408, 504 -> "timeout";
+      default -> "communication";
+    };
+  }
+
+  /** Extracts the error message from the body formats that these services use. */
+  private static String errorMessage(OutboundResponse response) {
+    try {
+      var body = ResponseBodyParser.json(response, OutcomeClassifier.READ);
+      var errorText = new StringBuilder(body.path("message").asText(""));
+      body.path("errorMessages").forEach(message -> errorText.append(' ').append(message.asText()));
+      if (!body.path("errors").isEmpty()) {
+        errorText.append(' ').append(body.path("errors"));
+      }
+      return errorText.isEmpty() ? response.excerpt() : ErrorExcerpt.of(errorText.toString());
+    } catch (CallException _) {
+      return response.excerpt();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.signalbox.agents.tool.http;
+
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * An outbound HTTP request.
+ *
+ * @param classifier what the request may have changed on the server once it is sent
+ */
+public record OutboundRequest(
+    String method,
+    URI uri,
+    Map<String, List<String>> headers,
+    Optional<ByteString> body,
+    OutcomeClassifier classifier) {
+  public OutboundRequest {
+    headers = Map.copyOf(headers);
+  }
+
+  /** Creates a request that does not belong to a call of a run. */
+  public OutboundRequest(
+      String method,
+      URI uri,
+      Map<String, List<String>> headers,
+      Optional<ByteString> body,
+      boolean writes) {
+    this(method, uri, headers, body, writes ? OutcomeClassifier.WRITE : OutcomeClassifier.READ);
+  }
+
+  /** Returns a copy with the header added or replaced. */
+  public OutboundRequest withHeader(String header, String value) {
+    var updated = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
+    updated.putAll(headers);
+    updated.put(header, List.of(value));
+    return new OutboundRequest(method, uri, updated, body, classifier);
+  }
+
+  public static OutboundRequest get(URI uri, Map<String, List<String>> headers) {
+    return new OutboundRequest("GET", uri, headers, Optional.empty(), OutcomeClassifier.READ);
+  }
+}

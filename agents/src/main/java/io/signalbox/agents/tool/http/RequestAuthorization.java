@@ -1,0 +1,37 @@
+package io.signalbox.agents.tool.http;
+
+import io.signalbox.agents.tool.support.CallException;
+import java.util.Optional;
+
+/** Adds credentials to an outbound request. */
+public interface RequestAuthorization {
+  /** Returns the request for the first attempt. */
+  OutboundRequest apply(HttpCallScope http, OutboundRequest request) throws CallException;
+
+  /** Returns the request to send after a 401 response, or empty if a retry would not help. */
+  Optional<OutboundRequest> retryAfterUnauthorized(
+      HttpCallScope http, OutboundRequest rejected, OutboundResponse response) throws CallException;
+
+  /** Returns the part of the header that follows the scheme, if it is known before sending. */
+  Optional<String> parameter(HttpCallScope http) throws CallException;
+
+  /** Adds no credentials. */
+  RequestAuthorization NONE =
+      new RequestAuthorization() {
+        @Override
+        public OutboundRequest apply(HttpCallScope http, OutboundRequest request) {
+          return request;
+        }
+
+        @Override
+        public Optional<OutboundRequest> retryAfterUnauthorized(
+            HttpCallScope http, OutboundRequest rejected, OutboundResponse response) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> parameter(HttpCallScope http) {
+          return Optional.empty();
+        }
+      };
+}

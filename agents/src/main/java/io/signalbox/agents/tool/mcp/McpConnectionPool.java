@@ -1,0 +1,297 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.modelcontextprotocol.spec.McpClientTransport;
+import io.signalbox.agents.tool.auth.OAuthTokenSettings;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.http.OutboundHttpSettings;
+import io.signalbox.agents.tool.mcp.stdio.McpProcessExitedException;
+import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretsSettings;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/**
+ * This node's bounded pool of connections to MCP servers. Connections are opened on demand, shared,
+ * replaced when they break, and closed when idle.
+ */
+public final class McpConnectionPool implements AutoCloseable {
+  private static final List<String> CLIENT_CAPABILITIES =
+      List.of("sampling", "elicitation", "roots");
+  private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Optional<McpSettings> settings;
+  private final Optional<McpTransports> transports;
+  private final McpSessionClient sessions;
+  private final Map<McpConnectionKey, Slot> slots = new HashMap<>();
+  private boolean closed;
+
+  /** Holds the connection for one key. Only the thread that holds the lock may open it. */
+  private static final class Slot {
+    final ReentrantLock connectLock = new ReentrantLock();
+    Optional<McpConnection> connection = Optional.empty();
+    Optional<CallException> failure = Optional.empty();
+    Instant failedAt = Instant.MIN;
+
+    /**
+     * The number of threads that are about to take the connection. Guarded by the map's monitor.
+     */
+    int borrowers;
+
+    boolean isFree() {
+      return borrowers == 0 && connection.filter(it -> !it.isIdle()).isEmpty();
+    }
+  }
+
+  private McpConnectionPool(
+      Optional<McpSettings> settings,
+      Optional<McpTransports> transports,
+      McpSessionClient sessions) {
+    this.settings = settings;
+    this.transports = transports;
+    this.sessions = sessions;
+  }
+
+  /** Creates a pool with the given settings. */
+  public static McpConnectionPool open(
+      McpSettings settings,
+      SecretsSettings secrets,
+      OAuthTokenSettings tokens,
+      OutboundHttpSettings web,
+      EgressSettings egress,
+      McpSessionClient sessions) {
+    McpTransports transports =
+        new McpTransports(settings, secrets, tokens, web, egress, InstantSource.system());
+    return new McpConnectionPool(Optional.of(settings), Optional.of(transports), sessions);
+  }
+
+  /** Creates a pool that rejects every request for a connection. */
+  public static McpConnectionPool none() {
+    return new McpConnectionPool(Optional.empty(), Optional.empty(), McpSessionClient.none());
+  }
+
+  /**
+   * Returns the connection for the key and opens it if necessary. The exception states why no
+   * connection could be opened.
+   */
+  McpConnection get(McpConnectionKey connectionKey) throws CallException {
+    Slot slot = acquireSlot(connectionKey);
+    Instant requestedAt = Instant.now();
+    slot.connectLock.lock();
+    try {
+      Optional<McpConnection> current = slot.connection.filter(it -> !it.isBroken());
+      if (current.isPresent()) {
+        return current.get();
+      }
+      if (slot.failure.isPresent() && slot.failedAt.isAfter(requestedAt)) {
+        throw slot.failure
+            .get(); // A thread that waited during the failed attempt shares its failure and does
+        // not retry.
+      }
+      slot.connection.ifPresent(McpConnection::markBroken);
+      slot.connection = Optional.empty();
+      McpConnection created = connect(connectionKey);
+      slot.connection = Optional.of(created);
+      return created;
+    } catch (CallException e) {
+      slot.failure = Optional.of(e);
+      slot.failedAt = Instant.now();
+      throw e;
+    } finally {
+      slot.connectLock.unlock();
+      synchronized (slots) {
+        slot.borrowers--;
+      }
+    }
+  }
+
+  /** Closes idle connections and connections to servers that no longer exist. */
+  void evictUnless(Predicate<McpConnectionKey> current) throws CallException {
+    Instant idleCutoff = Instant.now().minus(settings().idle());
+    List<McpConnection> evicted = new ArrayList<>();
+    synchronized (slots) {
+      slots
+          .entrySet()
+          .removeIf(
+              it -> {
+                boolean wanted =
+                    current.test(it.getKey()) && usedAt(it.getValue()).isAfter(idleCutoff);
+                boolean free = it.getValue().isFree();
+                if (!wanted && free) {
+                  it.getValue().connection.ifPresent(evicted::add);
+                }
+                return !wanted && free;
+              });
+    }
+    evicted.forEach(McpConnection::markBroken);
+  }
+
+  boolean isEmpty() {
+    synchronized (slots) {
+      return slots.isEmpty();
+    }
+  }
+
+  McpSettings settings() throws CallException {
+    return settings.orElseThrow(McpConnectionPool::unsupported);
+  }
+
+  /** Returns the masker that removes secrets from a server's responses. */
+  SecretMasker masker() throws CallException {
+    return transports.orElseThrow(McpConnectionPool::unsupported).masker();
+  }
+
+  /** Describes a failure and masks any secrets that the server sent back. */
+  String describeMasked(CallException failure) {
+    try {
+      return masker().mask(detail(failure));
+    } catch (CallException unreadable) {
+      return detail(unreadable);
+    }
+  }
+
+  private static String detail(CallException failure) {
+    return failure.outcome() instanceof Outcome.Failed failed
+        ? failed.detail()
+        : String.valueOf(failure.getMessage());
+  }
+
+  private McpConnection connect(McpConnectionKey connectionKey) throws CallException {
+    McpSettings limits = settings();
+    McpClientTransport transport =
+        transports.orElseThrow(McpConnectionPool::unsupported).create(connectionKey);
+    McpClientRelay relay = new McpClientRelay(connectionKey, sessions, limits.clientPatience());
+    try {
+      return McpConnection.open(limits, transport, relay, clientCapabilities(connectionKey));
+    } catch (RuntimeException e) {
+      boolean outputIncluded =
+          McpErrorMapper.findCause(e, McpProcessExitedException.class).isPresent();
+      throw McpErrorMapper.connectFailure(
+          connectionKey,
+          e,
+          !outputIncluded && transport instanceof McpStdioTransport it ? it.recentOutput() : "");
+    }
+  }
+
+  /** Returns the capabilities of the client session, which the server may use. */
+  private JsonNode clientCapabilities(McpConnectionKey connectionKey) {
+    ObjectNode capabilities = Json.object();
+    if (connectionKey.sessionEntityId().isEmpty()) {
+      return capabilities;
+    }
+    try {
+      JsonNode client =
+          sessions
+              .capabilities(connectionKey.sessionEntityId().get(), SESSION_TIMEOUT)
+              .toCompletableFuture()
+              .get(SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      CLIENT_CAPABILITIES.stream()
+          .filter(client::has)
+          .forEach(it -> capabilities.set(it, client.path(it)));
+      return capabilities;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return capabilities;
+    } catch (ExecutionException | TimeoutException e) {
+      return capabilities; // The session is unavailable, so no capabilities are offered.
+    }
+  }
+
+  private Slot acquireSlot(McpConnectionKey connectionKey) throws CallException {
+    List<McpConnection> evicted = new ArrayList<>();
+    try {
+      synchronized (slots) {
+        if (closed) {
+          throw CallException.failed("communication", 503, "This node is stopping.")
+              .withCode(ErrorCode.UNAVAILABLE);
+        }
+        Slot slot = slots.computeIfAbsent(connectionKey, _ -> new Slot());
+        evictIdle(connectionKey, evicted);
+        slot.borrowers++;
+        return slot;
+      }
+    } finally {
+      evicted.forEach(McpConnection::markBroken);
+    }
+  }
+
+  /** Selects connections to close because they are idle or exceed the pool's limit. */
+  private void evictIdle(McpConnectionKey requested, List<McpConnection> evicted)
+      throws CallException {
+    McpSettings limits = settings();
+    Instant idleCutoff = Instant.now().minus(limits.idle());
+    long processes = slots.keySet().stream().filter(McpConnectionPool::isProcess).count();
+    boolean overLimit =
+        slots.size() > limits.most()
+            || (isProcess(requested) && processes > limits.stdio().atOnce());
+    List<Map.Entry<McpConnectionKey, Slot>> idle =
+        slots.entrySet().stream()
+            .filter(it -> !it.getKey().equals(requested) && it.getValue().isFree())
+            .sorted(Comparator.comparing(it -> usedAt(it.getValue())))
+            .toList();
+    boolean mustEvict = overLimit;
+    for (var it : idle) {
+      if (mustEvict || usedAt(it.getValue()).isBefore(idleCutoff)) {
+        slots.remove(it.getKey());
+        it.getValue().connection.ifPresent(evicted::add);
+        mustEvict = false;
+      }
+    }
+    if (mustEvict) {
+      slots.remove(requested);
+      throw CallException.failed(
+              "communication",
+              503,
+              "This node has too many connections to MCP servers. Retry in 2 s.",
+              Optional.of(Duration.ofSeconds(2)))
+          .withCode(ErrorCode.OVERLOADED);
+    }
+  }
+
+  private static boolean isProcess(McpConnectionKey connectionKey) {
+    return connectionKey.reach() instanceof McpTransportConfig.Stdio;
+  }
+
+  private static Instant usedAt(Slot slot) {
+    return slot.connection.map(McpConnection::usedAt).orElse(Instant.EPOCH);
+  }
+
+  private static CallException unsupported() {
+    return CallException.invalid("Tools of kind mcp are not supported here.");
+  }
+
+  @Override
+  public void close() {
+    List<Slot> all;
+    synchronized (slots) {
+      closed = true;
+      all = List.copyOf(slots.values());
+      slots.clear();
+    }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      all.forEach(it -> it.connection.ifPresent(c -> threads.execute(c::close)));
+    }
+    transports.ifPresent(McpTransports::close);
+  }
+}

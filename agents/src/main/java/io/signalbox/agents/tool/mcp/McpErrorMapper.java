@@ -1,0 +1,228 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.modelcontextprotocol.spec.McpError;
+import io.signalbox.agents.tool.mcp.stdio.McpProcessExitedException;
+import io.signalbox.agents.tool.outcome.CallEnding;
+import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ErrorExcerpt;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome.Failed;
+import java.net.ConnectException;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/** Maps the MCP SDK's exceptions to call outcomes. */
+final class McpErrorMapper {
+  static final int INTERNAL_ERROR = -32603;
+  private static final int INVALID_PARAMS = -32602;
+  private static final int METHOD_NOT_FOUND = -32601;
+  private static final int RESOURCE_NOT_FOUND = -32002;
+
+  private McpErrorMapper() {}
+
+  /**
+   * Maps a failure to connect. No request that could have an effect has been sent.
+   *
+   * @param processOutput output of the server process that was not a protocol message
+   */
+  static CallException connectFailure(
+      McpConnectionKey connectionKey, RuntimeException e, String processOutput) {
+    Optional<UncheckedCallException> wrapped = findCause(e, UncheckedCallException.class);
+    if (wrapped.isPresent()) {
+      return wrapped.get().unwrap();
+    }
+    Optional<McpHttpException> rejection = findCause(e, McpHttpException.class);
+    if (rejection.isPresent()) {
+      return new CallException(toFailure(connectionKey, rejection.get()));
+    }
+    String reason = jsonRpcError(e).map(McpErrorText::ofError).orElseGet(() -> describe(e));
+    return CallException.failed(
+            "communication",
+            503,
+            ("MCP server '%s' cannot be reached: %s%s"
+                    .formatted(
+                        connectionKey.server(),
+                        reason,
+                        processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
+                .formatted(
+                    connectionKey.server(),
+                    reason,
+                    processOutput.isEmpty() ? "" : "; it said: " + processOutput))
+        .withCode(ErrorCode.SERVICE_UNREACHABLE);
+  }
+
+  /** Maps the failure of a call to the outcome that is reported to the run. */
+  static CallException callFailure(
+      McpConnectionKey connectionKey, RuntimeException e, OutcomeClassifier classifier) {
+    Optional<UncheckedCallException> wrapped = findCause(e, UncheckedCallException.class);
+    return wrapped.isPresent()
+        ? wrapped.get().unwrap()
+        : new CallException(classifier.classify(classify(connectionKey, e)));
+  }
+
+  private static CallEnding classify(McpConnectionKey connectionKey, RuntimeException e) {
+    Optional<McpHttpException> refusal = findCause(e, McpHttpException.class);
+    Optional<JsonNode> error = jsonRpcError(e);
+    if (error.isPresent()) {
+      String detail = McpErrorText.ofError(error.get());
+      switch (error.get().path("code").asInt()) {
+        case INVALID_PARAMS -> {
+          return new CallEnding.Declined(failed("validation", 422, detail));
+        }
+        case METHOD_NOT_FOUND, RESOURCE_NOT_FOUND -> {
+          return new CallEnding.Declined(failed("validation", 404, detail));
+        }
+        default -> {
+          if (refusal.isEmpty()) {
+            return new CallEnding.ServerError(failed("runtime", 502, detail));
+          }
+        }
+      }
+    }
+    if (refusal.isPresent()) {
+      McpHttpException rejection = refusal.get();
+      return HttpStatusClassifier.classify(
+          "POST",
+          rejection.status(),
+          rejection.serverMessage(),
+          toFailure(connectionKey, rejection),
+          NullNode.getInstance());
+    }
+    if (isUnsent(e)) {
+      return new CallEnding.NotSent(
+          failed(
+              "communication",
+              503,
+              "MCP server '%s' cannot be reached: %s"
+                  .formatted(connectionKey.server(), describe(e))
+                  .formatted(connectionKey.server(), describe(e))));
+    }
+    if (findCause(e, TimeoutException.class).isPresent()) {
+      return new CallEnding.NoResponse(
+          failed(
+              "timeout",
+              408,
+              "MCP server '%s' did not answer in time."
+                  .formatted(connectionKey.server())
+                  .formatted(connectionKey.server())));
+    }
+    return new CallEnding.NoResponse(
+        failed(
+            "communication",
+            502,
+            "The connection to '%s' was lost: %s"
+                .formatted(connectionKey.server(), describe(e))
+                .formatted(connectionKey.server(), describe(e))));
+  }
+
+  private static Failed toFailure(McpConnectionKey connectionKey, McpHttpException rejection) {
+    String detail =
+        "MCP server '%s' answered %s"
+            .formatted(connectionKey.server(), rejection.getMessage())
+            .formatted(connectionKey.server(), rejection.getMessage());
+    return switch (rejection.status()) {
+      case 401 ->
+          failed(
+              "authentication",
+              401,
+              "MCP server '%s' rejected the gateway's credential: %s"
+                  .formatted(connectionKey.server(), rejection.getMessage())
+                  .formatted(connectionKey.server(), rejection.getMessage()));
+      case 403 -> failed("authorization", 403, detail);
+      case 408, 425, 429, 503 ->
+          new Failed("communication", rejection.status(), detail, rejection.retryAfter());
+      default ->
+          rejection.status() / 100 == 4
+              ? failed("validation", rejection.status(), detail)
+              : new Failed("communication", 502, detail, rejection.retryAfter());
+    };
+  }
+
+  private static Failed failed(String kind, int status, String detail) {
+    return new Failed(kind, status, detail, Optional.empty());
+  }
+
+  /**
+   * Returns whether the server no longer knows the session and therefore did not execute the
+   * request.
+   */
+  static boolean isSessionExpired(RuntimeException e) {
+    return findCause(e, McpHttpException.class)
+        .filter(McpHttpException::isSessionExpired)
+        .isPresent();
+  }
+
+  /** Returns whether the request never reached the server. */
+  static boolean isUnsent(RuntimeException e) {
+    return findCause(e, McpProcessExitedException.class).filter(it -> !it.sent()).isPresent()
+        || findCause(e, ConnectException.class).isPresent();
+  }
+
+  /**
+   * Returns whether the server itself returned the error, which means that the connection is
+   * healthy.
+   */
+  static boolean isServerResponse(RuntimeException e) {
+    return (jsonRpcError(e).isPresent() || findCause(e, McpHttpException.class).isPresent())
+        && !isSessionExpired(e);
+  }
+
+  /** Returns the server's error code, or the code of an internal error. */
+  static int code(RuntimeException e) {
+    return jsonRpcError(e).map(it -> it.path("code").asInt()).orElse(INTERNAL_ERROR);
+  }
+
+  private static Optional<JsonNode> jsonRpcError(RuntimeException e) {
+    return findCause(e, McpError.class)
+        .flatMap(it -> Optional.ofNullable(it.getJsonRpcError()))
+        .map(Json::tree)
+        .or(() -> findCause(e, McpHttpException.class).flatMap(McpHttpException::error));
+  }
+
+  static <T extends Throwable> Optional<T> findCause(Throwable e, Class<T> type) {
+    Throwable current = e;
+    for (int depth = 0; depth < 10; depth++) {
+      if (type.isInstance(current)) {
+        return Optional.of(type.cast(current));
+      }
+      if (current.getCause() == null) {
+        return Optional.empty();
+      }
+      current = current.getCause();
+    }
+    return Optional.empty();
+  }
+
+  /** Describes the root cause of a failure. */
+  static String describe(Throwable e) {
+    if (findCause(e, TimeoutException.class).isPresent()) {
+      return "it did not answer in time";
+    }
+    Throwable root = e;
+    for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
+      root = root.getCause();
+    }
+    Throwable cause = root;
+    return ErrorExcerpt.of(
+        Objects.requireNonNullElseGet(root.getMessage(), () -> describeType(cause)));
+  }
+
+  /**
+   * Describes an exception without a message by its class name: {@code ClosedChannelException}
+   * becomes "closed channel".
+   */
+  private static String describeType(Throwable e) {
+    return e.getClass()
+        .getSimpleName()
+        .replaceAll("(Exception|Error)$", "")
+        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+        .toLowerCase(Locale.ROOT);
+  }
+}

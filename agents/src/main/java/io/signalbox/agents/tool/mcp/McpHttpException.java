@@ -1,0 +1,86 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.agents.tool.support.ErrorExcerpt;
+import io.signalbox.protocol.Json;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Thrown when an MCP server answers a message with an HTTP status other than 2xx. It keeps the
+ * details of the response.
+ */
+final class McpHttpException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+  private final String serverMessage;
+  private final boolean inSession;
+  private final transient Optional<Duration> retryAfter;
+  private final transient JsonNode body;
+
+  /**
+   * Parses the server's response.
+   *
+   * @param inSession whether the message had a session id
+   */
+  McpHttpException(int status, boolean inSession, Optional<Duration> retryAfter, String body) {
+    super(
+        "HTTP " + status + (serverMessage(body).isEmpty() ? "" : ": " + serverMessage(body)),
+        null,
+        false,
+        false);
+    this.serverMessage = serverMessage(body);
+    this.status = status;
+    this.inSession = inSession;
+    this.retryAfter = retryAfter;
+    this.body = parseJson(body);
+  }
+
+  int status() {
+    return status;
+  }
+
+  /** Returns the message from the response body. */
+  String serverMessage() {
+    return serverMessage;
+  }
+
+  Optional<Duration> retryAfter() {
+    return retryAfter;
+  }
+
+  /** Returns the JSON-RPC error, if the body contains one. */
+  Optional<JsonNode> error() {
+    return Optional.of(body.path("error")).filter(it -> it.path("code").isInt());
+  }
+
+  /**
+   * Returns whether the server rejected the session and not the request. The status is then 404, or
+   * 400 for some servers, and the body has no error for the request itself.
+   */
+  boolean isSessionExpired() {
+    boolean concernsRequest = error().isPresent() && !body.path("id").isNull() && body.has("id");
+    return inSession && (status == 404 || status == 400) && !concernsRequest;
+  }
+
+  private static String serverMessage(String body) {
+    JsonNode json = parseJson(body);
+    String message =
+        json.at("/error/message")
+            .asText(json.path("error_description").asText(json.path("message").asText("")));
+    String plain =
+        message.isEmpty() && json.isMissingNode() ? body.replaceAll("<[^>]*>", " ") : message;
+    return ErrorExcerpt.of(plain.replaceAll("\\s+", " "));
+  }
+
+  private static JsonNode parseJson(String body) {
+    try {
+      return Json.MAPPER.readTree(body);
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.mcp.McpDirectRequest;
+import io.signalbox.protocol.mcp.McpDirectRequest.Answer;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * Sends MCP requests that do not belong to a run, each on a virtual thread, up to a concurrency
+ * limit.
+ */
+public final class McpQueryService {
+  private static final int MAX_IN_FLIGHT = 256;
+  private static final int UNAVAILABLE = -32603;
+
+  private final McpConnectionPool servers;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
+
+  private McpQueryService(McpConnectionPool servers) {
+    this.servers = servers;
+  }
+
+  /** Creates the actor. It uses the given connections and closes them when it stops. */
+  public static Behavior<McpDirectRequest> create(McpConnectionPool servers) {
+    return Behaviors.setup(
+        _ -> {
+          McpQueryService service = new McpQueryService(servers);
+          return Behaviors.receive(McpDirectRequest.class)
+              .onAnyMessage(
+                  request -> {
+                    service.submit(request);
+                    return Behaviors.same();
+                  })
+              .onSignal(
+                  PostStop.class,
+                  _ -> {
+                    service.threads.shutdownNow();
+                    Thread.startVirtualThread(servers::close);
+                    return Behaviors.same();
+                  })
+              .build();
+        });
+  }
+
+  private void submit(McpDirectRequest request) {
+    if (!permits.tryAcquire()) {
+      request
+          .replyTo()
+          .tell(
+              new Answer.Failure(
+                  UNAVAILABLE, "This node has too many MCP requests in flight. Retry later."));
+      return;
+    }
+    threads.execute(
+        () -> {
+          try {
+            request.replyTo().tell(execute(request));
+          } finally {
+            permits.release();
+          }
+        });
+  }
+
+  private Answer execute(McpDirectRequest request) {
+    McpConnectionKey connectionKey =
+        new McpConnectionKey(
+            request.tenant(), request.server().name(), request.server().reach(), request.session());
+    try {
+      McpConnection connection = servers.get(connectionKey);
+      try {
+        JsonNode result =
+            connection.request(request.method(), request.params(), request.patience());
+        return new Answer.Result(servers.masker().mask(result));
+      } catch (RuntimeException e) {
+        if (!McpErrorMapper.isServerResponse(e)) {
+          connection.markBroken();
+        }
+        return new Answer.Failure(
+            McpErrorMapper.code(e),
+            servers.describeMasked(
+                McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ)));
+      }
+    } catch (CallException e) {
+      return new Answer.Failure(UNAVAILABLE, servers.describeMasked(e));
+    }
+  }
+}

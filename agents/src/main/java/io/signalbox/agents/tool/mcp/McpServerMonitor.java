@@ -1,0 +1,233 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
+import org.apache.pekko.cluster.typed.SingletonActor;
+
+/**
+ * A cluster singleton that checks the health of every tenant's MCP servers and lists what they
+ * offer. A failed check is retried with exponential backoff.
+ */
+public final class McpServerMonitor {
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+
+  private final ActorContext<Message> context;
+  private final McpSettings settings;
+  private final McpConnectionPool servers;
+  private final ActorRef<CatalogCommand> catalog;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Map<String, NextCheck> nextChecks = new HashMap<>();
+  private final Set<String> checksInFlight = new HashSet<>();
+
+  /** The messages of this actor. */
+  sealed interface Message {
+    /** Triggers the checks that are due. */
+    record Tick() implements Message {}
+
+    record ServersListed(List<McpServerStatus> standings) implements Message {}
+
+    record CheckCompleted(
+        McpServerStatus standing, Optional<JsonNode> offer, Optional<String> trouble)
+        implements Message {}
+
+    record Ignored() implements Message {}
+  }
+
+  /** When a server's next check is due, and how many checks have failed in a row. */
+  private record NextCheck(String digest, Instant dueAt, int failures) {}
+
+  private McpServerMonitor(
+      ActorContext<Message> context,
+      McpSettings settings,
+      McpConnectionPool servers,
+      ActorRef<CatalogCommand> catalog) {
+    this.context = context;
+    this.settings = settings;
+    this.servers = servers;
+    this.catalog = catalog;
+  }
+
+  /** Starts the cluster's monitor and this node's {@link McpConnectionReaper}. */
+  public static void start(
+      ActorSystem<?> system,
+      McpSettings settings,
+      McpConnectionPool servers,
+      ActorRef<CatalogCommand> catalog) {
+    system.systemActorOf(
+        Behaviors.supervise(McpConnectionReaper.create(servers, catalog))
+            .onFailure(
+                SupervisorStrategy.restartWithBackoff(
+                    settings.retryShortest(), settings.retryLongest(), 0.2)),
+        "signalbox-mcp-tidy",
+        Props.empty());
+    Behavior<Message> monitor =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      timers.startTimerWithFixedDelay(new Message.Tick(), TICK);
+                      return new McpServerMonitor(context, settings, servers, catalog).behavior();
+                    }));
+    ClusterSingleton.get(system)
+        .init(
+            SingletonActor.of(
+                    Behaviors.supervise(monitor)
+                        .onFailure(
+                            SupervisorStrategy.restartWithBackoff(
+                                settings.retryShortest(), settings.retryLongest(), 0.2)),
+                    "mcp-watch")
+                .withSettings(
+                    ClusterSingletonSettings.create(system).withRole(NodeRole.AGENTS.text())));
+  }
+
+  private Behavior<Message> behavior() {
+    return Behaviors.receive(Message.class)
+        .onMessage(Message.Tick.class, _ -> tick())
+        .onMessage(Message.ServersListed.class, this::onServersListed)
+        .onMessage(Message.CheckCompleted.class, this::onCheckCompleted)
+        .onMessage(Message.Ignored.class, _ -> Behaviors.same())
+        .onSignal(PostStop.class, _ -> stop())
+        .build();
+  }
+
+  private Behavior<Message> tick() {
+    context.ask(
+        CatalogReply.class,
+        catalog,
+        ASK_TIMEOUT,
+        to -> new CatalogCommand.GetMcpStatus(Optional.empty(), Optional.empty(), to),
+        (reply, _) ->
+            reply instanceof CatalogReply.McpStatuses(var statuses)
+                ? new Message.ServersListed(statuses)
+                : new Message.Ignored());
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onServersListed(Message.ServersListed listed) {
+    Set<String> names = new HashSet<>();
+    for (McpServerStatus it : listed.standings()) {
+      String name = it.tenant() + "|" + it.server().name();
+      names.add(name);
+      Optional<NextCheck> due =
+          Optional.ofNullable(nextChecks.get(name)).filter(n -> n.digest().equals(it.digest()));
+      if (!checksInFlight.contains(name)
+          && due.filter(n -> Instant.now().isBefore(n.dueAt())).isEmpty()) {
+        checksInFlight.add(name);
+        context.pipeToSelf(
+            CompletableFuture.supplyAsync(() -> check(it), threads),
+            (result, failure) ->
+                failure == null
+                    ? result
+                    : new Message.CheckCompleted(
+                        it, Optional.empty(), Optional.of(McpErrorMapper.describe(failure))));
+      }
+    }
+    nextChecks.keySet().retainAll(names);
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onCheckCompleted(Message.CheckCompleted result) {
+    McpServerStatus it = result.standing();
+    String name = it.tenant() + "|" + it.server().name();
+    checksInFlight.remove(name);
+    boolean failed = result.trouble().isPresent();
+    NextCheck last = nextChecks.get(name);
+    int failures = failed ? 1 + (last == null ? 0 : last.failures()) : 0;
+    nextChecks.put(
+        name,
+        new NextCheck(
+            it.digest(),
+            Instant.now().plus(failed ? retryDelay(failures) : settings.watch()),
+            failures));
+    boolean changed =
+        last == null
+            || !result.offer().equals(it.offered())
+            || !it.health().equals(failed ? "down" : "up")
+            || !result.trouble().equals(it.trouble());
+    if (changed) {
+      context.ask(
+          CatalogReply.class,
+          catalog,
+          ASK_TIMEOUT,
+          to ->
+              new CatalogCommand.RecordMcpOffer(
+                  it.tenant(),
+                  it.server().name(),
+                  it.digest(),
+                  result.offer(),
+                  result.trouble(),
+                  to),
+          (_, _) -> new Message.Ignored());
+    }
+    return Behaviors.same();
+  }
+
+  private Duration retryDelay(int failures) {
+    return new ExponentialBackoff(settings.retryShortest(), settings.retryLongest())
+        .after(failures);
+  }
+
+  /** Checks one server. It blocks, so it runs on a virtual thread. */
+  private Message.CheckCompleted check(McpServerStatus it) {
+    McpConnectionKey connectionKey =
+        new McpConnectionKey(
+            it.tenant(), it.server().name(), it.server().reach(), Optional.empty());
+    try {
+      McpConnection connection = servers.get(connectionKey);
+      if (!connection.isIdle() && it.offered().isPresent()) {
+        // The server is busy and may handle only one request at a time, so it is not pinged.
+        return new Message.CheckCompleted(it, it.offered(), Optional.empty());
+      }
+      try {
+        connection.request("ping", Json.object(), settings.connectTimeout());
+        return new Message.CheckCompleted(
+            it, Optional.of(connection.listCatalog()), Optional.empty());
+      } catch (RuntimeException e) {
+        connection.markBroken();
+        return new Message.CheckCompleted(
+            it,
+            Optional.empty(),
+            Optional.of(
+                servers.describeMasked(
+                    McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ))));
+      }
+    } catch (CallException e) {
+      return new Message.CheckCompleted(
+          it, Optional.empty(), Optional.of(servers.describeMasked(e)));
+    }
+  }
+
+  private Behavior<Message> stop() {
+    threads.shutdownNow();
+    return Behaviors.same();
+  }
+}

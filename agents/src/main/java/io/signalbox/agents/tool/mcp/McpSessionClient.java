@@ -1,0 +1,95 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpSessionCommand;
+import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Sends messages to the sessions of MCP clients, on whichever node they live. */
+public interface McpSessionClient {
+  /** The id of a run that a session started begins with the session's id. */
+  Pattern SESSION_RUN_ID = Pattern.compile("(mcp-[0-9a-f]{32})\\.[0-9]{1,18}");
+
+  /** Sends a command to the session without waiting for a reply. */
+  void tell(String entityId, McpSessionCommand command);
+
+  /** Sends a request to the session's client. The result fails after the timeout. */
+  CompletionStage<ClientReply> ask(
+      String entityId, Optional<String> run, String method, JsonNode params, Duration timeout);
+
+  /**
+   * Returns the capabilities of the session's client, or an empty object if the session does not
+   * exist.
+   */
+  CompletionStage<JsonNode> capabilities(String entityId, Duration timeout);
+
+  /** Returns the session that started the run, if any. */
+  static Optional<String> sessionOf(RunId run) {
+    Matcher parts = SESSION_RUN_ID.matcher(run.id());
+    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+  }
+
+  /** Returns a client that uses cluster sharding. */
+  static McpSessionClient sharded(ActorSystem<?> system) {
+    ClusterSharding sharding = ClusterSharding.get(system);
+    return new McpSessionClient() {
+      @Override
+      public void tell(String entityId, McpSessionCommand command) {
+        sharding.entityRefFor(McpSessionCommand.KEY, entityId).tell(command);
+      }
+
+      @Override
+      public CompletionStage<ClientReply> ask(
+          String entityId, Optional<String> run, String method, JsonNode params, Duration timeout) {
+        return sharding
+            .entityRefFor(McpSessionCommand.KEY, entityId)
+            .<ClientReply>ask(
+                to -> new McpSessionCommand.Ask(run, method, params, timeout, to),
+                timeout.plusSeconds(5));
+      }
+
+      @Override
+      public CompletionStage<JsonNode> capabilities(String entityId, Duration timeout) {
+        return sharding
+            .entityRefFor(McpSessionCommand.KEY, entityId)
+            .<McpSessionCommand.Reply>ask(McpSessionCommand.Abilities::new, timeout)
+            .thenApply(
+                reply ->
+                    reply instanceof McpSessionCommand.Reply.There found
+                        ? found.capabilities()
+                        : Json.object());
+      }
+    };
+  }
+
+  /** Returns a client for a process that has no sessions. */
+  static McpSessionClient none() {
+    return new McpSessionClient() {
+      @Override
+      public void tell(String entityId, McpSessionCommand command) {
+        // There is no session to receive the command.
+      }
+
+      @Override
+      public CompletionStage<ClientReply> ask(
+          String entityId, Optional<String> run, String method, JsonNode params, Duration timeout) {
+        return CompletableFuture.failedStage(
+            new IllegalStateException("There are no sessions in this process."));
+      }
+
+      @Override
+      public CompletionStage<JsonNode> capabilities(String entityId, Duration timeout) {
+        return CompletableFuture.completedStage(Json.object());
+      }
+    };
+  }
+}

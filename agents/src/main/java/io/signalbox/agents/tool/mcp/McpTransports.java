@@ -1,0 +1,234 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.modelcontextprotocol.client.transport.HttpClientStreamableHttpTransport;
+import io.modelcontextprotocol.json.McpJsonMapper;
+import io.modelcontextprotocol.json.jackson2.JacksonMcpJsonMapper;
+import io.modelcontextprotocol.spec.McpClientTransport;
+import io.signalbox.agents.tool.auth.AuthorizationResolver;
+import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.OAuthTokenSettings;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.http.OutboundHttpSettings;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
+import io.signalbox.agents.tool.mcp.stdio.OrphanProcessReaper;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.secrets.SecretsSettings;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpTransportConfig;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the SDK transport for a server, with secrets resolved and limits applied. */
+final class McpTransports implements AutoCloseable {
+  static final McpJsonMapper MAPPER =
+      new JacksonMcpJsonMapper(
+          JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build());
+
+  /**
+   * The gateway's environment variables that a server process inherits. They locate programs and
+   * identify the user.
+   */
+  private static final List<String> INHERITED_VARIABLES =
+      List.of("HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER");
+
+  private static final Logger LOG = LoggerFactory.getLogger(McpTransports.class);
+
+  private final OrphanProcessReaper reaper = new OrphanProcessReaper();
+  private final McpSettings settings;
+  private final SecretStore secretStore;
+  private final AuthorizationResolver authorizations;
+  private final OutboundHttpTransport httpTransport;
+  private final HttpClient client;
+  private final EgressGuard egress;
+
+  McpTransports(
+      McpSettings settings,
+      SecretsSettings secrets,
+      OAuthTokenSettings tokens,
+      OutboundHttpSettings web,
+      EgressSettings egress,
+      InstantSource clock) {
+    this.settings = settings;
+    this.secretStore = new SecretStore(secrets, clock);
+    this.authorizations = new AuthorizationResolver(new OAuthTokenCache(tokens));
+    this.httpTransport = new OutboundHttpTransport(web, egress, clock);
+    this.client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(settings.connectTimeout())
+            .build();
+    this.egress = new EgressGuard(egress);
+  }
+
+  /** Returns a masker for the secrets that servers receive and may send back. */
+  SecretMasker masker() throws CallException {
+    return SecretMasker.maskingOnly(secretStore);
+  }
+
+  McpClientTransport create(McpConnectionKey connectionKey) throws CallException {
+    return switch (connectionKey.reach()) {
+      case McpTransportConfig.Http http -> http(connectionKey, http);
+      case McpTransportConfig.Stdio stdio -> stdio(stdio);
+    };
+  }
+
+  private McpClientTransport http(McpConnectionKey connectionKey, McpTransportConfig.Http http)
+      throws CallException {
+    URI uri = URI.create(http.url());
+    Map<String, String> headers = new HashMap<>(http.headers());
+    for (var secret : http.secrets().entrySet()) {
+      headers.put(secret.getKey(), resolveSecret(secret.getValue()));
+    }
+    JsonNode policy = http.authentication().orElseGet(Json::object);
+    RequestAuthorization authorization =
+        policy.isEmpty()
+            ? RequestAuthorization.NONE
+            : authorizations.resolve(policy, connectionKey.tenant(), masker());
+    String base = uri.getScheme() + "://" + uri.getRawAuthority();
+    String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
+    return HttpClientStreamableHttpTransport.builder(base)
+        .endpoint(uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery())
+        .jsonMapper(MAPPER)
+        .clientBuilder(new SharedHttpClientBuilder(new McpHttpClient(client)))
+        .openConnectionOnStartup(false)
+        .resumableStreams(true)
+        .maxResponseSize(settings.maxMessageBytes())
+        .addHttpRequestCustomizer(
+            (request, method, target, _, _) -> {
+              checkEgress(target);
+              headers.forEach(request::setHeader);
+              sign(request, authorization, method, target);
+            })
+        .build();
+  }
+
+  /**
+   * Runs before every request. The JVM caches the addresses that were checked here and uses them
+   * when it connects.
+   */
+  private void checkEgress(URI target) {
+    try {
+      egress.permit(target).close();
+    } catch (CallException e) {
+      throw new UncheckedCallException(e);
+    }
+  }
+
+  private void sign(
+      HttpRequest.Builder request, RequestAuthorization authorization, String method, URI target) {
+    try {
+      OutboundRequest signed =
+          authorization.apply(
+              httpTransport.scope(settings.connectTimeout()),
+              new OutboundRequest(method, target, Map.of(), Optional.empty(), false));
+      signed.headers().forEach((name, values) -> values.forEach(it -> request.setHeader(name, it)));
+    } catch (CallException e) {
+      throw new UncheckedCallException(e);
+    }
+  }
+
+  private McpClientTransport stdio(McpTransportConfig.Stdio stdio) throws CallException {
+    McpSettings.Stdio limits = settings.stdio();
+    if (!limits.enabled()) {
+      throw CallException.failed(
+          "configuration",
+          403,
+          "MCP servers over stdio are switched off. Set signalbox.agents.hands.mcp.stdio.enabled to"
+              + " allow them.");
+    }
+    if (!limits.commands().isEmpty() && !limits.commands().contains(stdio.command())) {
+      throw CallException.failed(
+          "configuration",
+          403,
+          "The command '%s' is not one of signalbox.agents.hands.mcp.stdio.commands."
+              .formatted(stdio.command())
+              .formatted(stdio.command()));
+    }
+    Map<String, String> environment = new HashMap<>();
+    INHERITED_VARIABLES.forEach(
+        it -> Optional.ofNullable(System.getenv(it)).ifPresent(v -> environment.put(it, v)));
+    environment.putAll(stdio.env());
+    for (var secret : stdio.secrets().entrySet()) {
+      environment.put(secret.getKey(), resolveSecret(secret.getValue()));
+    }
+    try {
+      return McpStdioTransport.start(
+          commandLine(limits, stdio), environment, reaper, MAPPER, settings.maxMessageBytes());
+    } catch (IOException e) {
+      throw CallException.failed(
+          "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());
+    }
+  }
+
+  private static List<String> commandLine(
+      McpSettings.Stdio limits, McpTransportConfig.Stdio stdio) {
+    List<String> command = new ArrayList<>(List.of("setsid", "prlimit", "--core=0"));
+    command.add("--as=" + limits.memory());
+    command.add("--nofile=" + limits.files());
+    command.add("--fsize=" + limits.fileSize());
+    command.addAll(List.of("setpriv", "--no-new-privs"));
+    limits
+        .user()
+        .map(it -> it.split(":", 2))
+        .ifPresent(
+            it ->
+                command.addAll(List.of("--reuid=" + it[0], "--regid=" + it[1], "--clear-groups")));
+    command.add("--");
+    command.add(stdio.command());
+    command.addAll(stdio.args());
+    return command;
+  }
+
+  /** Resolves a reference of the form {@code NAME} or {@code NAME.FIELD}. */
+  private String resolveSecret(String reference) throws CallException {
+    int dot = reference.indexOf('.');
+    Map<String, String> fields =
+        secretStore.fields(dot < 0 ? reference : reference.substring(0, dot));
+    String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
+    if (value == null) {
+      throw CallException.failed(
+              "configuration",
+              400,
+              "The server's configuration refers to the secret '%s', which has no such value."
+                  .formatted(reference)
+                  .formatted(reference))
+          .withCode(ErrorCode.SECRET_INVALID);
+    }
+    return value;
+  }
+
+  /**
+   * The HTTP client stays open, because sessions use it to close. It stops when it is no longer
+   * referenced.
+   */
+  @Override
+  public void close() {
+    httpTransport.close();
+    try {
+      reaper.close();
+    } catch (IOException e) {
+      LOG.debug("Could not close the process reaper: {}", e.toString());
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.signalbox.agents.tool.mcp;
+
+import io.signalbox.agents.tool.support.CallException;
+
+/** Carries a {@link CallException} through SDK code that allows only unchecked exceptions. */
+final class UncheckedCallException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final CallException failure;
+
+  UncheckedCallException(CallException failure) {
+    super(failure);
+    this.failure = failure;
+  }
+
+  CallException unwrap() {
+    return failure;
+  }
+}

@@ -1,0 +1,43 @@
+package io.signalbox.agents.tool.openapi;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The allowed sources of OpenAPI documents and the limits of their cache.
+ *
+ * @param most the maximum number of documents on this node; the least recently used is evicted
+ *     first
+ * @param mostBytes the maximum total size, of which one tenant may use half
+ * @param atOnce the maximum number of documents parsed concurrently on this node, of which one
+ *     tenant may use half
+ * @param keep how long a document is cached before it is loaded again
+ * @param maxBytes the maximum size of one document
+ * @param folders the folders that may contain {@code file:} documents
+ */
+public record OpenApiSettings(
+    int most, int mostBytes, int atOnce, Duration keep, int maxBytes, List<Path> folders) {
+  public OpenApiSettings {
+    folders = List.copyOf(folders);
+    if (most < 1 || atOnce < 1 || mostBytes < 1024 || keep.isNegative() || maxBytes < 1024) {
+      throw new IllegalArgumentException(
+          "openapi.most and at-once must be at least 1, openapi.keep not negative,"
+              + " openapi.max-bytes and most-bytes 1 KiB or more");
+    }
+  }
+
+  /** Reads the {@code openapi} section. */
+  public static OpenApiSettings from(Config config) {
+    return new OpenApiSettings(
+        config.getInt("most"),
+        Math.toIntExact(config.getBytes("most-bytes")),
+        config.getInt("at-once"),
+        config.getDuration("keep"),
+        Math.toIntExact(config.getBytes("max-bytes")),
+        config.getStringList("folders").stream()
+            .map(it -> Path.of(it).toAbsolutePath().normalize())
+            .toList());
+  }
+}

@@ -1,0 +1,107 @@
+package io.signalbox.agents.tool.outcome;
+
+import io.signalbox.agents.tool.support.ToolOutcomes;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Outcome.Failed;
+import io.signalbox.protocol.run.Perform;
+import java.util.Optional;
+
+/**
+ * Classifies the end of a call according to what the call may have changed. All executors use it,
+ * so a call that may have taken effect is never reported as failed.
+ */
+public enum OutcomeClassifier {
+  /** The call only reads. */
+  READ,
+  /** The call writes and has not been sent before. */
+  WRITE,
+  /** The call writes, and an earlier attempt may have taken effect. */
+  WRITE_AGAIN;
+
+  /** Returns the classifier for a call, given whether the call writes. */
+  public static OutcomeClassifier of(boolean writes, Perform call) {
+    return !writes ? READ : call.doubted() ? WRITE_AGAIN : WRITE;
+  }
+
+  public boolean writes() {
+    return this != READ;
+  }
+
+  /** Returns the outcome to report to the run for this ending. */
+  public Outcome classify(CallEnding ending) {
+    return switch (ending) {
+      case CallEnding.Completed it -> ToolOutcomes.succeeded(it.result());
+      case CallEnding.NotSent it ->
+          it.error(); // The run knows whether an earlier attempt was sent.
+      case CallEnding.Declined it -> it.error();
+      case CallEnding.TemporarilyDeclined it ->
+          it.error(); // Here too, the run knows whether an earlier attempt was sent.
+      case CallEnding.AlreadyAbsent it ->
+          switch (this) {
+            case READ, WRITE -> it.error();
+            // RFC 9110, section 9.2.2: a repeated request has the intended effect, although its
+            // response may differ.
+            case WRITE_AGAIN ->
+                new Outcome.Succeeded(
+                    it.result(),
+                    ToolOutcomes.ONE_CALL,
+                    Optional.of(
+                        "The resource is gone, perhaps by an earlier attempt: "
+                            + it.error().detail()));
+          };
+      case CallEnding.Conflict it ->
+          switch (this) {
+            case READ, WRITE -> it.error();
+            case WRITE_AGAIN ->
+                unknown(
+                    "The call was perhaps done by an earlier attempt: ",
+                    it.error(),
+                    Optional.of(it.error()),
+                    true);
+          };
+      case CallEnding.ServerError it ->
+          switch (this) {
+            case READ -> it.error();
+            case WRITE, WRITE_AGAIN -> unknown("", it.error(), Optional.of(it.error()), false);
+          };
+      case CallEnding.NoResponse it ->
+          switch (this) {
+            case READ -> it.error();
+            case WRITE, WRITE_AGAIN -> unknown("", it.error(), Optional.empty(), false);
+          };
+      case CallEnding.ResponseUnreadable it ->
+          switch (this) {
+            case READ -> it.error();
+            case WRITE, WRITE_AGAIN ->
+                unknown(
+                    "The call was done, but its answer cannot be read: ",
+                    it.error(),
+                    Optional.empty(),
+                    false);
+          };
+      case CallEnding.ResultInvalid it ->
+          switch (this) {
+            case READ -> it.error();
+            case WRITE, WRITE_AGAIN ->
+                unknown(
+                    "The call was done, but its result cannot be used: ",
+                    it.error(),
+                    Optional.empty(),
+                    true);
+          };
+    };
+  }
+
+  private static Outcome unknown(
+      String prefix, Failed error, Optional<Failed> answer, boolean repeats) {
+    // A cause that an operator must fix is more useful than the general code.
+    ErrorCode cause = error.errorCode();
+    boolean actionable =
+        cause == ErrorCode.RESULT_INVALID
+            || cause == ErrorCode.EGRESS_DENIED
+            || cause == ErrorCode.SECRET_MISSING;
+    return new Outcome.Unknown(prefix + error.detail(), answer, repeats)
+        .withCode(actionable ? cause : ErrorCode.OUTCOME_UNKNOWN);
+  }
+}

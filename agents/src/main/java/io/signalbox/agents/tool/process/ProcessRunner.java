@@ -1,0 +1,145 @@
+package io.signalbox.agents.tool.process;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one process to completion. It blocks, so call it on a virtual thread. */
+final class ProcessRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessRunner.class);
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Process process;
+  private final List<String> cleanupCommand;
+  private final long maxOutputBytes;
+  private final AtomicBoolean outputExceeded = new AtomicBoolean();
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+  /** The reason why the process ended. */
+  enum Termination {
+    BY_ITSELF,
+    LATE,
+    /** The process was killed because the gateway is stopping. */
+    STOPPED,
+    FLOODING
+  }
+
+  /** The result of the process. The output has no trailing newline. */
+  record Result(Termination termination, int code, String stdout, String stderr) {}
+
+  private ProcessRunner(Process process, List<String> cleanupCommand, long maxOutputBytes) {
+    this.process = process;
+    this.cleanupCommand = cleanupCommand;
+    this.maxOutputBytes = maxOutputBytes;
+  }
+
+  static Result execute(
+      ProcessSettings settings, ProcessSpec spec, ProcessDirectory directory, Duration timeout)
+      throws IOException {
+    List<String> line = SandboxCommandLine.wrap(settings, spec.limits(), spec.command());
+    ProcessBuilder builder = new ProcessBuilder(line).directory(directory.folder().toFile());
+    builder.environment().clear();
+    builder.environment().putAll(spec.environment());
+    builder.environment().putIfAbsent("PATH", settings.path());
+    builder.environment().putIfAbsent("HOME", directory.folder().toString());
+    builder.environment().putIfAbsent("TMPDIR", directory.folder().toString());
+    ProcessRunner runner =
+        new ProcessRunner(builder.start(), spec.cleanupCommand(), settings.limits().output());
+    return runner.awaitExit(spec.stdin().orElse(""), timeout);
+  }
+
+  private Result awaitExit(String stdin, Duration timeout) {
+    Thread stdinWriter = Thread.startVirtualThread(() -> writeInput(stdin));
+    Thread stdoutReader =
+        Thread.startVirtualThread(() -> readOutput(process.getInputStream(), out));
+    Thread stderrReader =
+        Thread.startVirtualThread(() -> readOutput(process.getErrorStream(), err));
+    try {
+      boolean ended = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      // The group is killed after a normal exit too, so that no descendant survives or keeps the
+      // output open.
+      kill(!ended);
+      process.waitFor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      stdoutReader.join(CLEANUP_TIMEOUT);
+      stderrReader.join(CLEANUP_TIMEOUT);
+      Termination termination =
+          outputExceeded.get()
+              ? Termination.FLOODING
+              : ended ? Termination.BY_ITSELF : Termination.LATE;
+      return new Result(termination, ended ? process.exitValue() : -1, text(out), text(err));
+    } catch (InterruptedException _) {
+      kill(true);
+      Thread.currentThread().interrupt();
+      return new Result(Termination.STOPPED, -1, text(out), text(err));
+    } finally {
+      stdinWriter.interrupt();
+    }
+  }
+
+  private void writeInput(String stdin) {
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(stdin.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      LOG.debug("Process {} did not read all of its input: {}", process.pid(), e.toString());
+    }
+  }
+
+  private void readOutput(InputStream from, ByteArrayOutputStream to) {
+    byte[] buffer = new byte[8192];
+    try (from) {
+      for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {
+        synchronized (to) {
+          if (to.size() + n > maxOutputBytes) {
+            outputExceeded.set(true);
+            kill(true);
+            return;
+          }
+          to.write(buffer, 0, n);
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("Stopped reading the output of process {}: {}", process.pid(), e.toString());
+    }
+  }
+
+  private static String text(ByteArrayOutputStream bytes) {
+    synchronized (bytes) {
+      String text = bytes.toString(StandardCharsets.UTF_8);
+      return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
+    }
+  }
+
+  /** Kills the whole process group, of which the process is the leader. */
+  private void kill(boolean force) {
+    try {
+      new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .waitFor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      if (force) {
+        process.destroyForcibly();
+        if (!cleanupCommand.isEmpty()) {
+          new ProcessBuilder(cleanupCommand)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start()
+              .waitFor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Process group {} may still be running: {}", process.pid(), e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

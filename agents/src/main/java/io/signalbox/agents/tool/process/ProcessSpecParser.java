@@ -1,0 +1,155 @@
+package io.signalbox.agents.tool.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.support.CallException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Converts the DSL's {@code run} task into the description of a process. This class is pure. */
+final class ProcessSpecParser {
+  /** Exposes the arguments as variables of the script. */
+  private static final String PYTHON_BOOTSTRAP =
+      "import json,runpy;runpy.run_path('script.py',"
+          + "init_globals=json.load(open('arguments.json',encoding='utf-8')),run_name='__main__')";
+
+  private static final String NODE_BOOTSTRAP =
+      "Object.assign(globalThis,JSON.parse(require('fs').readFileSync('arguments.json','utf8')));"
+          + "process.argv.splice(1,0,'script.js');require('./script.js')";
+
+  private ProcessSpecParser() {}
+
+  static ProcessSpec parse(ProcessSettings settings, String key, JsonNode options)
+      throws CallException {
+    String kind = options.path("process").asText();
+    if (!settings.kinds().contains(kind)) {
+      throw CallException.failed(
+          "authorization", 403, "Processes of kind '" + kind + "' are not allowed on this node.");
+    }
+    return switch (kind) {
+      case "shell" -> shell(settings, options);
+      case "script:python" ->
+          script(settings, options, "python", "script.py", List.of("-I", "-c", PYTHON_BOOTSTRAP));
+      case "script:js" ->
+          script(
+              settings,
+              options,
+              "js",
+              "script.js",
+              List.of(heapOption(settings), "-e", NODE_BOOTSTRAP, "--"));
+      default -> ContainerCommandLine.of(engine(settings), key, options);
+    };
+  }
+
+  private static ProcessSettings.ContainerEngine engine(ProcessSettings settings)
+      throws CallException {
+    if (settings.container().isEmpty()) {
+      throw CallException.failed("authorization", 403, "Containers are not allowed on this node.");
+    }
+    return settings.container().get();
+  }
+
+  private static ProcessSpec shell(ProcessSettings settings, JsonNode options)
+      throws CallException {
+    return new ProcessSpec(
+        shell(options),
+        environment(settings, options),
+        Map.of(),
+        stdin(options),
+        ProcessSpec.LimitScope.ALL,
+        List.of());
+  }
+
+  /**
+   * Passes the arguments as positional parameters, so that the shell never interprets them. The
+   * command refers to the elements of a list itself. A map, which the DSL used before 1.0.3, is
+   * appended to the command.
+   */
+  static List<String> shell(JsonNode options) {
+    List<String> arguments = arguments(options.path("arguments"));
+    String line = options.path("command").asText();
+    boolean appendArguments = !options.path("arguments").isArray() && !arguments.isEmpty();
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", appendArguments ? line + " \"$@\"" : line, "sh"));
+    command.addAll(arguments);
+    return command;
+  }
+
+  private static ProcessSpec script(
+      ProcessSettings settings, JsonNode with, String language, String file, List<String> options)
+      throws CallException {
+    String interpreter = settings.interpreters().getOrDefault(language, language);
+    List<String> command = new ArrayList<>(List.of(interpreter));
+    command.addAll(options);
+    JsonNode arguments = with.path("arguments");
+    if (arguments.isArray()) {
+      command.addAll(arguments(arguments));
+    }
+    return new ProcessSpec(
+        command,
+        environment(settings, with),
+        Map.of(
+            file,
+            with.path("code").asText(),
+            "arguments.json",
+            arguments.isObject() ? arguments.toString() : "{}"),
+        stdin(with),
+        language.equals("js") ? ProcessSpec.LimitScope.ALL_BUT_MEMORY : ProcessSpec.LimitScope.ALL,
+        List.of());
+  }
+
+  private static String heapOption(ProcessSettings settings) {
+    return "--max-old-space-size=" + Math.max(16, settings.limits().memory() >> 20);
+  }
+
+  /** Converts {@code name: value} to {@code name=value}. A name without a value is passed alone. */
+  static List<String> arguments(JsonNode values) {
+    List<String> arguments = new ArrayList<>();
+    if (values.isArray()) {
+      values.forEach(it -> arguments.add(text(it)));
+    } else {
+      values
+          .properties()
+          .forEach(
+              it ->
+                  arguments.add(
+                      it.getValue().isNull()
+                          ? it.getKey()
+                          : it.getKey() + "=" + text(it.getValue())));
+    }
+    return arguments;
+  }
+
+  static Map<String, String> environment(ProcessSettings settings, JsonNode options)
+      throws CallException {
+    Map<String, String> environment = new HashMap<>();
+    environment.put("PATH", settings.path());
+    environment.put("LANG", "C.UTF-8");
+    environment.putAll(pairs(options.path("environment"), "environment"));
+    return environment;
+  }
+
+  static Map<String, String> pairs(JsonNode values, String field) throws CallException {
+    Map<String, String> pairs = new HashMap<>();
+    for (Map.Entry<String, JsonNode> it : values.properties()) {
+      if (it.getKey().isEmpty()
+          || it.getKey().indexOf('=') >= 0
+          || it.getKey().indexOf('\0') >= 0) {
+        throw CallException.invalid("/" + field + ": '" + it.getKey() + "' is not a valid name");
+      }
+      pairs.put(it.getKey(), text(it.getValue()));
+    }
+    return pairs;
+  }
+
+  static Optional<String> stdin(JsonNode options) {
+    JsonNode stdin = options.path("stdin");
+    return stdin.isMissingNode() || stdin.isNull() ? Optional.empty() : Optional.of(text(stdin));
+  }
+
+  private static String text(JsonNode value) {
+    return value.isTextual() ? value.textValue() : value.toString();
+  }
+}

@@ -1,0 +1,215 @@
+package io.signalbox.agents.tool.quota;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.run.Usage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reserves quota before a call and settles it afterwards. A call whose quota cannot be reserved is
+ * not made. Except for the methods of {@link QuotaPrefetcher}, methods may block, so call them on a
+ * virtual thread.
+ */
+public final class QuotaAccounting implements QuotaPrefetcher {
+  private static final Logger LOG = LoggerFactory.getLogger(QuotaAccounting.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+  /**
+   * The maximum number of advance reservations. Further calls reserve quota when they are executed.
+   */
+  private static final int MAX_PREFETCHED = 1000;
+
+  private final Cache<Bill, CompletableFuture<QuotaReply>> prefetched;
+  private final QuotaEntityClient quotas;
+  private final QuotaTimeouts timeouts;
+  private final InstantSource clock;
+
+  public QuotaAccounting(QuotaEntityClient quotas, QuotaTimeouts timeouts, InstantSource clock) {
+    this.quotas = quotas;
+    this.timeouts = timeouts;
+    this.clock = clock;
+    this.prefetched = CacheBuilder.newBuilder().expireAfterWrite(timeouts.whole()).build();
+  }
+
+  @Override
+  public void prefetch(Perform request) {
+    if (prefetched.size() >= MAX_PREFETCHED) {
+      prefetched.cleanUp();
+    } else {
+      request
+          .bill()
+          .ifPresent(bill -> prefetched.put(bill, requestReservation(bill, request.leaseUntil())));
+    }
+  }
+
+  @Override
+  public void release(Perform request) {
+    request
+        .bill()
+        .filter(_ -> request.mode() == Perform.Mode.SEND && request.attempt() == 1)
+        .filter(bill -> prefetched.asMap().remove(bill) != null)
+        .ifPresent(bill -> settle(bill, End.FAILED, Optional.empty()));
+  }
+
+  private CompletableFuture<QuotaReply> requestReservation(Bill bill, Instant until) {
+    return quotas
+        .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), timeouts.ask())
+        .toCompletableFuture();
+  }
+
+  /** Executes the call if no budget applies to it or if its quota can be reserved. */
+  public Outcome executeWithinQuota(Perform request, Supplier<Outcome> call) {
+    if (request.bill().isEmpty()) {
+      return call.get();
+    }
+    Bill bill = request.bill().get();
+    if (request.mode() == Perform.Mode.SEND) {
+      Optional<Outcome.Failed> refusal = reserve(bill, request.leaseUntil());
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
+    }
+    Instant startedAt = clock.instant();
+    Outcome outcome = call.get();
+    long elapsedMillis = Duration.between(startedAt, clock.instant()).toMillis();
+    end(outcome, request.mode())
+        .ifPresent(end -> settle(bill, end, actualUsage(outcome, elapsedMillis)));
+    return outcome;
+  }
+
+  /** Reserves quota for the bill. Returns the failure if that is not possible. */
+  public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
+    Instant deadline = clock.instant().plus(timeouts.whole());
+    String reason = "it did not answer";
+    while (clock.instant().isBefore(deadline)) {
+      try {
+        QuotaReply reply =
+            Optional.ofNullable(prefetched.asMap().remove(bill))
+                .filter(prefetchedReply -> !isStaleRefusal(prefetchedReply))
+                .orElseGet(() -> requestReservation(bill, until))
+                .get(timeouts.whole().toMillis(), TimeUnit.MILLISECONDS);
+        switch (reply) {
+          case QuotaReply.Granted _ -> {
+            return Optional.empty();
+          }
+          case QuotaReply.Refused refusal -> {
+            return Optional.of(
+                new Outcome.Failed(
+                    "communication",
+                    429,
+                    refusal.detail(),
+                    Optional.of(refusal.retryAfter()),
+                    Optional.empty(),
+                    Optional.of(refusal.limit())));
+          }
+          case QuotaReply.Busy busy -> {
+            reason = "it is overloaded";
+            pause(busy.retryAfter());
+          }
+          case QuotaReply.Done _, QuotaReply.Gauges _ -> reason = "it sent an unexpected reply";
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Optional.of(unreachable("the gateway is stopping"));
+      } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+        // The entity's node may have failed. The request is repeated and reaches the entity on its
+        // new node.
+        reason = String.valueOf(e.getCause() == null ? e : e.getCause().getMessage());
+      }
+    }
+    return Optional.of(unreachable(reason));
+  }
+
+  /**
+   * An advance refusal is stale, because quota may have been released while the call waited for a
+   * permit.
+   */
+  private static boolean isStaleRefusal(Future<QuotaReply> prefetchedReply) {
+    return prefetchedReply.state() == Future.State.SUCCESS
+        && prefetchedReply.resultNow() instanceof QuotaReply.Refused;
+  }
+
+  private static void pause(Duration delay) {
+    new CompletableFuture<Void>()
+        .completeOnTimeout(null, delay.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private static Outcome.Failed unreachable(String reason) {
+    return new Outcome.Failed(
+            "communication",
+            503,
+            "The quota entity is unreachable, so nothing was sent: " + reason,
+            Optional.of(RETRY_AFTER))
+        .withCode(ErrorCode.UNAVAILABLE);
+  }
+
+  /**
+   * Reports in the background how the call ended. If the report cannot be delivered, the
+   * reservation remains counted.
+   */
+  public void settle(Bill bill, End end, Optional<QuotaAmounts> actual) {
+    settle(bill, end, actual, timeouts.settling());
+  }
+
+  private void settle(Bill bill, End end, Optional<QuotaAmounts> actual, int attemptsLeft) {
+    quotas
+        .ask(
+            bill.tenant(),
+            to -> new QuotaCommand.Settle(bill.key(), end, actual, to),
+            timeouts.ask())
+        .whenComplete(
+            (reply, failure) -> {
+              if (failure == null && reply instanceof QuotaReply.Done) {
+                return;
+              }
+              if (attemptsLeft > 1) {
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
+                    .execute(() -> settle(bill, end, actual, attemptsLeft - 1));
+              } else {
+                LOG.warn(
+                    "Could not settle the quota of call {}, so its reservation remains counted: {}",
+                    bill.key(),
+                    failure);
+              }
+            });
+  }
+
+  private static Optional<End> end(Outcome outcome, Perform.Mode mode) {
+    boolean sent = mode == Perform.Mode.SEND;
+    return switch (outcome) {
+      case Outcome.Succeeded _ -> Optional.of(End.DONE);
+      case Outcome.Failed _ -> sent ? Optional.of(End.FAILED) : Optional.empty();
+      case Outcome.Unknown _ -> sent ? Optional.of(End.UNKNOWN) : Optional.empty();
+      // A call whose lease expired keeps its reservation, because it is sent again under the same
+      // key.
+      case Outcome.Absent _ -> sent ? Optional.empty() : Optional.of(End.FAILED);
+    };
+  }
+
+  private static Optional<QuotaAmounts> actualUsage(Outcome outcome, long millis) {
+    Usage usage = outcome instanceof Outcome.Succeeded ok ? ok.usage() : Usage.NONE;
+    return Optional.of(
+        new QuotaAmounts(
+            1, usage.inputTokens() + usage.outputTokens(), usage.costMicros(), millis));
+  }
+}

@@ -1,0 +1,24 @@
+package io.signalbox.agents.tool.quota;
+
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Sends commands to a tenant's quota entity, on whichever node it lives. */
+@FunctionalInterface
+public interface QuotaEntityClient {
+  /** Sends the command once. The result fails if no reply arrives within the timeout. */
+  CompletionStage<QuotaReply> ask(
+      String tenant, Function<ActorRef<QuotaReply>, QuotaCommand> command, Duration timeout);
+
+  static QuotaEntityClient sharded(ActorSystem<?> system) {
+    var sharding = ClusterSharding.get(system);
+    return (tenant, command, timeout) ->
+        sharding.entityRefFor(QuotaCommand.KEY, tenant).ask(command::apply, timeout);
+  }
+}

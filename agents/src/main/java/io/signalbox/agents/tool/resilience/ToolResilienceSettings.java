@@ -1,0 +1,54 @@
+package io.signalbox.agents.tool.resilience;
+
+import com.typesafe.config.Config;
+import io.signalbox.protocol.tool.ToolCircuitBreakerConfig;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The default circuit breaker and bulkhead settings of a tool.
+ *
+ * @param failures the number of consecutive failures that opens the circuit; 0 disables it
+ * @param resetAfter how long an open circuit rejects calls
+ * @param calls the maximum number of concurrent calls of one tool on a node
+ * @param patience how long a further call waits for a permit
+ * @param most the maximum number of tools tracked on a node
+ */
+public record ToolResilienceSettings(
+    int failures, Duration resetAfter, int calls, Duration patience, int most) {
+  public ToolResilienceSettings {
+    if (failures < 0
+        || !resetAfter.isPositive()
+        || calls < 1
+        || patience.isNegative()
+        || most < 1) {
+      throw new IllegalArgumentException(
+          "signalbox.agents.hands.fuse: failures and patience must not be negative, reset-after"
+              + " must be positive, and calls and most must be at least 1");
+    }
+  }
+
+  /** Reads the circuit breaker section of the tool settings. */
+  public static ToolResilienceSettings from(Config config) {
+    return new ToolResilienceSettings(
+        config.getInt("failures"),
+        config.getDuration("reset-after"),
+        config.getInt("calls"),
+        config.getDuration("patience"),
+        config.getInt("most"));
+  }
+
+  /** Returns these settings with the tool's own overrides applied. */
+  ToolResilienceSettings withOverrides(Optional<ToolCircuitBreakerConfig> overrides) {
+    return overrides
+        .map(
+            it ->
+                new ToolResilienceSettings(
+                    it.failures().orElse(failures),
+                    it.resetAfter().orElse(resetAfter),
+                    it.calls().orElse(calls),
+                    it.patience().orElse(patience),
+                    most))
+        .orElse(this);
+  }
+}

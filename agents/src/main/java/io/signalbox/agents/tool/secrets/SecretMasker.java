@@ -1,0 +1,182 @@
+package io.signalbox.agents.tool.secrets;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.SecretMarker;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Handles the secrets of one call. It replaces markers with their values just before the request is
+ * sent, and replaces values with markers in the response.
+ */
+public final class SecretMasker {
+  /**
+   * Shorter secrets that the call does not reference are not masked, because they would match too
+   * much ordinary text.
+   */
+  private static final int MIN_UNREFERENCED_LENGTH = 8;
+
+  private final SecretStore secretStore;
+  private final String tag;
+  private final Map<String, String> valuesByMarker = new LinkedHashMap<>();
+  private final SecretReplacer replacer = new SecretReplacer();
+
+  private SecretMasker(SecretStore secretStore, String tag) {
+    this.secretStore = secretStore;
+    this.tag = tag;
+  }
+
+  /** Returns a masker that masks every configured secret and resolves none. */
+  public static SecretMasker maskingOnly(SecretStore secretStore) throws CallException {
+    var masker = new SecretMasker(secretStore, "");
+    masker.addAllConfigured();
+    return masker;
+  }
+
+  /**
+   * Returns a masker that masks every configured secret and resolves those that the call
+   * references.
+   */
+  public static SecretMasker forCall(SecretStore secretStore, Perform call) throws CallException {
+    var referenced = call.arguments().path("secrets");
+    var isDslCall = call.tool().isEmpty() && referenced.path("tag").isTextual();
+    var masker = new SecretMasker(secretStore, isDslCall ? referenced.path("tag").asText() : "");
+    if (isDslCall) {
+      for (var name : referenced.path("names")) {
+        if (!name.asText().equals(SecretMarker.AUTHORIZATION)) {
+          masker.addCallSecret(name.asText(), secretStore.value(name.asText()));
+        }
+      }
+    }
+    masker.addAllConfigured();
+    return masker;
+  }
+
+  private void addAllConfigured() throws CallException {
+    for (var secret : secretStore.all().entrySet()) {
+      secret
+          .getValue()
+          .forEach(
+              (field, value) -> {
+                if (value.length() >= MIN_UNREFERENCED_LENGTH) {
+                  addSensitiveValue(value, secret.getKey() + (field.isEmpty() ? "" : "." + field));
+                }
+              });
+    }
+  }
+
+  /** Returns whether the call's arguments contain the marker of the authorization parameter. */
+  public boolean referencesAuthorization(JsonNode arguments) {
+    return arguments
+        .at("/secrets/names")
+        .valueStream()
+        .anyMatch(name -> name.asText().equals(SecretMarker.AUTHORIZATION));
+  }
+
+  /** Sets the value that replaces the marker of the authorization parameter. */
+  public void setAuthorization(String parameter) {
+    addCallSecret(SecretMarker.AUTHORIZATION, parameter);
+  }
+
+  private void addCallSecret(String reference, String value) {
+    var marker = SecretMarker.of(reference, tag).text();
+    valuesByMarker.put(marker, value);
+    replacer.add(value, marker);
+  }
+
+  /** Adds a value that only this call knows and that must also be masked, such as a token. */
+  public void addSensitiveValue(String value, String label) {
+    replacer.add(value, "__secret." + label + "__");
+  }
+
+  /** Returns all values of a secret that a policy references as a whole. */
+  public Map<String, String> fields(String secret) throws CallException {
+    return secretStore.fields(secret);
+  }
+
+  /** Returns whether the text contains a marker to resolve. */
+  public boolean containsMarker(String text) {
+    return valuesByMarker.keySet().stream().anyMatch(text::contains);
+  }
+
+  public boolean containsMarker(JsonNode node) {
+    return !valuesByMarker.isEmpty() && containsMarker(node.toString());
+  }
+
+  public JsonNode resolve(JsonNode node) {
+    if (valuesByMarker.isEmpty()) {
+      return node;
+    }
+    return switch (node) {
+      case ObjectNode object -> {
+        var copy = JsonNodeFactory.instance.objectNode();
+        object.properties().forEach(it -> copy.set(it.getKey(), resolve(it.getValue())));
+        yield copy;
+      }
+      case ArrayNode array -> {
+        var copy = JsonNodeFactory.instance.arrayNode();
+        array.forEach(it -> copy.add(resolve(it)));
+        yield copy;
+      }
+      case TextNode text -> TextNode.valueOf(resolve(text.textValue()));
+      default -> node;
+    };
+  }
+
+  private String resolve(String text) {
+    var result = text;
+    for (var secret : valuesByMarker.entrySet()) {
+      result = result.replace(secret.getKey(), secret.getValue());
+    }
+    return result;
+  }
+
+  /**
+   * Resolves the markers in an address. A value is percent-encoded unless the address begins with
+   * it.
+   */
+  public String resolveAddress(String address) {
+    var result = address;
+    for (var secret : valuesByMarker.entrySet()) {
+      if (result.startsWith(secret.getKey())) {
+        result = secret.getValue() + result.substring(secret.getKey().length());
+      }
+      var encoded =
+          URLEncoder.encode(secret.getValue(), StandardCharsets.UTF_8).replace("+", "%20");
+      result = result.replace(secret.getKey(), encoded);
+    }
+    return result;
+  }
+
+  public String mask(String text) {
+    return replacer.replaceIn(text);
+  }
+
+  public ByteString mask(ByteString bytes) {
+    return replacer.replaceIn(bytes);
+  }
+
+  public JsonNode mask(JsonNode node) {
+    return replacer.replaceIn(node);
+  }
+
+  public Outcome mask(Outcome outcome) {
+    if (replacer.isEmpty()) {
+      return outcome;
+    }
+    Outcome masked = outcome.mapMessages(replacer::replaceIn);
+    return masked instanceof Outcome.Succeeded ok
+        ? new Outcome.Succeeded(mask(ok.result()), ok.usage(), ok.note())
+        : masked;
+  }
+}

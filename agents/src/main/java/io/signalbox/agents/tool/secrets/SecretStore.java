@@ -1,0 +1,217 @@
+package io.signalbox.agents.tool.secrets;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.SecretMarker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * Provides the values of secrets. A secret is either one string or several named values. Values
+ * from the directory are cached briefly, so a changed file takes effect without a restart.
+ */
+public final class SecretStore {
+  /** The field name under which a secret with only one value is stored. */
+  static final String SINGLE_VALUE = "";
+
+  private static final int MAX_FILE_BYTES = 64 * 1024;
+  private static final int MIN_LENGTH = 4;
+
+  private final SecretsSettings settings;
+  private final InstantSource clock;
+  private final AtomicBoolean refreshing = new AtomicBoolean();
+  private volatile Map<String, Map<String, String>> secrets = Map.of();
+  private volatile Instant readAt = Instant.MIN;
+
+  public SecretStore(SecretsSettings settings, InstantSource clock) {
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns whether the secret existed at the last read, without blocking. Before the first read it
+   * returns true, and the call that needs a missing secret reports the error.
+   */
+  public boolean has(String name) {
+    if (isStale() && refreshing.compareAndSet(false, true)) {
+      Thread.startVirtualThread(
+          () -> {
+            try {
+              all();
+            } catch (CallException _) {
+              // The call that needs a secret reports this error.
+            } finally {
+              refreshing.set(false);
+            }
+          });
+    }
+    return readAt.equals(Instant.MIN)
+        || secrets.containsKey(name)
+        || secrets.containsKey(environmentName(name));
+  }
+
+  private boolean isStale() {
+    return readAt.equals(Instant.MIN)
+        || (settings.folder().isPresent()
+            && !clock.instant().isBefore(readAt.plus(settings.refresh())));
+  }
+
+  /** Returns the value of a reference of the form {@code NAME} or {@code NAME.FIELD}. */
+  String value(String reference) throws CallException {
+    var marker = SecretMarker.of(reference, "");
+    var fields = fields(marker.secret());
+    var field = marker.field().orElse(SINGLE_VALUE);
+    var value = fields.get(field);
+    if (value == null) {
+      throw configurationError(
+          field.equals(SINGLE_VALUE)
+              ? "The call must name a value, because the secret '%s' has several values (%s). Select one, such as $secrets.%s.%s."
+                  .formatted(
+                      marker.secret(),
+                      String.join(", ", fields.keySet()),
+                      marker.secret(),
+                      fields.keySet().stream().findFirst().orElse("value"))
+                  .formatted(
+                      marker.secret(),
+                      String.join(", ", fields.keySet()),
+                      marker.secret(),
+                      fields.keySet().stream().findFirst().orElse("value"))
+              : "The call cannot be made because the secret '%s' has no value '%s'."
+                  .formatted(marker.secret(), field)
+                  .formatted(marker.secret(), field));
+    }
+    return value;
+  }
+
+  /** Returns all values of a secret by name. A secret that is one string has the empty name. */
+  public Map<String, String> fields(String name) throws CallException {
+    var all = all();
+    var found = all.getOrDefault(name, all.get(environmentName(name)));
+    if (found == null) {
+      throw CallException.failed(
+              "authorization",
+              403,
+              "The call cannot be made because the secret '%s' is not configured: set the environment variable %s%s, put it under"
+                      .formatted(name, settings.prefix(), environmentName(name))
+                  + " signalbox.agents.hands.secrets.values"
+                  + settings
+                      .folder()
+                      .map(it -> ", or create the file " + it.resolve(name))
+                      .orElse(""))
+          .withCode(ErrorCode.SECRET_MISSING);
+    }
+    for (var value : found.entrySet()) {
+      if (value.getValue().length() < MIN_LENGTH) {
+        throw configurationError(
+            "The call cannot be made because the secret '%s' is too short to be masked in responses. It must have at least %d characters."
+                .formatted(name, MIN_LENGTH)
+                .formatted(name, MIN_LENGTH));
+      }
+    }
+    return found;
+  }
+
+  /** Returns all configured secrets by name. */
+  synchronized Map<String, Map<String, String>> all() throws CallException {
+    if (isStale()) {
+      secrets = load();
+      readAt = clock.instant();
+    }
+    return secrets;
+  }
+
+  private Map<String, Map<String, String>> load() throws CallException {
+    var all = new TreeMap<String, Map<String, String>>();
+    try {
+      if (settings.folder().isPresent()) {
+        for (var entry : entries(settings.folder().get())) {
+          all.put(String.valueOf(entry.getFileName()), fieldsOf(entry));
+        }
+      }
+    } catch (IOException e) {
+      throw configurationError(
+          "The folder of secrets cannot be read: " + e.getClass().getSimpleName());
+    }
+    settings.environment().forEach((name, value) -> all.put(name, parse(value)));
+    settings.values().forEach((name, value) -> all.put(name, parse(value)));
+    if (all.size() > settings.most()) {
+      throw configurationError(
+          "There are %d secrets, more than signalbox.agents.hands.secrets.most = %d."
+              .formatted(all.size(), settings.most())
+              .formatted(all.size(), settings.most()));
+    }
+    return all;
+  }
+
+  private static Map<String, String> fieldsOf(Path entry) throws IOException {
+    if (!Files.isDirectory(entry)) {
+      return parse(readFile(entry));
+    }
+    var fields = new TreeMap<String, String>();
+    for (var file : entries(entry)) {
+      if (Files.isRegularFile(file)) {
+        fields.put(String.valueOf(file.getFileName()), readFile(file));
+      }
+    }
+    return fields;
+  }
+
+  /** Skips names that begin with a dot, which Kubernetes uses for its own files. */
+  private static List<Path> entries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries
+          .filter(it -> SecretMarker.NAME.matcher(String.valueOf(it.getFileName())).matches())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String readFile(Path file) throws IOException {
+    if (Files.size(file) > MAX_FILE_BYTES) {
+      throw new IOException(file + " is longer than " + MAX_FILE_BYTES + " bytes");
+    }
+    return Files.readString(file).replaceFirst("\\r?\\n\\z", "");
+  }
+
+  /** A JSON object has one value per field. Any other text is a single value. */
+  private static Map<String, String> parse(String value) {
+    if (value.stripLeading().startsWith("{")) {
+      try {
+        var tree = Json.MAPPER.readTree(value);
+        var fields = new TreeMap<String, String>();
+        tree.properties()
+            .forEach(
+                it ->
+                    fields.put(
+                        it.getKey(),
+                        it.getValue().isTextual()
+                            ? it.getValue().textValue()
+                            : it.getValue().toString()));
+        return fields.isEmpty() ? Map.of(SINGLE_VALUE, value) : fields;
+      } catch (JsonProcessingException _) {
+        return Map.of(
+            SINGLE_VALUE, value); // A secret that is not JSON may still begin with a brace.
+      }
+    }
+    return Map.of(SINGLE_VALUE, value);
+  }
+
+  private static String environmentName(String name) {
+    return name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
+  }
+
+  private static CallException configurationError(String reason) {
+    return CallException.failed("configuration", 400, reason).withCode(ErrorCode.SECRET_INVALID);
+  }
+}

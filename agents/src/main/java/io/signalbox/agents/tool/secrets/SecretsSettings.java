@@ -1,0 +1,82 @@
+package io.signalbox.agents.tool.secrets;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The sources of secret values: the configuration, the environment and a directory, in that order
+ * of precedence.
+ *
+ * @param values a string or a JSON object of strings, by secret name
+ * @param environment the environment variables that have the prefix, by their name without it
+ * @param folder a directory with one file per secret, or one subdirectory per secret that has
+ *     several values
+ * @param refresh the maximum age of values read from the directory
+ * @param most the maximum number of secrets
+ */
+public record SecretsSettings(
+    Map<String, String> values,
+    String prefix,
+    Map<String, String> environment,
+    Optional<Path> folder,
+    Duration refresh,
+    int most) {
+  public SecretsSettings {
+    values = Map.copyOf(values);
+    environment = Map.copyOf(environment);
+    if (refresh.isNegative() || most < 1) {
+      throw new IllegalArgumentException(
+          "secrets.refresh must not be negative and secrets.most must be at least 1");
+    }
+  }
+
+  /** Reads the {@code secrets} section. The environment is read only once. */
+  public static SecretsSettings from(Config config, Map<String, String> environment) {
+    var values = new TreeMap<String, String>();
+    var named = config.getConfig("values");
+    for (var name : named.root().keySet()) {
+      values.put(name, named.getString(ConfigUtil.joinPath(name)));
+    }
+    var prefix = config.getString("env-prefix");
+    var found = new TreeMap<String, String>();
+    if (!prefix.isEmpty()) {
+      environment.forEach(
+          (name, value) -> {
+            if (name.startsWith(prefix) && name.length() > prefix.length()) {
+              found.put(name.substring(prefix.length()), value);
+            }
+          });
+    }
+    return new SecretsSettings(
+        values,
+        prefix,
+        found,
+        folder(config.getString("folder")),
+        config.getDuration("refresh"),
+        config.getInt("most"));
+  }
+
+  private static Optional<Path> folder(String text) {
+    if (text.isBlank()) {
+      return Optional.empty();
+    }
+    var folder = Path.of(text.strip());
+    if (!Files.isDirectory(folder)) {
+      throw new IllegalArgumentException("secrets.folder is not a folder: " + folder);
+    }
+    return Optional.of(folder);
+  }
+
+  /** Shows the names of secrets and never their values. */
+  @Override
+  public String toString() {
+    return "SecretsSettings[values=%s, environment=%s, folder=%s]"
+        .formatted(values.keySet(), environment.keySet(), folder);
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.agents.hands.auth;
-
-import org.jspecify.annotations.NullMarked;

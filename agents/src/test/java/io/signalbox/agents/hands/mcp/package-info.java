@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.agents.hands.mcp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.agents.hands.outcome;
-
-import org.jspecify.annotations.NullMarked;

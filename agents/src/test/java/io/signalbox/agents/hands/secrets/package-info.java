@@ -1,5 +1,0 @@
-/** Tests of how secrets are kept out of what is shown. */
-@NullMarked
-package io.signalbox.agents.hands.secrets;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package io.signalbox.agents.model.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AnthropicModelTest extends WireContract {
+  private static final String BODY =
+      """
+      {"id":"msg_1","type":"message","role":"assistant","model":"some-model",
+       "content":[%s],"stop_reason":"%s","stop_sequence":null,
+       "usage":{"input_tokens":12,"output_tokens":3}}
+      """;
+
+  @Override
+  String provider() {
+    return "anthropic";
+  }
+
+  @Override
+  String path() {
+    return "/v1";
+  }
+
+  @Override
+  String textBody() {
+    return BODY.formatted("{\"type\":\"text\",\"text\":\"fine\"}", "end_turn");
+  }
+
+  @Override
+  String toolCallBody() {
+    return BODY.formatted(
+        """
+        {"type":"tool_use","id":"toolu_1","name":"github_get-diff","input":{"number":7,"how":{"tone":"kind"}}}
+        """,
+        "tool_use");
+  }
+
+  @Test
+  void speaksMessagesWithAnApiKey() throws InterruptedException {
+    StandIn.Got got = sent();
+    assertThat(got.path()).isEqualTo("/v1/messages");
+    assertThat(got.headers()).containsEntry("x-api-key", "the-key");
+    assertThat(got.headers()).containsKey("anthropic-version");
+    assertThat(got.body().path("max_tokens").asInt()).isEqualTo(777);
+    assertThat(got.body().at("/messages/2/content/0/tool_use_id").asText()).isEqualTo("m0001t001");
+    assertThat(got.body().at("/messages/2/content/0/is_error").asBoolean()).isTrue();
+  }
+
+  @Override
+  String cutBody() {
+    return BODY.formatted("{\"type\":\"text\",\"text\":\"It is\"}", "max_tokens");
+  }
+
+  @Override
+  String emptyBody() {
+    return BODY.formatted("", "end_turn");
+  }
+
+  @Override
+  String thoughtfulBody() {
+    return BODY.formatted(
+        """
+        {"type":"thinking","thinking":"the diff first","signature":"c2ln"},
+        {"type":"text","text":"I look."},
+        {"type":"tool_use","id":"toolu_1","name":"github_get-diff","input":{"number":7}}
+        """,
+        "tool_use");
+  }
+
+  @Override
+  String thought() {
+    return "{\"type\":\"thinking\",\"thinking\":\"the diff first\",\"signature\":\"c2ln\"},"
+        + "{\"type\":\"text\",\"text\":\"I look.\"},{\"type\":\"tool_use\",\"id\":\"m0001t001\"";
+  }
+
+  @Test
+  void aRefusalIsToldInTheModelsWords() {
+    server.willAnswer(
+        200, BODY.formatted("{\"type\":\"text\",\"text\":\"I must not.\"}", "refusal"));
+    var text = (ModelAnswer.Text) ask(Duration.ofSeconds(10), request());
+    assertThat(text.declined()).isTrue();
+    assertThat(text.content()).isEqualTo("I must not.");
+  }
+
+  @Test
+  void resultsOfCallsMadeTogetherGoBackTogether() throws InterruptedException {
+    server.willAnswer(200, textBody());
+    var one = new ModelAnswer.Call("m0001t001", "github.get-diff", Requests.json("{}"));
+    var two = new ModelAnswer.Call("m0001t002", "github.get-diff", Requests.json("'{'"));
+    ask(
+        Duration.ofSeconds(10),
+        Requests.request(
+            request().agent(),
+            2,
+            List.of(
+                new PromptMessage.User("Go"),
+                new PromptMessage.Agent("", List.of(one, two)),
+                new PromptMessage.Tool("m0001t001", "github.get-diff", "a", false),
+                new PromptMessage.Tool("m0001t002", "github.get-diff", "b", true))));
+    JsonNode messages = server.got.take().body().path("messages");
+    assertThat(messages).hasSize(3);
+    assertThat(messages.at("/1/content/1/input").isObject()).isTrue();
+    assertThat(messages.at("/2/content")).hasSize(2);
+  }
+}

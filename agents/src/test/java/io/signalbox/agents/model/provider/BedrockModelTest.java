@@ -1,0 +1,85 @@
+package io.signalbox.agents.model.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.tool.support.ConfiguredSecret;
+import java.net.URI;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+
+class BedrockModelTest extends WireContract {
+  private static final String CALL =
+      "{'toolUse':{'toolUseId':'tooluse_1','name':'github_get-diff','input':{'number':7,'how':{'tone':'kind'}}}}";
+
+  private static String body(String content, String reason) {
+    return Requests.json(
+            "{'output':{'message':{'role':'assistant','content':[%s]}},'stopReason':'%s','usage':{'inputTokens':12,'outputTokens':3,'totalTokens':15},'metrics':{'latencyMs':9}}"
+                .formatted(content, reason))
+        .toString();
+  }
+
+  @Override
+  String provider() {
+    return "bedrock";
+  }
+
+  @Override
+  String path() {
+    return "";
+  }
+
+  @Override
+  String textBody() {
+    return body("{'text':'fine'}", "end_turn");
+  }
+
+  @Override
+  String toolCallBody() {
+    return body(CALL, "tool_use");
+  }
+
+  @Override
+  String cutBody() {
+    return body("{'text':'It is'}", "max_tokens");
+  }
+
+  @Override
+  String emptyBody() {
+    return body("", "end_turn");
+  }
+
+  @Override
+  String thoughtfulBody() {
+    return body(thought() + "," + CALL, "tool_use");
+  }
+
+  @Override
+  String thought() {
+    return Requests.json("{'reasoningContent':{'reasoningText':{'text':'hm','signature':'c2ln'}}}")
+        .toString();
+  }
+
+  @Test
+  void withoutAnApiKeyRequestsAreSigned() throws InterruptedException {
+    settings = "bedrock { api-key = \"\", access-key-id = id, secret-access-key = secret }";
+    assertThat(sent().headers().get("Authorization")).startsWith("AWS4-HMAC-SHA256 Credential=id/");
+  }
+
+  @Test
+  void theSignatureIsTheOneThatBotocoreMakes() {
+    var signer =
+        new AwsSignature(
+            "eu-west-1",
+            "id",
+            new ConfiguredSecret("secret"),
+            new ConfiguredSecret("session"),
+            InstantSource.fixed(Instant.parse("2026-01-02T03:04:05Z")));
+    URI to =
+        URI.create(
+            "https://bedrock-runtime.eu-west-1.amazonaws.com"
+                + new BedrockFormat().path("amazon.nova-pro-v1:0"));
+    assertThat(signer.headers(to, "{\"a\":\"ü\"}").get("Authorization"))
+        .endsWith("Signature=ccf5db23b00087fd35ca7bde61dbddc1568f54f7c9b1a8e299b71d54eca55403");
+  }
+}

@@ -1,0 +1,170 @@
+package io.signalbox.agents.model.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OpenAiModelTest extends ChatContract {
+
+  @Override
+  String provider() {
+    return "openai";
+  }
+
+  @Test
+  void speaksChatCompletionsWithABearerKey() throws InterruptedException {
+    StandIn.Got got = sent();
+    assertThat(got.path()).isEqualTo("/v1/chat/completions");
+    assertThat(got.headers()).containsEntry("Authorization", "Bearer the-key");
+    assertThat(got.body().at("/messages/0/role").asText()).isEqualTo("system");
+    assertThat(got.body().at("/messages/2/tool_calls/0/id").asText()).isEqualTo("m0001t001");
+    assertThat(got.body().at("/messages/3/role").asText()).isEqualTo("tool");
+    assertThat(got.body().at("/messages/3/tool_call_id").asText()).isEqualTo("m0001t001");
+    assertThat(got.body().path("max_tokens").asInt()).isEqualTo(777);
+  }
+
+  private ModelAnswer answered(String message, String finish) {
+    server.willAnswer(200, BODY.formatted(message, finish));
+    return ask(Duration.ofSeconds(10), request());
+  }
+
+  @Test
+  void aRefusalIsToldInTheModelsWords() {
+    for (String message :
+        new String[] {
+          "{\"content\":null,\"refusal\":\"I must not.\"}",
+          "{\"content\":[{\"type\":\"refusal\",\"refusal\":\"I must not.\"}]}"
+        }) {
+      var text = (ModelAnswer.Text) answered(message, "stop");
+      assertThat(text.declined()).isTrue();
+      assertThat(text.content()).isEqualTo("I must not.");
+    }
+  }
+
+  @Test
+  void anAnswerThatAFilterStoppedIsNone() {
+    var failed = (ModelAnswer.Failed) answered("{\"content\":\"It is\"}", "content_filter");
+    assertThat(failed.detail()).contains("content filter");
+    assertThat(failed.retryable()).isFalse();
+  }
+
+  @Test
+  void ofAnAnswerInPartsTheTextCounts() {
+    var text =
+        (ModelAnswer.Text)
+            answered(
+                """
+                {"content":[{"type":"thinking","thinking":[{"type":"text","text":"hm"}]},
+                 {"type":"text","text":"fo"},{"type":"text","text":"ur"}]}
+                """,
+                "stop");
+    assertThat(text.content()).isEqualTo("four");
+  }
+
+  @Test
+  void whatIsAttachedToACallIsKeptWithIt() {
+    server.willAnswer(200, thoughtfulBody());
+    var wanted = (ModelAnswer.ToolCalls) ask(Duration.ofSeconds(10), request());
+    assertThat(wanted.attached().orElseThrow().at("/tool_calls/0/extra_content/sign").asText())
+        .isEqualTo("c2ln");
+  }
+
+  @Test
+  void argumentsThatAreMissingAreNoneAndOthersThatAreNoObjectStay() {
+    for (String[] pair :
+        new String[][] {
+          {"\"\"", "{}"},
+          {"null", "{}"},
+          {"\"null\"", "{}"},
+          {"{\"a\":1}", "{\"a\":1}"},
+          {"\"{\\\"a\\\":1} {\"", "\"{\\\"a\\\":1} {\""},
+          {"\"[1]\"", "[1]"}
+        }) {
+      var wanted =
+          (ModelAnswer.ToolCalls)
+              answered(
+                  "{\"tool_calls\":[{\"id\":\"c\",\"function\":{\"name\":\"nowhere\",\"arguments\":"
+                      + pair[0]
+                      + "}}]}",
+                  "tool_calls");
+      assertThat(wanted.calls().getFirst().arguments().toString()).isEqualTo(pair[1]);
+      assertThat(wanted.calls().getFirst().tool()).isEqualTo("nowhere");
+    }
+  }
+
+  @Test
+  void usageMayBeMissing() {
+    for (String usage : new String[] {"", ",\"usage\":null", ",\"usage\":{}"}) {
+      server.willAnswer(
+          200, "{\"choices\":[{\"message\":{\"content\":\"fine\"}}]%s}".formatted(usage));
+      assertThat(((ModelAnswer.Text) ask(Duration.ofSeconds(10), request())).content())
+          .isEqualTo("fine");
+    }
+  }
+
+  @Test
+  void anAnswerInPiecesIsPutTogether() {
+    server.willAnswer(
+        200,
+        """
+        data: {"id":"1","model":"some-model","choices":[{"delta":{"role":"assistant","content":"fi"}}]}
+
+        data: {"choices":[{"delta":{"content":"ne"},"finish_reason":"stop"}]}
+
+        data: {"choices":[],"usage":{"prompt_tokens":12,"completion_tokens":3}}
+
+        data: [DONE]
+        """);
+    var text = (ModelAnswer.Text) ask(Duration.ofSeconds(10), request());
+    assertThat(text.content()).isEqualTo("fine");
+    assertThat(text.usage().inputTokens()).isEqualTo(12);
+  }
+
+  @Test
+  void aServerThatWantsAnotherNameForTheLimitGetsIt() throws InterruptedException {
+    server
+        .willAnswer(
+            400,
+            "{\"error\":{\"message\":\"Unsupported parameter: 'max_tokens'. Use"
+                + " 'max_completion_tokens' instead.\"}}")
+        .willAnswer(200, textBody());
+    assertThat(ask(Duration.ofSeconds(10), request())).isInstanceOf(ModelAnswer.Text.class);
+    server.got.take();
+    JsonNode second = server.got.take().body();
+    assertThat(second.path("max_completion_tokens").asInt()).isEqualTo(777);
+    assertThat(second.has("max_tokens")).isFalse();
+  }
+
+  @Test
+  void aStrictServerIsSparedWhatItSentItself() throws InterruptedException {
+    server
+        .willAnswer(400, "{\"error\":{\"message\":\"property 'reasoning' is unsupported\"}}")
+        .willAnswer(200, textBody());
+    var call = new ModelAnswer.Call("m0001t001", "github.get-diff", Requests.json("{}"));
+    var said =
+        new PromptMessage.Agent(
+            "", List.of(call), Optional.of(Requests.json("{'reasoning':'first'}")));
+    var request =
+        Requests.request(request().agent(), 2, List.of(new PromptMessage.User("Go"), said));
+    assertThat(ask(Duration.ofSeconds(10), request)).isInstanceOf(ModelAnswer.Text.class);
+    assertThat(server.got.take().body().at("/messages/2/reasoning").asText()).isEqualTo("first");
+    assertThat(server.got.take().body().at("/messages/2").has("reasoning")).isFalse();
+  }
+
+  @Test
+  void whereOpenAisModelsAnswerTheNewNameOfTheLimitIsUsed() {
+    for (String host :
+        new String[] {"api.openai.com", "eu.api.openai.com", "mine.openai.azure.com"}) {
+      JsonNode body =
+          OpenAiFormat.forHost(host)
+              .requestBody(CanonicalChatFormat.toRequest(request(), ToolNameMapping.of(List.of())));
+      assertThat(body.path("max_completion_tokens").asInt()).isEqualTo(777);
+      assertThat(body.has("max_tokens")).isFalse();
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.agents.notify;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package io.signalbox.agents.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.BlobsInMemory;
+import io.signalbox.agents.Watches;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Data too large to travel with a message is read by guardrails like all other. */
+class SessionGuardrailsTest {
+  private final BlobsInMemory blobs = new BlobsInMemory();
+  private final SessionGuardrails talk = new SessionGuardrails(Watches.standard(), blobs);
+
+  private SessionCommand.Converse large(GuardrailAction action) {
+    JsonNode data =
+        Json.object().put("note", "x ".repeat(20_000) + "card 4111 1111 1111 1111").put("n", 1);
+    var check = new GuardrailCheck("card", List.of(GuardrailStage.INPUT), action, Json.object());
+    var rule =
+        new Guardrail(
+            "g",
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(check),
+            Optional.empty(),
+            List.of(),
+            GuardrailAction.BLOCK);
+    var message =
+        new SessionCommand.Converse(
+            Samples.RUN,
+            "k1",
+            1,
+            Samples.agent(),
+            List.of(),
+            "Review this",
+            data,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(
+                new AppliedGuardrails(
+                    new Guardrail.Location("default", "reviewer", ""), List.of(rule), false)),
+            Optional.empty(),
+            Optional.empty());
+    var light = blobs.externalize("default", message).toCompletableFuture().join();
+    assertThat(BlobExternalizer.findReferences(light)).isNotEmpty();
+    return light;
+  }
+
+  @Test
+  void largeDataIsBlockedLikeSmall() {
+    assertThat(talk.checkInputAsync(large(GuardrailAction.BLOCK)).join().message()).isEmpty();
+  }
+
+  @Test
+  void largeDataGoesOnWithItsSecretsHiddenAndStaysApart() {
+    var heard = talk.checkInputAsync(large(GuardrailAction.REDACT)).join().message().orElseThrow();
+    assertThat(BlobExternalizer.findReferences(heard)).isNotEmpty();
+    JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();
+    assertThat(data.path("note").asText()).endsWith("]").contains("[CARD_").doesNotContain("4111");
+    assertThat(data.path("n").asInt()).isEqualTo(1);
+  }
+}

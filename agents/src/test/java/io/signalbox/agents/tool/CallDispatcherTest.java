@@ -1,0 +1,147 @@
+package io.signalbox.agents.tool;
+
+import static io.signalbox.agents.tool.Workbench.failure;
+import static io.signalbox.agents.tool.Workbench.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.Watches;
+import io.signalbox.agents.tool.BrokenStandIn.Manner;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+class CallDispatcherTest {
+  private static final ActorTestKit KIT = ActorTestKit.create();
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  private static ToolCircuitBreakers fuses(ToolSettings settings) {
+    return new ToolCircuitBreakers(settings.fuse(), KIT.system().classicSystem().scheduler());
+  }
+
+  @Test
+  void theAnswerGoesToTheRunWithTheSameKeyAndAttempt() {
+    var settings = Workbench.settings("", Optional.empty());
+    var run = KIT.createTestProbe(RunCommand.class);
+    var hands =
+        KIT.spawn(
+            CallDispatcher.create(
+                settings,
+                (_, command) -> run.ref().tell(command),
+                uncounted(),
+                Watches.standard(),
+                fuses(settings)));
+    hands.tell(call(find(settings, "echo"), "{\"a\": 1}", 3));
+    var performed = run.expectMessageClass(RunCommand.Performed.class);
+    assertThat(performed.key()).isEqualTo("r1-7");
+    assertThat(performed.attempt()).isEqualTo(3);
+    assertThat(Workbench.result(performed.outcome())).isEqualTo(json("{\"a\": 1}"));
+  }
+
+  @Test
+  void beyondTheBoundCallsWaitAndThenAreAnsweredAtOnceWithATimeToComeBack() {
+    var settings = Workbench.settings("max-in-flight = 1, http.timeout = 1s", Optional.empty());
+    var run = KIT.createTestProbe(RunCommand.class);
+    var hands =
+        KIT.spawn(
+            CallDispatcher.create(
+                settings,
+                (_, command) -> run.ref().tell(command),
+                uncounted(),
+                Watches.standard(),
+                fuses(settings)));
+    try (var server = BrokenStandIn.that(Manner.HANG)) {
+      for (int i = 0; i < 3; i++) {
+        hands.tell(Workbench.httpOrder(PlainHttpTest.post(server.url())));
+      }
+      var refused = failure(run.expectMessageClass(RunCommand.Performed.class).outcome());
+      assertThat(refused.status()).isEqualTo(503);
+      assertThat(refused.retryAfter()).isPresent();
+      for (int i = 0; i < 2; i++) {
+        assertThat(run.expectMessageClass(RunCommand.Performed.class).outcome())
+            .isInstanceOf(Outcome.Unknown.class);
+      }
+    }
+  }
+
+  @Test
+  void everyBuiltinDeclaresWhatItTakesAndRisks() {
+    var builtins = CallDispatcher.builtins(Workbench.settings("", Optional.empty()));
+    assertThat(builtins.stream().map(ToolDefinition::name))
+        .containsExactlyInAnyOrder(
+            "echo",
+            "policy.scan",
+            "github.get-pull-request",
+            "github.list-files",
+            "github.get-diff",
+            "github.create-comment",
+            "github.set-status",
+            "jira.create-issue",
+            "jira.add-comment",
+            "jira.transition-issue",
+            "slack.post-message",
+            "slack.update-message");
+    assertThat(builtins)
+        .allSatisfy(
+            tool -> {
+              assertThat(tool.kind()).isEqualTo("builtin");
+              assertThat(tool.parameters().path("type").asText()).isEqualTo("object");
+              assertThat(tool.timeout()).isPositive();
+              assertThat(tool.name().equals("echo") || tool.result().isPresent()).isTrue();
+            });
+  }
+
+  @Test
+  void argumentsThatDoNotFitAreAllNamedAndNothingIsSent() {
+    try (var bench = Workbench.with("")) {
+      var failed =
+          failure(bench.call("github.set-status", "{\"owner\": \"o\", \"state\": \"fine\"}"));
+      assertThat(failed.kind()).isEqualTo("validation");
+      assertThat(failed.status()).isEqualTo(422);
+      assertThat(failed.detail()).contains("/state", "repo", "sha", "context");
+    }
+  }
+
+  private static ToolDefinition find(ToolSettings settings, String name) {
+    List<ToolDefinition> all = CallDispatcher.builtins(settings);
+    return all.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private static Perform call(ToolDefinition tool, String arguments, int attempt) {
+    return new Perform(
+        new RunId("default", "r1"),
+        "r1-7",
+        attempt,
+        Perform.Mode.SEND,
+        CallKind.TOOL,
+        json(arguments),
+        Optional.of(tool),
+        Instant.now().plusSeconds(60));
+  }
+
+  /** No order here has a bill, so nobody is asked. */
+  private static QuotaAccounting uncounted() {
+    return new QuotaAccounting(
+        (_, _, _) -> CompletableFuture.failedStage(new IllegalStateException("nobody is asked")),
+        new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
+        InstantSource.system());
+  }
+}

@@ -1,0 +1,173 @@
+package io.signalbox.agents.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.mcp.McpConnectionPool;
+import io.signalbox.agents.tool.mcp.McpSessionClient;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpPins;
+import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Servers over HTTP that refuse a call, in the ways that servers do. */
+@Timeout(60)
+class McpHttpTest {
+  private static final String ERROR =
+      "{\"jsonrpc\": \"2.0\", \"id\": %s, \"error\": {\"code\": %d, \"message\": \"%s\"}}";
+
+  private final AtomicInteger sessions = new AtomicInteger();
+  private final AtomicInteger calls = new AtomicInteger();
+
+  /** How a call of the tool is answered; {@code ID} in it stands for the request's id. */
+  private Outcome call(ToolRisk risk, Reply answer) {
+    return call(risk, _ -> answer);
+  }
+
+  private Outcome call(ToolRisk risk, IntFunction<Reply> answers) {
+    ToolSettings settings = Workbench.settings("", Optional.empty());
+    try (StandIn server = StandIn.of(it -> answer(it, answers));
+        McpConnectionPool servers =
+            McpConnectionPool.open(
+                settings.mcp(),
+                settings.secrets(),
+                settings.tokens(),
+                settings.web(),
+                settings.egress(),
+                McpSessionClient.none());
+        ToolExecutorRegistry toolbox =
+            ToolExecutorRegistry.open(
+                settings, servers, _ -> new Outcome.Unknown(""), InstantSource.system())) {
+      ObjectNode config = Json.object().put("server", "test").put("tool", "do");
+      config.put("pin", McpPins.digest(offered()));
+      config.set(
+          "reach",
+          Json.MAPPER.valueToTree(
+              new McpTransportConfig.Http(
+                  server.url() + "/mcp", Map.of(), Map.of(), Optional.empty())));
+      return toolbox.execute(
+          Workbench.order(
+              Perform.Mode.SEND,
+              Workbench.tool("mcp", risk, OnUnknownOutcome.ASK, "{}", config.toString()),
+              "{}"));
+    }
+  }
+
+  private static ObjectNode offered() {
+    ObjectNode tool = Json.object().put("name", "do");
+    tool.putObject("inputSchema").put("type", "object");
+    return tool;
+  }
+
+  private Reply answer(StandIn.Received it, IntFunction<Reply> answers) {
+    if (!it.method().equals("POST")) {
+      return Reply.json(405, "");
+    }
+    String id = it.json().path("id").toString();
+    ObjectNode result = Json.object();
+    return switch (it.json().path("method").asText()) {
+      case "initialize" -> {
+        result.put("protocolVersion", "2025-11-25").putObject("capabilities").putObject("tools");
+        result.putObject("serverInfo").put("name", "test").put("version", "1");
+        yield result(id, result).with("Mcp-Session-Id", "s" + sessions.incrementAndGet());
+      }
+      case "tools/list" -> {
+        result.putArray("tools").add(offered());
+        yield result(id, result);
+      }
+      case "tools/call" -> {
+        Reply reply = answers.apply(calls.incrementAndGet());
+        String body = reply.body().utf8String().replace("ID", id);
+        yield new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
+      }
+      default -> Reply.json(202, "");
+    };
+  }
+
+  private static Reply result(String id, ObjectNode result) {
+    return Reply.json(
+        200, "{\"jsonrpc\": \"2.0\", \"id\": %s, \"result\": %s}".formatted(id, result));
+  }
+
+  private static Reply error(int status, int code, String message) {
+    return Reply.json(status, ERROR.formatted("ID", code, message));
+  }
+
+  private static Outcome.Failed failed(Outcome outcome) {
+    assertThat(outcome).isInstanceOf(Outcome.Failed.class);
+    return (Outcome.Failed) outcome;
+  }
+
+  @Test
+  void aServersOwnErrorIsToldWhateverTheStatus() {
+    for (int status : new int[] {200, 400}) {
+      Outcome.Failed no = failed(call(ToolRisk.WRITE, error(status, -32602, "the pot is empty")));
+      assertThat(no.detail()).isEqualTo("the pot is empty");
+      assertThat(no.status()).isEqualTo(422);
+    }
+    assertThat(sessions).as("one session each").hasValue(2);
+  }
+
+  @Test
+  void whoIsNotLetInHasNotActed() {
+    assertThat(failed(call(ToolRisk.WRITE, Reply.json(401, "{}"))).kind())
+        .isEqualTo("authentication");
+    Outcome.Failed no = failed(call(ToolRisk.WRITE, Reply.of(403, "text/plain", "not on Sundays")));
+    assertThat(no.kind()).isEqualTo("authorization");
+    assertThat(no.detail()).contains("not on Sundays");
+  }
+
+  @Test
+  void whoIsTooBusySaysWhenToComeBack() {
+    Outcome.Failed no =
+        failed(call(ToolRisk.WRITE, Reply.json(429, "{}").with("Retry-After", "7")));
+    assertThat(no.status()).isEqualTo(429);
+    assertThat(no.retryAfter()).contains(Duration.ofSeconds(7));
+  }
+
+  @Test
+  void aServerThatBreaksWithinAWriteMayHaveActed() {
+    for (Reply broken :
+        new Reply[] {
+          error(200, -32603, "the shelf fell"),
+          error(200, -32000, "the shelf fell"),
+          error(500, -32603, "the shelf fell"),
+          Reply.of(502, "text/html", "<html><h1>the shelf fell</h1></html>")
+        }) {
+      Outcome write = call(ToolRisk.WRITE, broken);
+      assertThat(write).isInstanceOf(Outcome.Unknown.class);
+      assertThat(write.toString()).contains("the shelf fell");
+      assertThat(failed(call(ToolRisk.READ, broken)).detail()).contains("the shelf fell");
+    }
+  }
+
+  @Test
+  void aForgottenSessionIsBegunAnewAndTheCallMadeOnce() {
+    for (Reply forgotten :
+        new Reply[] {
+          Reply.json(404, ERROR.formatted("null", -32001, "Session not found")),
+          Reply.json(400, ERROR.formatted("null", -32000, "No valid session")),
+          Reply.of(404, "text/plain", "")
+        }) {
+      calls.set(0);
+      ObjectNode done = Json.object();
+      done.putArray("content");
+      Outcome outcome = call(ToolRisk.WRITE, n -> n == 1 ? forgotten : result("ID", done));
+      assertThat(outcome).isInstanceOf(Outcome.Succeeded.class);
+      assertThat(calls).hasValue(2);
+    }
+  }
+}

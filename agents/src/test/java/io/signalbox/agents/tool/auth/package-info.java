@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.agents.tool.auth;
+
+import org.jspecify.annotations.NullMarked;

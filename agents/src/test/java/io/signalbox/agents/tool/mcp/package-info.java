@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.agents.tool.mcp;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.signalbox.agents.tool.quota;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.OnLimit;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.Usage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.Test;
+
+/** Calls that are expected, before a stand-in for the keeper that notes what it is told. */
+class QuotaAccountingTest {
+  private static final Outcome MADE = new Outcome.Succeeded(Json.object(), Usage.NONE);
+  private static final Perform ORDER =
+      new Perform(
+              new RunId("t", "r"),
+              "r-2",
+              1,
+              Perform.Mode.SEND,
+              CallKind.HTTP,
+              Json.object(),
+              Optional.empty(),
+              Instant.EPOCH)
+          .withBill(Optional.of(new Bill("t", "r-2", Map.of(), new QuotaAmounts(1, 0, 0, 0))));
+
+  private final List<String> told = new ArrayList<>();
+  private final Queue<QuotaReply> refusals = new ArrayDeque<>();
+  private final QuotaAccounting accounts =
+      new QuotaAccounting(
+          (_, question, _) ->
+              CompletableFuture.completedStage(
+                  answer(question.apply(TestInbox.<QuotaReply>create().getRef()))),
+          new QuotaTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), 1),
+          InstantSource.system());
+
+  private QuotaReply answer(QuotaCommand command) {
+    if (command instanceof QuotaCommand.Settle it) {
+      told.add(it.end().name());
+      return new QuotaReply.Done();
+    }
+    told.add("reserve");
+    return refusals.isEmpty() ? new QuotaReply.Granted("r-2") : refusals.remove();
+  }
+
+  @Test
+  void anExpectedCallIsAskedForOnce() {
+    accounts.prefetch(ORDER);
+    assertThat(told).containsExactly("reserve");
+    assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
+    accounts.release(ORDER);
+    assertThat(told).containsExactly("reserve", "DONE");
+  }
+
+  @Test
+  void oneThatIsNeverMadeComesBackOnce() {
+    accounts.prefetch(ORDER);
+    accounts.release(ORDER);
+    accounts.release(ORDER);
+    assertThat(told).containsExactly("reserve", "FAILED");
+  }
+
+  @Test
+  void oneThatFoundNoRoomEarlierAsksAgainWhenItsTurnHasCome() {
+    refusals.add(
+        new QuotaReply.Refused(new LimitExceeded("budget:b", OnLimit.FAIL), "full", Duration.ZERO));
+    accounts.prefetch(ORDER);
+    assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
+    assertThat(told).containsExactly("reserve", "reserve", "DONE");
+  }
+}

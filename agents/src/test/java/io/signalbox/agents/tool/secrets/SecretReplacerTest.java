@@ -1,0 +1,36 @@
+package io.signalbox.agents.tool.secrets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.tool.support.ErrorExcerpt;
+import org.junit.jupiter.api.Test;
+
+class SecretReplacerTest {
+  private static final String SECRET = "correct horse battery staple";
+
+  private final SecretReplacer hiding = new SecretReplacer();
+
+  @Test
+  void whatIsLeftOfASecretWhereATextWasCutIsHidden() {
+    hiding.add(SECRET, "__key__");
+    for (int shown = 4; shown < SECRET.length(); shown++) {
+      String said = ErrorExcerpt.of("x".repeat(300 - shown) + SECRET);
+      assertThat(hiding.replaceIn(said))
+          .isEqualTo("x".repeat(300 - shown) + "__key__" + ErrorExcerpt.ELLIPSIS);
+    }
+  }
+
+  @Test
+  void aCutTextWithoutASecretStaysAsItIs() {
+    hiding.add(SECRET, "__key__");
+    String said = ErrorExcerpt.of("a long tale. ".repeat(40));
+    assertThat(hiding.replaceIn(said)).isEqualTo(said);
+  }
+
+  @Test
+  void aSecretOfSeveralLinesIsHiddenWhereATextWasPutIntoOne() {
+    hiding.add("-----BEGIN KEY-----\nMIIEvQ\n-----END KEY-----\n", "__key__");
+    String said = ErrorExcerpt.of("no: -----BEGIN KEY-----\nMIIEvQ\n-----END KEY-----\n(wrong)");
+    assertThat(hiding.replaceIn(said)).isEqualTo("no: __key__ (wrong)");
+  }
+}

@@ -1,0 +1,242 @@
+package io.signalbox.bench.partitions;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.partitions.PartitionTestHistory.ClientObservation;
+import io.signalbox.bench.partitions.PartitionTestHistory.EntityJournal;
+import io.signalbox.bench.partitions.PartitionTestHistory.ExternalEffect;
+import io.signalbox.bench.partitions.PartitionTestHistory.StoredRow;
+import io.signalbox.protocol.LegacyErrorPhrases;
+import io.signalbox.runtime.view.EntityChainCheck;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds every guarantee that a recorded history violates. It uses nothing but the history. */
+final class HistoryChecker {
+  private final PartitionTestHistory history;
+  private final Map<String, JournalledRun> runsById = new HashMap<>();
+  private final List<Violation> violations = new ArrayList<>();
+
+  /** A violated guarantee. */
+  record Violation(String rule, String subject, String reason) {
+    String text() {
+      return rule + ": " + subject + " " + reason;
+    }
+  }
+
+  private HistoryChecker(PartitionTestHistory history) {
+    this.history = history;
+    history.journal().stream()
+        .filter(JournalledRun::isRun)
+        .map(JournalledRun::of)
+        .forEach(runHistory -> runsById.put(runHistory.run(), runHistory));
+  }
+
+  static List<Violation> findViolations(PartitionTestHistory history) {
+    HistoryChecker checker = new HistoryChecker(history);
+    history.journal().forEach(checker::checkJournalChain);
+    checker.checkStarts();
+    checker.checkCompletion();
+    checker.checkEvents();
+    checker.runsById.values().forEach(checker::checkCalls);
+    checker.checkEffects();
+    return checker.violations;
+  }
+
+  private void report(String rule, String subject, String reason) {
+    violations.add(new Violation(rule, subject, reason));
+  }
+
+  /**
+   * Checks that rows have no gaps, that each is chained to the previous one, and that there is one
+   * writer at a time.
+   */
+  private void checkJournalChain(EntityJournal entity) {
+    List<EntityChainCheck.Row> rows =
+        entity.rows().stream()
+            .map(row -> new EntityChainCheck.Row(row.seq(), row.bytes()))
+            .toList();
+    if (EntityChainCheck.check(rows, Optional.empty())
+        instanceof EntityChainCheck.Result.Broken broken) {
+      report("chain", entity.id(), "row " + broken.sequenceNumber() + ": " + broken.why());
+    }
+    Set<String> formerWriters = new HashSet<>();
+    String writer = "";
+    for (StoredRow row : entity.rows()) {
+      if (!row.writer().equals(writer)) {
+        formerWriters.add(writer);
+        writer = row.writer();
+        if (formerWriters.contains(writer)) {
+          report("one writer", entity.id(), "row " + row.seq() + " is of a writer that had gone");
+        }
+      }
+    }
+  }
+
+  private void checkStarts() {
+    Map<String, Long> runsPerRequest =
+        runsById.values().stream().collect(groupingBy(JournalledRun::request, counting()));
+    runsPerRequest.forEach(
+        (request, runs) -> {
+          if (!request.isEmpty() && runs > 1) {
+            report("started once", request, "is " + runs + " runs");
+          }
+        });
+    for (ClientObservation observation : history.observations()) {
+      JournalledRun runHistory = runsById.get(observation.run());
+      if (runHistory == null) {
+        report(
+            "nothing lost",
+            observation.run(),
+            "is in no journal, but a client was told " + observation);
+      } else if (observation instanceof ClientObservation.StatusReturned(var run, var status)) {
+        if (status.equals("404")) {
+          report("nothing lost", run, "was said not to exist");
+        } else if (status.equals("completed")
+            && runHistory.events("runCompleted").findAny().isEmpty()) {
+          report("told the truth", run, "was shown completed and is not");
+        }
+      }
+    }
+  }
+
+  private void checkCompletion() {
+    for (JournalledRun runHistory : runsById.values()) {
+      if (!runHistory.status().equals("completed")) {
+        report("all end well", runHistory.run(), "is " + runHistory.status());
+      }
+    }
+  }
+
+  private void checkEvents() {
+    for (JournalledRun runHistory : runsById.values()) {
+      runHistory
+          .events("eventReceived")
+          .collect(groupingBy(fact -> fact.at("/event/id").asText(), counting()))
+          .forEach(
+              (event, times) -> {
+                if (times > 1) {
+                  report(
+                      "events once",
+                      runHistory.run(),
+                      "took event " + event + " " + times + " times");
+                }
+              });
+    }
+    for (ClientObservation observation : history.observations()) {
+      if (observation instanceof ClientObservation.EventAccepted(var run, var event)
+          && runsById.containsKey(run)
+          && runsById
+              .get(run)
+              .events("eventReceived")
+              .noneMatch(fact -> fact.at("/event/id").asText().equals(event))) {
+        report("no event lost", run, "never got the acknowledged event " + event);
+      }
+    }
+  }
+
+  /** Checks that a call is settled once and is sent again only while its outcome is unknown. */
+  private void checkCalls(JournalledRun runHistory) {
+    Map<String, String> phases = new HashMap<>();
+    for (JsonNode event : runHistory.events()) {
+      String key = event.path("key").asText();
+      String before = phases.getOrDefault(key, "");
+      String kind = event.path("fact").asText();
+      switch (kind) {
+        case "callDispatched" -> {
+          if (before.equals("callSettled")
+              || (before.equals("callDispatched") && !wasNotSentBefore(event))) {
+            report("no blind repeat", key, "was sent again after " + before);
+          }
+          phases.put(key, kind);
+        }
+        case "callUnknown", "callProbed", "callResolved", "callHeld" -> phases.put(key, kind);
+        case "callSettled" -> {
+          if (before.equals(kind)) {
+            report("settled once", key, "was settled twice");
+          }
+          phases.put(key, kind);
+        }
+        default -> {}
+      }
+    }
+  }
+
+  /**
+   * Checks that the external effects match the journal and occurred no more often than they were
+   * sent.
+   */
+  private void checkEffects() {
+    Map<String, List<ExternalEffect>> byKey =
+        history.effects().stream().collect(groupingBy(ExternalEffect::key));
+    byKey.forEach(
+        (key, effects) -> {
+          JournalledRun runHistory = runsById.get(effects.getFirst().run());
+          List<JsonNode> call = runHistory == null ? List.of() : runHistory.callEvents(key);
+          long sent =
+              call.stream()
+                  .filter(
+                      event ->
+                          JournalledRun.is(event, "callDispatched") && !wasNotSentBefore(event))
+                  .count();
+          if (sent == 0) {
+            report("journal before effect", key, "took effect and is in no journal");
+          } else if (effects.size() > sent) {
+            report(
+                "no effect twice", key, "took effect " + effects.size() + " times, sent " + sent);
+          }
+          if (call.stream().anyMatch(HistoryChecker::failedForCertain)
+              && call.stream().noneMatch(HistoryChecker::wasResolvedManually)) {
+            report("failed means nothing happened", key, "took effect");
+          }
+        });
+    for (JournalledRun runHistory : runsById.values()) {
+      Set<String> done = new HashSet<>();
+      runHistory
+          .events("callSettled")
+          .filter(event -> event.at("/outcome/outcome").asText().equals("succeeded"))
+          .forEach(
+              event -> {
+                String key = event.path("key").asText();
+                if (!byKey.containsKey(key)) {
+                  report(
+                      "done means it happened",
+                      key,
+                      "took no effect, settled by " + event.path("settledBy").asText());
+                }
+                if (!done.add(event.path("task").asText())) {
+                  report("no settled step again", key, "was done before");
+                }
+              });
+    }
+  }
+
+  /**
+   * Returns whether the journal states that the previous attempt never left the gateway and
+   * therefore had no effect.
+   */
+  private static boolean wasNotSentBefore(JsonNode dispatched) {
+    return LegacyErrorPhrases.isLeaseExpiry(
+        Optional.ofNullable(dispatched.path("code").textValue()), dispatched.path("why").asText());
+  }
+
+  /**
+   * A person checked and found no effect, but a request that was still in flight may have arrived
+   * later.
+   */
+  private static boolean wasResolvedManually(JsonNode event) {
+    return JournalledRun.is(event, "callResolved");
+  }
+
+  private static boolean failedForCertain(JsonNode event) {
+    return JournalledRun.is(event, "callSettled")
+        && event.at("/outcome/outcome").asText().equals("failed");
+  }
+}

@@ -1,0 +1,79 @@
+package io.signalbox.bench.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Locale;
+import java.util.Map;
+
+/** Formats the results as a text table. */
+final class RunsResultTable {
+  private static final String LINE = "%-22s %8s %10s %10s %9s %9s %10s %10s%n";
+
+  private RunsResultTable() {}
+
+  static String of(JsonNode result) {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        String.format(
+            LINE, "", "at once", "runs/s", "steps/s", "p50 ms", "p99 ms", "rows/run", "bytes/run"));
+    rows(text, "signalbox", result.path("ours"));
+    result
+        .path("thousand")
+        .forEachEntry((which, f) -> row(text, "  its " + which + " thousand", "1", f));
+    result.path("peers").properties().forEach(peer -> rows(text, peer.getKey(), peer.getValue()));
+    for (Map.Entry<String, JsonNode> limit : result.path("limit").properties()) {
+      text.append(
+          String.format(
+              LINE,
+              "commit limit, rows/s",
+              limit.getKey(),
+              "",
+              limit.getValue().asText(),
+              "",
+              "",
+              "",
+              ""));
+    }
+    result
+        .path("ratios")
+        .properties()
+        .forEach(
+            ratio ->
+                text.append(
+                    String.format(
+                        Locale.ROOT, "%-22s %.2f%n", ratio.getKey(), ratio.getValue().asDouble())));
+    result
+        .path("ours")
+        .forEachEntry(
+            (callers, level) ->
+                level
+                    .path("perRun")
+                    .forEachEntry(
+                        (what, count) ->
+                            text.append(
+                                String.format(
+                                    Locale.ROOT,
+                                    "a run, %s at once: %10.2f %s%n",
+                                    callers,
+                                    count.asDouble(),
+                                    what))));
+    return text.toString();
+  }
+
+  private static void rows(StringBuilder text, String name, JsonNode levels) {
+    levels.forEachEntry((callers, figures) -> row(text, name, callers, figures));
+  }
+
+  private static void row(StringBuilder text, String name, String callers, JsonNode f) {
+    text.append(
+        String.format(
+            LINE,
+            name,
+            callers,
+            f.path("runsPerSecond").asText(),
+            f.path("stepsPerSecond").asText(),
+            f.path("p50Ms").asText(),
+            f.path("p99Ms").asText(),
+            f.path("rowsPerRun").asText(),
+            f.path("bytesPerRun").asText()));
+  }
+}

@@ -1,0 +1,212 @@
+package io.signalbox.bench.partitions;
+
+import static io.signalbox.bench.partitions.Rows.call;
+import static io.signalbox.bench.partitions.Rows.completed;
+import static io.signalbox.bench.partitions.Rows.heard;
+import static io.signalbox.bench.partitions.Rows.settled;
+import static io.signalbox.bench.partitions.Rows.started;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.bench.partitions.HistoryChecker.Violation;
+import io.signalbox.bench.partitions.PartitionTestHistory.ClientObservation;
+import io.signalbox.bench.partitions.PartitionTestHistory.EntityJournal;
+import io.signalbox.bench.partitions.PartitionTestHistory.ExternalEffect;
+import io.signalbox.bench.partitions.PartitionTestHistory.StoredRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** One history in which all is well, and for each rule one that breaks it and nothing else. */
+class HistoryCheckerTest {
+  private static final ExternalEffect EFFECT = new ExternalEffect("r", "first", "r-2");
+  private static final List<ClientObservation> TOLD =
+      List.of(
+          new ClientObservation.Started("r", "ask"),
+          new ClientObservation.EventAccepted("r", "e"),
+          new ClientObservation.StatusReturned("r", "completed"));
+
+  private static List<String> broken(
+      List<ClientObservation> told, List<ExternalEffect> effects, EntityJournal... journal) {
+    return HistoryChecker.findViolations(new PartitionTestHistory(told, effects, List.of(journal)))
+        .stream()
+        .map(Violation::rule)
+        .toList();
+  }
+
+  private static List<String> broken(Rows run, ExternalEffect... effects) {
+    return broken(List.of(), List.of(effects), run.of("r"));
+  }
+
+  private static Rows sent() {
+    return new Rows().row("a", "running", started("ask"), call("callDispatched", "r-2"));
+  }
+
+  private static Rows whole() {
+    return sent()
+        .row("a", "waiting", settled("r-2", "succeeded"))
+        .row("b", "completed", heard("e"), completed());
+  }
+
+  @Test
+  void aRunAsItShouldBe() {
+    assertThat(broken(TOLD, List.of(EFFECT), whole().of("r"))).isEmpty();
+  }
+
+  @Test
+  void anEffectMayComeTwiceAfterAnUnknownOutcome() {
+    Rows run =
+        sent()
+            .row("b", "running", call("callUnknown", "r-2"), call("callDispatched", "r-2"))
+            .row("b", "completed", settled("r-2", "succeeded"), completed());
+    assertThat(broken(run, EFFECT, EFFECT)).isEmpty();
+  }
+
+  @Test
+  void anEffectTwiceThatWasSentOnce() {
+    assertThat(broken(whole(), EFFECT, EFFECT)).containsExactly("no effect twice");
+  }
+
+  @Test
+  void aCallSentAgainThoughNothingWasUnknown() {
+    Rows run =
+        sent()
+            .row("a", "running", call("callDispatched", "r-2"))
+            .row("a", "completed", settled("r-2", "succeeded"), completed());
+    assertThat(broken(run, EFFECT)).containsExactly("no blind repeat");
+  }
+
+  @Test
+  void aCallMayBeSentAgainWhoseLeaseWasOverBeforeItLeft() {
+    String again =
+        call("callDispatched", "r-2").replace("}", ",\"why\":\"nothing was sent: too late\"}");
+    Rows run =
+        sent()
+            .row("a", "running", again)
+            .row("a", "completed", settled("r-2", "succeeded"), completed());
+    assertThat(broken(run, EFFECT)).isEmpty();
+    assertThat(broken(run, EFFECT, EFFECT)).containsExactly("no effect twice");
+  }
+
+  @Test
+  void anEffectThatIsInNoJournal() {
+    assertThat(broken(whole(), EFFECT, new ExternalEffect("r", "first", "r-9")))
+        .containsExactly("journal before effect");
+  }
+
+  @Test
+  void anEffectOfACallThatFailedForCertain() {
+    Rows run = sent().row("a", "completed", settled("r-2", "failed"), completed());
+    assertThat(broken(run, EFFECT)).containsExactly("failed means nothing happened");
+  }
+
+  @Test
+  void anEffectOfACallThatFailedThoughItsOutcomeWasUnknown() {
+    Rows run =
+        sent()
+            .row("a", "running", call("callUnknown", "r-2"), call("callDispatched", "r-2"))
+            .row("a", "completed", settled("r-2", "failed"), completed());
+    assertThat(broken(run, EFFECT)).containsExactly("failed means nothing happened");
+  }
+
+  @Test
+  void anEffectThatCameAfterAPersonHadLookedForIt() {
+    Rows run =
+        sent()
+            .row("a", "running", call("callUnknown", "r-2"), call("callResolved", "r-2"))
+            .row("a", "running", call("callDispatched", "r-2"))
+            .row("a", "completed", settled("r-2", "failed"), completed());
+    assertThat(broken(run, EFFECT)).isEmpty();
+  }
+
+  @Test
+  void aSuccessWithoutAnEffect() {
+    assertThat(broken(whole())).containsExactly("done means it happened");
+  }
+
+  @Test
+  void aStepDoneAgain() {
+    Rows run =
+        sent()
+            .row("a", "running", settled("r-2", "succeeded"), call("callDispatched", "r-3"))
+            .row("a", "completed", settled("r-3", "succeeded"), completed());
+    assertThat(broken(run, EFFECT, new ExternalEffect("r", "first", "r-3")))
+        .containsExactly("no settled step again");
+  }
+
+  @Test
+  void aCallSettledTwice() {
+    Rows run =
+        sent()
+            .row("a", "running", settled("r-2", "failed"))
+            .row("a", "completed", settled("r-2", "succeeded"), completed());
+    assertThat(broken(run, EFFECT)).contains("settled once");
+  }
+
+  @Test
+  void anAcknowledgedEventThatNeverCame() {
+    List<ClientObservation> told = List.of(new ClientObservation.EventAccepted("r", "other"));
+    assertThat(broken(told, List.of(EFFECT), whole().of("r"))).containsExactly("no event lost");
+  }
+
+  @Test
+  void anEventThatCameTwice() {
+    Rows run = new Rows().row("a", "completed", heard("e"), heard("e"), completed());
+    assertThat(broken(run)).containsExactly("events once");
+  }
+
+  @Test
+  void anAcknowledgedRunThatIsNotThere() {
+    List<ClientObservation> told = List.of(new ClientObservation.Started("gone", "ask"));
+    assertThat(broken(told, List.of())).containsExactly("nothing lost");
+  }
+
+  @Test
+  void aRunThatIsThereAndWasDenied() {
+    List<ClientObservation> told = List.of(new ClientObservation.StatusReturned("r", "404"));
+    assertThat(broken(told, List.of(EFFECT), whole().of("r"))).containsExactly("nothing lost");
+  }
+
+  @Test
+  void aRunStartedTwice() {
+    Rows run = new Rows().row("a", "completed", started("ask"), completed());
+    assertThat(broken(List.of(), List.of(), run.of("r"), run.of("s")))
+        .containsExactly("started once");
+  }
+
+  @Test
+  void aRunThatDoesNotEnd() {
+    assertThat(broken(new Rows().row("a", "running", started("ask"))))
+        .containsExactly("all end well");
+  }
+
+  @Test
+  void anEndThatWasToldAndIsNone() {
+    Rows run = new Rows().row("a", "waiting", started("ask"));
+    assertThat(
+            broken(
+                List.of(new ClientObservation.StatusReturned("r", "completed")),
+                List.of(),
+                run.of("r")))
+        .containsExactlyInAnyOrder("told the truth", "all end well");
+  }
+
+  @Test
+  void aRowThatIsMissingOrOutOfPlace() {
+    List<StoredRow> swapped = new ArrayList<>(whole().of("r").rows());
+    Collections.swap(swapped, 0, 1);
+    assertThat(broken(List.of(), List.of(EFFECT), new EntityJournal("run|default|r", swapped)))
+        .contains("chain");
+    List<StoredRow> torn = new ArrayList<>(whole().of("r").rows());
+    torn.remove(1);
+    assertThat(broken(List.of(), List.of(EFFECT), new EntityJournal("run|default|r", torn)))
+        .contains("chain");
+  }
+
+  @Test
+  void aWriterThatComesBack() {
+    Rows run =
+        new Rows().row("a", "running").row("b", "running").row("a", "completed", completed());
+    assertThat(broken(run)).containsExactly("one writer");
+  }
+}

@@ -1,0 +1,117 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code approvals} command, which lists approval requests or shows one in full. */
+@CommandLine.Command(
+    name = "approvals",
+    description = "List approval requests, or show one with its arguments.")
+final class ApprovalsCommand extends ServerCommand {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The ID of the approval to show.")
+  private Optional<String> id = Optional.empty();
+
+  @Option(
+      names = "--status",
+      paramLabel = "STATUS",
+      description =
+          "Filter by status: open (default), approved, rejected, expired, withdrawn or all.")
+  private String status = "open";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
+  private Optional<String> limit = Optional.empty();
+
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
+  private Optional<String> cursor = Optional.empty();
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    if (id.isPresent()) {
+      JsonNode approval = client.get("/v1/approvals/" + CliPathEncoder.encode(id.get()));
+      if (isJsonOutput()) {
+        printJson(approval);
+      } else {
+        print(approval);
+      }
+      return 0;
+    }
+    Optional<String> statusFilter = status.equals("all") ? Optional.empty() : Optional.of(status);
+    QueryString query =
+        QueryString.empty()
+            .with("status", statusFilter)
+            .with("limit", limit)
+            .with("cursor", cursor);
+    JsonNode page = client.get("/v1/approvals" + query.text());
+    if (isJsonOutput()) {
+      printJson(page);
+      return 0;
+    }
+    if (page.path("items").isEmpty()) {
+      out.println(
+          status.equals("open")
+              ? "No approvals are waiting for a decision."
+              : "No approvals were found.");
+      return 0;
+    }
+    TextTable table = new TextTable("APPROVAL", "STATUS", "ASKED", "EXPIRES", "ASKS", "TITLE");
+    for (JsonNode it : page.path("items")) {
+      String state = it.path("status").asText();
+      table.row(
+          TextTable.Cell.of(it.path("id").asText()),
+          new TextTable.Cell(state, AnsiStyle.forStatus(state)),
+          TextTable.Cell.of(DisplayFormat.dateTime(it.path("requestedAt").asText())),
+          TextTable.Cell.of(
+              it.hasNonNull("expires")
+                  ? DisplayFormat.dateTime(it.path("expires").asText())
+                  : "never"),
+          TextTable.Cell.of(String.join(", ", DisplayFormat.texts(it.path("approvers")))),
+          TextTable.Cell.of(DisplayFormat.truncate(it.path("title").asText(), 60)));
+    }
+    table.print(out);
+    if (page.hasNonNull("nextCursor")) {
+      out.println(AnsiStyle.DIM.apply("Next page: --cursor " + page.path("nextCursor").asText()));
+    }
+    return 0;
+  }
+
+  private void print(JsonNode approval) {
+    String state = approval.path("status").asText();
+    out.println(
+        AnsiStyle.BOLD.apply(approval.path("title").asText())
+            + "  "
+            + AnsiStyle.forStatus(state).apply(state));
+    printField("asked", DisplayFormat.dateTime(approval.path("requestedAt").asText()));
+    if (approval.hasNonNull("expires")) {
+      printField("expires", DisplayFormat.dateTime(approval.path("expires").asText()));
+    }
+    printField("asks", String.join(", ", DisplayFormat.texts(approval.path("approvers"))));
+    for (String field : List.of("tool", "risk", "run", "requestedBy", "rule")) {
+      if (approval.path(field).isValueNode() && approval.hasNonNull(field)) {
+        printField(field, approval.path(field).asText());
+      }
+    }
+    for (String field : List.of("details", "arguments")) {
+      if (approval.hasNonNull(field)) {
+        printField(field, CliJson.pretty(approval.path(field)));
+      }
+    }
+    for (JsonNode decision : approval.path("decisions")) {
+      printField(decision.path("decision").asText(), decision.path("by").asText());
+    }
+  }
+
+  private void printField(String name, String value) {
+    out.println("%-12s %s".formatted(name, value));
+  }
+}

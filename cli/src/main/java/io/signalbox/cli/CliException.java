@@ -1,0 +1,86 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An expected CLI failure. It carries a description, the locations of any validation errors, and a
+ * remedy.
+ */
+public final class CliException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+  private final List<String> locations;
+  private final String hint;
+
+  private CliException(int status, String summary, List<String> locations, String hint) {
+    super(summary);
+    this.status = status;
+    this.locations = List.copyOf(locations);
+    this.hint = hint;
+  }
+
+  /** Creates an exception for a failure that did not come from a server response. */
+  public static CliException local(String summary, String hint) {
+    return new CliException(0, summary, List.of(), hint);
+  }
+
+  /**
+   * Creates an exception from the server's problem document. {@code body} may be any JSON value.
+   */
+  static CliException fromResponse(int status, JsonNode body, String requestLine) {
+    String title = body.path("title").asText("The server returned HTTP " + status);
+    String detail = body.path("detail").asText("");
+    List<String> locations = new ArrayList<>();
+    for (JsonNode error : body.path("errors")) {
+      String pointer = error.path("pointer").asText();
+      locations.add(
+          (pointer.isEmpty() ? "(whole document)" : pointer)
+              + "  "
+              + error.path("message").asText());
+    }
+    String summary = detail.isEmpty() ? title : title + ": " + detail;
+    return new CliException(
+        status, summary + " (" + status + ", " + requestLine + ")", locations, hint(status));
+  }
+
+  /** Returns a copy whose message names the file that caused the failure. */
+  CliException inFile(String file) {
+    return new CliException(status, file + ": " + summary(), locations, hint);
+  }
+
+  /** Returns the HTTP status, or 0 if there was no response. */
+  public int status() {
+    return status;
+  }
+
+  String summary() {
+    return String.valueOf(getMessage());
+  }
+
+  List<String> locations() {
+    return locations;
+  }
+
+  String hint() {
+    return hint;
+  }
+
+  private static String hint(int status) {
+    return switch (status) {
+      case 401 ->
+          "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"
+              + " admin.key.";
+      case 403 -> "Use an API key whose owner has the required role.";
+      case 404 ->
+          "Check the name. `signalbox runs` and `signalbox approvals` list the existing IDs.";
+      case 409 -> "Check the current state of the resource, which conflicts with this request.";
+      case 400, 422 -> "Fix the errors listed above and send the request again.";
+      case 413 -> "Send a smaller request.";
+      case 429, 503 -> "Try again in a moment.";
+      default -> "See the server log with `signalbox logs`.";
+    };
+  }
+}

@@ -1,0 +1,78 @@
+package io.signalbox.cli;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * Resolves the server URL and API key from the options, the environment or the local data
+ * directory, in that order.
+ */
+public final class ConnectionOptions {
+  private static final String DEFAULT_URL = "http://127.0.0.1:7420";
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "The server URL. Defaults to SIGNALBOX_URL, then to the local server.")
+  private Optional<String> url = Optional.empty();
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "The data directory of the local server. Defaults to SIGNALBOX_DATA.")
+  private Optional<Path> data = Optional.empty();
+
+  GatewayClient open() throws CliException {
+    String address = address();
+    try {
+      URI uri = URI.create(address);
+      if (uri.getHost() == null) {
+        throw new IllegalArgumentException("The URL has no host.");
+      }
+      return new GatewayClient(uri, apiKey());
+    } catch (IllegalArgumentException e) {
+      throw CliException.local(
+          "\"" + address + "\" is not a valid server URL: " + e.getMessage(),
+          "Use a URL such as " + DEFAULT_URL + ".");
+    }
+  }
+
+  String address() throws CliException {
+    return url.or(() -> environmentVariable("SIGNALBOX_URL"))
+        .or(() -> readFile(dataDirectory().resolve("url")))
+        .orElse(DEFAULT_URL);
+  }
+
+  Path dataDirectory() {
+    return data.or(() -> environmentVariable("SIGNALBOX_DATA").map(Path::of))
+        .orElseGet(() -> home().resolve(".signalbox"));
+  }
+
+  /** Returns the directory that contains the launcher. */
+  public static Path home() {
+    return Path.of(System.getProperty("signalbox.home", "."));
+  }
+
+  private Optional<String> apiKey() {
+    return environmentVariable("SIGNALBOX_KEY")
+        .or(() -> readFile(dataDirectory().resolve("admin.key")));
+  }
+
+  private static Optional<String> environmentVariable(String name) {
+    return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank());
+  }
+
+  private static Optional<String> readFile(Path file) {
+    try {
+      return Files.isReadable(file)
+          ? Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty())
+          : Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

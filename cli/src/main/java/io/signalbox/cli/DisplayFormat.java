@@ -1,0 +1,74 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats values for display in the terminal. */
+public final class DisplayFormat {
+  private static final DateTimeFormatter TIME_OF_DAY =
+      DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
+  private static final DateTimeFormatter DATE_TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
+
+  private DisplayFormat() {}
+
+  /**
+   * Formats an instant like {@code 14:03:22.118}. Text that cannot be parsed is returned unchanged.
+   */
+  public static String timeOfDay(String time) {
+    return formatInstant(TIME_OF_DAY, time);
+  }
+
+  static String dateTime(String time) {
+    return formatInstant(DATE_TIME, time);
+  }
+
+  /** Formats the time between two instants like {@code 1.2 s}, {@code 3 min} or {@code 2 h}. */
+  static String elapsed(String from, String to) {
+    try {
+      Duration time =
+          Duration.between(Instant.parse(from), to.isEmpty() ? Instant.now() : Instant.parse(to));
+      if (time.compareTo(Duration.ofMinutes(2)) < 0) {
+        return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
+      }
+      return time.compareTo(Duration.ofHours(2)) < 0
+          ? time.toMinutes() + " min"
+          : time.toHours() + " h";
+    } catch (DateTimeException malformed) {
+      return "";
+    }
+  }
+
+  /** Collapses the text to one line and truncates it to the given length. */
+  public static String truncate(String text, int maxLength) {
+    String line = text.replaceAll("\\s+", " ").strip();
+    return line.length() <= maxLength ? line : line.substring(0, maxLength - 1) + "…";
+  }
+
+  /** Returns the elements of a JSON array as strings. */
+  static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(item -> texts.add(item.asText()));
+    return texts;
+  }
+
+  /** Returns a task's name, which is the last segment of its JSON pointer. */
+  public static String taskName(String pointer) {
+    return pointer.substring(pointer.lastIndexOf('/') + 1);
+  }
+
+  private static String formatInstant(DateTimeFormatter format, String time) {
+    try {
+      return format.format(Instant.parse(time));
+    } catch (DateTimeException malformed) {
+      return time;
+    }
+  }
+}

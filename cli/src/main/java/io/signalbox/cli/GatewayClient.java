@@ -1,0 +1,135 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The HTTP client that the CLI uses to call the server. Every request except an event stream has a
+ * timeout, and an error response is thrown as a {@link CliException}.
+ */
+public final class GatewayClient implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String JSON = "application/json";
+
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(5))
+          .build();
+  private final URI baseUri;
+  private final Optional<String> key;
+
+  public GatewayClient(URI baseUri, Optional<String> key) {
+    this.baseUri = baseUri;
+    this.key = key;
+  }
+
+  public JsonNode get(String path) throws CliException {
+    return send(newRequest(path).GET().header("Accept", JSON), "GET " + path);
+  }
+
+  public JsonNode post(String path, JsonNode body) throws CliException {
+    return post(path, JSON, body.toString());
+  }
+
+  /** Sends a POST request with a new idempotency key. */
+  public JsonNode post(String path, String type, String body) throws CliException {
+    return send(
+        newRequest(path)
+            .header("Content-Type", type)
+            .header("Idempotency-Key", UUID.randomUUID().toString())
+            .POST(BodyPublishers.ofString(body)),
+        "POST " + path);
+  }
+
+  public JsonNode put(String path, JsonNode body) throws CliException {
+    return send(
+        newRequest(path).header("Content-Type", JSON).PUT(BodyPublishers.ofString(body.toString())),
+        "PUT " + path);
+  }
+
+  /** Returns the lines of a Server-Sent Events stream, starting after the given sequence number. */
+  Stream<String> stream(String path, long after) throws CliException, IOException {
+    HttpRequest request =
+        newRequest(path)
+            .header("Accept", "text/event-stream")
+            .header("Last-Event-ID", Long.toString(after))
+            .GET()
+            .build();
+    try {
+      HttpResponse<Stream<String>> response = http.send(request, BodyHandlers.ofLines());
+      if (response.statusCode() == 200) {
+        return response.body();
+      }
+      try (Stream<String> lines = response.body()) {
+        String text = String.join("\n", lines.toList());
+        throw CliException.fromResponse(
+            response.statusCode(), CliJson.parseLenient(text), "GET " + path);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+
+  /** Returns whether the server's readiness check succeeds. */
+  public boolean isReady() {
+    HttpRequest request =
+        HttpRequest.newBuilder(baseUri.resolve("/health/ready"))
+            .timeout(Duration.ofSeconds(2))
+            .build();
+    try {
+      return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+    } catch (IOException unreachable) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private HttpRequest.Builder newRequest(String path) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(baseUri.resolve(path));
+    key.ifPresent(bearer -> request.header("Authorization", "Bearer " + bearer));
+    return request;
+  }
+
+  private JsonNode send(HttpRequest.Builder request, String requestLine) throws CliException {
+    try {
+      HttpResponse<String> response =
+          http.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
+      JsonNode body = CliJson.parseLenient(response.body());
+      if (response.statusCode() >= 400) {
+        throw CliException.fromResponse(response.statusCode(), body, requestLine);
+      }
+      return body;
+    } catch (IOException e) {
+      throw unreachable();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw CliException.local(
+          "The command was interrupted while it waited for the server.", "Try again.");
+    }
+  }
+
+  CliException unreachable() {
+    return CliException.local(
+        "No server is reachable at " + baseUri + ".",
+        "Start a server with `signalbox start`, or set SIGNALBOX_URL to the URL of a running one.");
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

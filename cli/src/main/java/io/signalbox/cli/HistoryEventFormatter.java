@@ -1,0 +1,129 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Locale;
+
+/** Formats a history event as one line of text. */
+public final class HistoryEventFormatter {
+  private static final int MAX_DETAIL_LENGTH = 120;
+
+  private HistoryEventFormatter() {}
+
+  /**
+   * Returns whether the event is shown in text output. Task creation is hidden because the task
+   * starts at the same moment.
+   */
+  public static boolean isVisible(CliHistoryEvent event) {
+    return !event.type().equals("task.created");
+  }
+
+  public static String format(CliHistoryEvent event) {
+    String details = details(event);
+    return AnsiStyle.DIM.apply(DisplayFormat.timeOfDay(event.time()))
+        + " "
+        + AnsiStyle.DIM.apply(String.format(Locale.ROOT, "%4d", event.seq()))
+        + "  "
+        + colorOf(event.type()).apply(String.format(Locale.ROOT, "%-19s", event.type()))
+        + " "
+        + AnsiStyle.BOLD.apply(DisplayFormat.taskName(event.task()))
+        + (details.isEmpty() ? "" : "  " + details);
+  }
+
+  private static AnsiStyle colorOf(String type) {
+    return switch (type) {
+      case "workflow.completed", "tool.returned" -> AnsiStyle.GREEN;
+      case "workflow.faulted", "task.faulted", "tool.failed", "tool.refused" -> AnsiStyle.RED;
+      case "tool.unknown", "tool.probed", "approval.requested", "approval.escalated" ->
+          AnsiStyle.YELLOW;
+      case "approval.decided", "message.sent", "tool.called", "tool.requested" -> AnsiStyle.CYAN;
+      default -> AnsiStyle.DIM;
+    };
+  }
+
+  /** Returns the event's details other than its type and task. */
+  public static String details(CliHistoryEvent event) {
+    JsonNode data = event.data();
+    String details =
+        switch (event.type()) {
+          case "workflow.started" -> "by " + data.path("startedBy").asText();
+          case "workflow.faulted", "task.faulted", "error.caught" ->
+              errorDetails(data.path("error"));
+          case "retry.scheduled" ->
+              "retry at "
+                  + DisplayFormat.timeOfDay(data.path("at").asText())
+                  + ": "
+                  + errorDetails(data.path("error"));
+          case "tool.called", "message.sent" -> callDetails(data);
+          case "tool.requested" ->
+              data.path("tool").asText() + ", allowed by " + data.path("rule").asText();
+          case "tool.refused" -> data.path("tool").asText() + ": " + data.path("why").asText();
+          case "tool.unknown" ->
+              data.has("outcome") ? outcomeDetails(data) : unknownOutcomeDetails(data);
+          case "tool.probed" -> "checking whether the call took effect, key " + shortKey(data);
+          case "tool.returned", "tool.failed" -> outcomeDetails(data);
+          case "tool.resolved" -> data.path("outcome").asText() + " by " + data.path("by").asText();
+          case "approval.requested" ->
+              data.path("title").asText()
+                  + " (approvers: "
+                  + String.join(", ", DisplayFormat.texts(data.path("approvers")))
+                  + ")";
+          case "approval.escalated" ->
+              "escalated to " + String.join(", ", DisplayFormat.texts(data.path("to")));
+          case "approval.decided" -> voteDetails(data.path("vote"));
+          case "wait.started" -> "until " + DisplayFormat.timeOfDay(data.path("until").asText());
+          case "event.received", "event.emitted" -> data.at("/event/type").asText();
+          default -> "";
+        };
+    return DisplayFormat.truncate(details, MAX_DETAIL_LENGTH);
+  }
+
+  private static String unknownOutcomeDetails(JsonNode data) {
+    return data.path("why").asText()
+        + "; policy "
+        + data.path("policy").asText()
+        + ", key "
+        + shortKey(data);
+  }
+
+  /**
+   * Shortens an idempotency key to its number. The rest of the key is the run ID, which the reader
+   * already knows.
+   */
+  private static String shortKey(JsonNode data) {
+    String key = data.path("key").asText();
+    return "…" + key.substring(Math.max(0, key.lastIndexOf('-')));
+  }
+
+  private static String callDetails(JsonNode data) {
+    int attempt = data.path("attempt").asInt(1);
+    String retryNote = attempt > 1 ? ", attempt " + attempt + ": " + data.path("why").asText() : "";
+    return "→ " + data.path("target").asText() + ", key " + shortKey(data) + retryNote;
+  }
+
+  private static String outcomeDetails(JsonNode data) {
+    JsonNode outcome = data.path("outcome");
+    String settledBy = data.path("settledBy").asText();
+    String prefix =
+        settledBy.equals("answer") || settledBy.isEmpty() ? "" : "settled by " + settledBy + ", ";
+    if (outcome.path("outcome").asText().equals("failed")) {
+      return prefix + outcome.path("status").asText() + " " + outcome.path("detail").asText();
+    }
+    return prefix + outcome.path("outcome").asText();
+  }
+
+  private static String voteDetails(JsonNode vote) {
+    String reason = vote.path("reason").asText("");
+    return vote.path("decision").asText()
+        + " by "
+        + vote.path("by").asText()
+        + (reason.isEmpty() || reason.equals("null") ? "" : ": " + reason);
+  }
+
+  private static String errorDetails(JsonNode error) {
+    return error.path("status").asText()
+        + " "
+        + error.path("title").asText()
+        + ": "
+        + error.path("detail").asText();
+  }
+}

@@ -1,0 +1,80 @@
+package io.signalbox.cli;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Streams a run's history from start to end. After a lost connection it reconnects and resumes
+ * after the last event received.
+ */
+public final class HistoryStreamReader {
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(300);
+
+  private final GatewayClient client;
+  private final String runId;
+  private final Duration maxOutage;
+  private long lastSeq;
+  private boolean ended;
+
+  /**
+   * Creates a reader. {@code maxOutage} is the longest time for which the server may be
+   * continuously unreachable.
+   */
+  public HistoryStreamReader(GatewayClient client, String runId, Duration maxOutage) {
+    this.client = client;
+    this.runId = runId;
+    this.maxOutage = maxOutage;
+  }
+
+  /** Passes every event to the consumer once, in order, and returns when the run has ended. */
+  public void follow(Consumer<CliHistoryEvent> consumer) throws CliException {
+    long lastContactNanos = System.nanoTime();
+    while (!ended) {
+      long previousSeq = lastSeq;
+      try (Stream<String> lines = client.stream("/v1/runs/" + runId + "/history", lastSeq)) {
+        read(lines.iterator(), consumer);
+        lastContactNanos = System.nanoTime();
+        ended = ended || hasRunEnded();
+      } catch (IOException | UncheckedIOException disconnected) {
+        lastContactNanos = lastSeq > previousSeq ? System.nanoTime() : lastContactNanos;
+      } catch (CliException failure) {
+        if (failure.status() < 500) {
+          throw failure;
+        }
+      }
+      if (System.nanoTime() - lastContactNanos > maxOutage.toNanos()) {
+        throw client.unreachable();
+      }
+      if (!ended) {
+        PollDelay.sleep(RECONNECT_DELAY);
+      }
+    }
+  }
+
+  /** Checks the run's status, because a stream also closes normally when the server shuts down. */
+  private boolean hasRunEnded() throws CliException {
+    return switch (client.get("/v1/runs/" + runId).path("status").asText()) {
+      case "completed", "faulted", "cancelled" -> true;
+      default -> false;
+    };
+  }
+
+  private void read(Iterator<String> lines, Consumer<CliHistoryEvent> consumer) {
+    while (lines.hasNext()) {
+      String line = lines.next();
+      if (line.startsWith("data:")) {
+        CliHistoryEvent event =
+            CliHistoryEvent.fromJson(CliJson.parseLenient(line.substring("data:".length())));
+        if (event.seq() > lastSeq) {
+          lastSeq = event.seq();
+          ended = event.isTerminal();
+          consumer.accept(event);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code resolve} command, which reports the result of a call whose outcome is unknown. */
+@CommandLine.Command(
+    name = "resolve",
+    description = "Resolve a call with an unknown outcome so that its run can continue.")
+final class ResolveCommand extends ServerCommand {
+  @Parameters(index = "0", paramLabel = "RUN", description = "The ID of the waiting run.")
+  private String run = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "OUTCOME",
+      description =
+          "One of succeeded, failed or retry. Use retry if the call had no effect and must be sent"
+              + " again.")
+  private String outcome = "";
+
+  @Option(
+      names = "--reason",
+      required = true,
+      paramLabel = "TEXT",
+      description = "How you determined the outcome.")
+  private String reason = "";
+
+  @Option(
+      names = "--call",
+      paramLabel = "KEY",
+      description = "The call to resolve, if the run is waiting for several.")
+  private Optional<String> call = Optional.empty();
+
+  @Option(
+      names = "--result",
+      paramLabel = "JSON",
+      description = "The call's result, as JSON, @FILE or - for standard input.")
+  private Optional<String> result = Optional.empty();
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    String path = "/v1/runs/" + CliPathEncoder.encode(run);
+    JsonNode pendingCall = findPendingCall(client.get(path));
+    ObjectNode body =
+        CliJson.object()
+            .put("task", pendingCall.path("task").asText())
+            .put("call", pendingCall.path("id").asText())
+            .put("outcome", outcome)
+            .put("reason", reason);
+    if (result.isPresent()) {
+      body.set("result", InputReader.readJson(result.get()));
+    }
+    JsonNode updatedRun = client.post(path + "/resolve", body);
+    if (isJsonOutput()) {
+      printJson(updatedRun);
+    } else {
+      RunsCommand.print(updatedRun, out);
+    }
+    return 0;
+  }
+
+  private JsonNode findPendingCall(JsonNode runJson) throws CliException {
+    List<JsonNode> candidates =
+        StreamSupport.stream(runJson.path("waitingFor").spliterator(), false)
+            .filter(it -> it.path("kind").asText().equals("outcome"))
+            .filter(it -> call.isEmpty() || call.get().equals(it.path("id").asText()))
+            .toList();
+    if (candidates.size() == 1) {
+      return candidates.getFirst();
+    }
+    throw CliException.local(
+        candidates.isEmpty()
+            ? "The run is not waiting for the outcome of a matching call."
+            : "The run is waiting for the outcome of several calls: "
+                + String.join(", ", candidates.stream().map(it -> it.path("id").asText()).toList())
+                + ".",
+        candidates.isEmpty()
+            ? "Inspect the run with `signalbox runs " + run + "`."
+            : "Select one with --call.");
+  }
+}

@@ -1,0 +1,152 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintStream;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code runs} command, which lists runs or shows one. */
+@CommandLine.Command(name = "runs", description = "List runs, newest first, or show one.")
+final class RunsCommand extends ServerCommand {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "RUN",
+      description = "The ID of the run to show.")
+  private Optional<String> run = Optional.empty();
+
+  @Option(names = "--status", paramLabel = "STATUS", description = "Filter by status.")
+  private Optional<String> status = Optional.empty();
+
+  @Option(names = "--workflow", paramLabel = "NAME", description = "Filter by workflow.")
+  private Optional<String> workflow = Optional.empty();
+
+  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Filter by label.")
+  private Optional<String> label = Optional.empty();
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
+  private Optional<String> limit = Optional.empty();
+
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
+  private Optional<String> cursor = Optional.empty();
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    if (run.isPresent()) {
+      JsonNode details = client.get("/v1/runs/" + CliPathEncoder.encode(run.get()));
+      if (isJsonOutput()) {
+        printJson(details);
+      } else {
+        print(details, out);
+      }
+      return 0;
+    }
+    QueryString query =
+        QueryString.empty()
+            .with("status", status)
+            .with("workflow", workflow)
+            .with("label", label)
+            .with("limit", limit)
+            .with("cursor", cursor);
+    JsonNode page = client.get("/v1/runs" + query.text());
+    if (isJsonOutput()) {
+      printJson(page);
+    } else {
+      printTable(page);
+    }
+    return 0;
+  }
+
+  private void printTable(JsonNode page) {
+    if (page.path("items").isEmpty()) {
+      out.println("No runs were found.");
+      return;
+    }
+    TextTable table = new TextTable("RUN", "WORKFLOW", "STATUS", "STARTED", "TOOK", "WAITS FOR");
+    for (JsonNode it : page.path("items")) {
+      String state = it.path("status").asText();
+      table.row(
+          TextTable.Cell.of(it.path("id").asText()),
+          TextTable.Cell.of(workflowName(it)),
+          new TextTable.Cell(state, AnsiStyle.forStatus(state)),
+          TextTable.Cell.of(DisplayFormat.dateTime(it.path("startedAt").asText())),
+          TextTable.Cell.of(elapsed(it)),
+          TextTable.Cell.of(String.join(", ", DisplayFormat.texts(it.path("waitingFor")))));
+    }
+    table.print(out);
+    if (page.hasNonNull("nextCursor")) {
+      out.println(AnsiStyle.DIM.apply("Next page: --cursor " + page.path("nextCursor").asText()));
+    }
+  }
+
+  /** Prints the details of one run. */
+  static void print(JsonNode run, PrintStream out) {
+    String state = run.path("status").asText();
+    out.println(
+        AnsiStyle.BOLD.apply(run.path("id").asText())
+            + "  "
+            + workflowName(run)
+            + "  "
+            + AnsiStyle.forStatus(state).apply(state));
+    out.println(
+        "started  "
+            + DisplayFormat.dateTime(run.path("startedAt").asText())
+            + "  took "
+            + elapsed(run));
+    JsonNode usage = run.path("usage");
+    if (usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong() > 0) {
+      out.println(
+          "used     %d calls, %d tokens, %.4f $"
+              .formatted(
+                  usage.path("calls").asLong(),
+                  usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong(),
+                  usage.path("costMicros").asLong() / 1e6));
+    }
+    for (JsonNode wait : run.path("waitingFor")) {
+      out.println(
+          AnsiStyle.YELLOW.apply("waits")
+              + "    for "
+              + wait.path("kind").asText()
+              + " "
+              + wait.path("id").asText("")
+              + " "
+              + wait.path("what").asText(""));
+    }
+    if (run.hasNonNull("error")) {
+      JsonNode error = run.path("error");
+      out.println(
+          AnsiStyle.RED.apply("error")
+              + "    "
+              + error.path("status").asText()
+              + " "
+              + error.path("title").asText()
+              + ": "
+              + error.path("detail").asText()
+              + " at "
+              + error.path("instance").asText());
+    }
+    if (run.hasNonNull("output")) {
+      out.println("output   " + CliJson.pretty(run.path("output")));
+    }
+  }
+
+  private static String workflowName(JsonNode run) {
+    JsonNode workflow = run.path("workflow");
+    return workflow.path("namespace").asText()
+        + "/"
+        + workflow.path("name").asText()
+        + ":"
+        + workflow.path("version").asText();
+  }
+
+  private static String elapsed(JsonNode run) {
+    return DisplayFormat.elapsed(
+        run.path("startedAt").asText(),
+        run.hasNonNull("endedAt") ? run.path("endedAt").asText() : "");
+  }
+}

@@ -1,0 +1,47 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintStream;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The base class of commands that call the server. It provides the connection options and the
+ * choice between text and JSON output.
+ */
+@CommandLine.Command(mixinStandardHelpOptions = true, version = SignalboxCommand.VERSION)
+abstract class ServerCommand implements Callable<Integer> {
+  @Mixin private ConnectionOptions connection = new ConnectionOptions();
+
+  @Option(names = "--json", description = "Print JSON instead of text.")
+  private boolean json;
+
+  final PrintStream out = System.out;
+
+  /**
+   * Executes the command and returns the exit code. An expected failure is thrown as a {@link
+   * CliException}.
+   */
+  abstract int execute(GatewayClient client) throws CliException;
+
+  @Override
+  public final Integer call() throws CliException {
+    try (GatewayClient client = connection.open()) {
+      return execute(client);
+    }
+  }
+
+  final ConnectionOptions connection() {
+    return connection;
+  }
+
+  final boolean isJsonOutput() {
+    return json;
+  }
+
+  final void printJson(JsonNode node) {
+    out.println(CliJson.pretty(node));
+  }
+}

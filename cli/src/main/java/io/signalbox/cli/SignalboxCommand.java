@@ -1,0 +1,38 @@
+package io.signalbox.cli;
+
+import io.signalbox.cli.demo.DemoCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The root command, which lists all subcommands. */
+@Command(
+    name = "signalbox",
+    mixinStandardHelpOptions = true,
+    version = SignalboxCommand.VERSION,
+    description = "An agent gateway for durable workflows and governed agents.",
+    subcommands = {
+      DeployCommand.class,
+      StartRunCliCommand.class,
+      RunsCommand.class,
+      WatchCommand.class,
+      WhyCommand.class,
+      ApprovalsCommand.class,
+      DecisionCommand.ApproveCommand.class,
+      DecisionCommand.RejectCommand.class,
+      ResolveCommand.class,
+      EventsCommand.class,
+      StatusCommand.class,
+      DemoCommand.class
+    })
+final class SignalboxCommand implements Runnable {
+  static final String VERSION = "signalbox 0.1.0";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Specify a command.");
+  }
+}

@@ -1,0 +1,77 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** The {@code status} command, which reports whether the local server is running and ready. */
+@CommandLine.Command(
+    name = "status",
+    description = "Show the processes and health of the local server.")
+final class StatusCommand extends ServerCommand {
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    List<Long> runningPids = runningPids(connection().dataDirectory());
+    boolean ready = client.isReady();
+    ObjectNode status = CliJson.object().put("url", connection().address());
+    status
+        .put("data", connection().dataDirectory().toString())
+        .put("status", ready ? "up" : "down");
+    ArrayNode pids = status.putArray("processes");
+    runningPids.forEach(pids::add);
+    if (ready) {
+      status.set("members", clusterMembers(client));
+    }
+    if (isJsonOutput()) {
+      printJson(status);
+    } else {
+      new TextTable("URL", "STATUS", "PROCESSES", "DATA")
+          .row(
+              TextTable.Cell.of(status.path("url").asText()),
+              new TextTable.Cell(
+                  ready ? "ready" : "not ready", ready ? AnsiStyle.GREEN : AnsiStyle.RED),
+              TextTable.Cell.of(String.join(", ", DisplayFormat.texts(pids))),
+              TextTable.Cell.of(status.path("data").asText()))
+          .print(out);
+    }
+    if (!ready) {
+      throw runningPids.isEmpty()
+          ? CliException.local(
+              "No server is running with the data directory " + connection().dataDirectory() + ".",
+              "Start it with `signalbox start`.")
+          : CliException.local("The server is running but is not ready.", "See `signalbox logs`.");
+    }
+    return 0;
+  }
+
+  private static JsonNode clusterMembers(GatewayClient client) {
+    try {
+      return client.get("/v1/cluster").path("members");
+    } catch (CliException unavailable) {
+      return CliJson.object().arrayNode();
+    }
+  }
+
+  /** Returns the IDs of the live processes that have a pid file in the directory. */
+  private static List<Long> runningPids(Path directory) {
+    List<Long> pids = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.filter(it -> it.toString().endsWith(".pid")).sorted().toList()) {
+        String text = Files.readString(file).strip();
+        if (text.matches("[0-9]{1,9}")) {
+          ProcessHandle.of(Long.parseLong(text)).ifPresent(it -> pids.add(it.pid()));
+        }
+      }
+    } catch (IOException unreadable) {
+      return List.of();
+    }
+    return pids;
+  }
+}

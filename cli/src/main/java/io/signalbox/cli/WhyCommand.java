@@ -1,0 +1,55 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import picocli.CommandLine;
+import picocli.CommandLine.Parameters;
+
+/** The {@code why} command, which prints the diagnosis of a run. */
+@CommandLine.Command(
+    name = "why",
+    description = "Explain why a run failed or is waiting, and suggest the next step.")
+final class WhyCommand extends ServerCommand {
+  @Parameters(index = "0", paramLabel = "RUN", description = "The run ID.")
+  private String run = "";
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    JsonNode diagnosis = client.get("/v1/runs/" + CliPathEncoder.encode(run) + "/diagnosis");
+    if (isJsonOutput()) {
+      printJson(diagnosis);
+      return 0;
+    }
+    String headline =
+        switch (diagnosis.path("state").asText()) {
+          case "failed" -> "The run failed.";
+          case "waiting" -> "The run is waiting.";
+          case "stuck" -> "The run cannot continue without intervention.";
+          default -> "The run is healthy.";
+        };
+    out.println(AnsiStyle.BOLD.apply(headline));
+    JsonNode causes = diagnosis.path("causes");
+    for (int i = 0; i < causes.size(); i++) {
+      JsonNode it = causes.get(i);
+      String task = it.path("task").asText();
+      out.println(
+          (i == 0 ? "" : "Also possible: ")
+              + it.path("why").asText()
+              + (task.isEmpty() ? "" : AnsiStyle.DIM.apply("  at " + task)));
+    }
+    for (JsonNode it : diagnosis.path("differs")) {
+      out.println(
+          "Changed since the last successful run: %s was %s and is now %s."
+              .formatted(
+                  it.path("what").asText(), it.path("then").asText(), it.path("now").asText()));
+    }
+    long similarCount = diagnosis.at("/alike/count").asLong();
+    if (similarCount > 0) {
+      out.println(
+          similarCount == 1
+              ? "One other run failed in the same way."
+              : similarCount + " other runs failed in the same way.");
+    }
+    out.println(AnsiStyle.BOLD.apply("Next: ") + diagnosis.path("next").asText());
+    return 0;
+  }
+}

@@ -1,0 +1,114 @@
+package io.signalbox.cli.demo;
+
+import io.signalbox.cli.CliException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code demo} command, which runs the compliance example against a sandbox, kills the server
+ * twice, and checks the outcome.
+ */
+@CommandLine.Command(
+    name = "demo",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Run the compliance review of a pull request against simulated GitHub, Jira and Slack",
+      "services. The server is killed twice during the run. The exit code is 1 if any side effect",
+      "was lost or happened twice."
+    })
+public final class DemoCommand implements Callable<Integer> {
+  /** The mutually exclusive options that supply the decision. */
+  static final class DecisionOptions {
+    @Option(names = "--approve", description = "Approve the request without prompting.")
+    private boolean approve;
+
+    @Option(names = "--reject", description = "Reject the request without prompting.")
+    private boolean reject;
+
+    DemoDecision decision() {
+      return approve ? DemoDecision.APPROVE : reject ? DemoDecision.REJECT : DemoDecision.ASK;
+    }
+  }
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @ArgGroup private DecisionOptions decisionOptions = new DecisionOptions();
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description = "The server port. Defaults to any free port.")
+  private int port;
+
+  @Option(
+      names = "--db-url",
+      paramLabel = "URL",
+      description = "The URL of your own PostgreSQL database.")
+  private Optional<String> database = Optional.empty();
+
+  @Option(names = "--keep", description = "Keep the demo directory.")
+  private boolean keep;
+
+  @Override
+  public Integer call() throws CliException {
+    DemoDecision decision = decisionOptions.decision();
+    if (decision == DemoDecision.ASK && !isInteractive()) {
+      throw new ParameterException(
+          spec.commandLine(), "There is no terminal to prompt on. Pass --approve or --reject.");
+    }
+    DemoConsole console = new DemoConsole();
+    DemoWorkspace workspace = DemoWorkspace.create();
+    try (DemoCleanup cleanup = new DemoCleanup(workspace)) {
+      return runDemo(console, workspace, cleanup, decision);
+    }
+  }
+
+  private int runDemo(
+      DemoConsole console, DemoWorkspace workspace, DemoCleanup cleanup, DemoDecision decision)
+      throws CliException {
+    try {
+      console.heading("Starting the sandbox and the server");
+      console.note("folder " + workspace.directory());
+      if (keep) {
+        cleanup.keepDirectory();
+      }
+      DemoSandbox sandbox = cleanup.add(DemoSandbox.start(workspace, console), DemoSandbox::stop);
+      DemoServer server =
+          cleanup.add(
+              new DemoServer(workspace, port, database, sandbox.url(), console), DemoServer::stop);
+      server.start();
+      List<String> violations = new DemoScenario(console, server, sandbox, workspace).run(decision);
+      return printResult(console, violations, cleanup);
+    } catch (CliException failure) {
+      cleanup.keepDirectory();
+      console.failure("The demo failed. Its directory is kept: " + workspace.directory());
+      throw failure;
+    }
+  }
+
+  private int printResult(DemoConsole console, List<String> violations, DemoCleanup cleanup) {
+    console.heading("The outcome");
+    if (violations.isEmpty()) {
+      console.success("Every effect happened exactly once, although the server was killed twice.");
+      console.success(
+          "No completed task was started again. The call in flight became unknown, was probed, and"
+              + " was then settled.");
+      return 0;
+    }
+    cleanup.keepDirectory();
+    violations.forEach(console::failure);
+    return 1;
+  }
+
+  /** The launcher sets this property if both standard input and standard output are a terminal. */
+  private static boolean isInteractive() {
+    return Boolean.getBoolean("signalbox.asks");
+  }
+}

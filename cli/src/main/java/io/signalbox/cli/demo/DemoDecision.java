@@ -1,0 +1,71 @@
+package io.signalbox.cli.demo;
+
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+
+/** The compliance officer's answer to the demo's approval request. */
+enum DemoDecision {
+  APPROVE("approve", "success", "Reviewed and accepted for this release."),
+  REJECT("reject", "failure", "Card data must not leave the company this way."),
+  ASK("", "", "");
+
+  private final String apiValue;
+  private final String commitStatus;
+  private final String reason;
+
+  DemoDecision(String apiValue, String commitStatus, String reason) {
+    this.apiValue = apiValue;
+    this.commitStatus = commitStatus;
+    this.reason = reason;
+  }
+
+  String apiValue() {
+    return apiValue;
+  }
+
+  /** Returns the commit status that this decision must produce. */
+  String commitStatus() {
+    return commitStatus;
+  }
+
+  String reason() {
+    return reason;
+  }
+
+  /** Returns this decision, or prompts on the terminal if it is {@link #ASK}. */
+  DemoDecision resolve(DemoConsole console) throws CliException {
+    if (this != ASK) {
+      return this;
+    }
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+    while (true) {
+      console
+          .out()
+          .print(
+              "   "
+                  + AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] "));
+      console.out().flush();
+      try {
+        String answer = in.readLine();
+        if (answer == null) {
+          throw CliException.local(
+              "Standard input ended before a decision was entered.", "Pass --approve or --reject.");
+        }
+        if (answer.strip().matches("(?i)y|yes|approve")) {
+          return APPROVE;
+        }
+        if (answer.strip().matches("(?i)n|no|reject")) {
+          return REJECT;
+        }
+      } catch (IOException e) {
+        throw CliException.local(
+            "The answer cannot be read: " + e.getMessage(), "Pass --approve or --reject.");
+      }
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.signalbox.boot;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** A node's lock on its data folder, which is held for the life of the process. */
+record DataFolderLock(FileLock lock) implements AutoCloseable {
+  /** Acquires the lock. Fails if another process holds it for the same node index. */
+  static DataFolderLock acquire(Path data, int node) throws IOException {
+    FileChannel channel =
+        FileChannel.open(
+            data.resolve("node-" + node + ".lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+    try {
+      FileLock lock = channel.tryLock();
+      if (lock != null) {
+        return new DataFolderLock(lock);
+      }
+    } catch (OverlappingFileLockException e) {
+      channel.close();
+      throw new IOException(inUseMessage(data), e);
+    }
+    channel.close();
+    throw new IOException(inUseMessage(data));
+  }
+
+  private static String inUseMessage(Path data) {
+    return "Another gateway runs on the data folder "
+        + data
+        + ". Give this one its own folder with --data.";
+  }
+
+  @Override
+  public void close() {
+    try {
+      lock.acquiredBy().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

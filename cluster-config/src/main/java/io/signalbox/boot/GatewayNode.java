@@ -1,0 +1,274 @@
+package io.signalbox.boot;
+
+import com.typesafe.config.Config;
+import io.signalbox.agents.AgentsSettings;
+import io.signalbox.boot.cluster.ClusterFormation;
+import io.signalbox.boot.cluster.DeadNodeDetector;
+import io.signalbox.boot.cluster.NodeRegistry;
+import io.signalbox.boot.cluster.ShutdownSignals;
+import io.signalbox.boot.config.BootSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.config.ServerArguments;
+import io.signalbox.boot.postgres.DataFolders;
+import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.boot.telemetry.MetricsSetup;
+import io.signalbox.boot.telemetry.NodeMetrics;
+import io.signalbox.boot.telemetry.OtlpSettings;
+import io.signalbox.http.HttpSettings;
+import io.signalbox.runtime.RuntimeSettings;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node of the gateway, from startup to graceful shutdown. */
+public final class GatewayNode implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(GatewayNode.class);
+  private static final String NAME = "signalbox";
+  private static final String AUDIT_KEY = "signalbox.runtime.audit.key-file";
+
+  private final DataFolderLock folderLock;
+  private final NodeDatabase store;
+  private final ActorSystem<Void> system;
+  private final NodeAssembly assembly;
+  private final URI address;
+  private final Duration stopTimeout;
+  private final Duration leaveNotice;
+  private final CompletableFuture<Done> drained;
+  private final CompletableFuture<Done> downed;
+  private final AtomicBoolean stopping = new AtomicBoolean();
+  private final AtomicReference<Optional<NodeRegistry>> nodeRegistry =
+      new AtomicReference<>(Optional.empty());
+
+  private GatewayNode(
+      DataFolderLock folderLock,
+      NodeDatabase store,
+      ActorSystem<Void> system,
+      NodeAssembly assembly,
+      URI address,
+      BootSettings settings,
+      CompletableFuture<Done> drained,
+      CompletableFuture<Done> downed) {
+    this.folderLock = folderLock;
+    this.store = store;
+    this.system = system;
+    this.assembly = assembly;
+    this.address = address;
+    this.stopTimeout = settings.stopTimeout();
+    this.leaveNotice = settings.leaveNotice();
+    this.drained = drained;
+    this.downed = downed;
+  }
+
+  /** Validates all settings and the key files that they name, without starting anything. */
+  public static void validateSettings(Config config) throws InvalidConfigurationException {
+    BootSettings settings = BootSettings.from(config);
+    var _ = HttpSettings.from(config);
+    var _ = AgentsSettings.from(config, Optional.empty());
+    var _ = RuntimeSettings.from(config.getConfig("signalbox.runtime"));
+    var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
+    NodeDatabase.validate(settings.database(), config);
+    Path auditKey = Path.of(config.getString(AUDIT_KEY));
+    if (!auditKey.startsWith(
+        settings.data())) { // A key inside the data folder is managed by the gateway and is not a
+      // setting.
+      try {
+        CheckpointSigner.validateKeyFile(auditKey);
+      } catch (IOException e) {
+        throw new InvalidConfigurationException(AUDIT_KEY + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Starts a node and returns once it serves HTTP. The node reports that it is not ready until the
+   * database is available.
+   */
+  public static GatewayNode start(Config config, ServerArguments arguments)
+      throws IOException, InvalidConfigurationException {
+    BootSettings settings = BootSettings.from(config);
+    DataFolders.createTraversable(settings.data());
+    DataFolderLock folderLock = DataFolderLock.acquire(settings.data(), arguments.node());
+    try {
+      return start(config, arguments, settings, folderLock);
+    } catch (IOException | InvalidConfigurationException | RuntimeException e) {
+      folderLock.close();
+      throw e;
+    }
+  }
+
+  private static GatewayNode start(
+      Config config, ServerArguments arguments, BootSettings settings, DataFolderLock folderLock)
+      throws IOException, InvalidConfigurationException {
+    AdminKey key = AdminKey.loadOrCreate(settings.adminKey(), settings.data());
+    NodeAssembly.ModuleSettings.from(
+        config, key, Optional.empty()); // Report configuration errors before the database starts.
+    NodeDatabase store = NodeDatabase.open(settings, arguments.node() == 1);
+    CompletableFuture<Done> migrated = new CompletableFuture<>();
+    Thread.ofVirtual().name("migrations").start(() -> migrate(store, migrated));
+    Optional<ActorSystem<Void>> startedSystem = Optional.empty();
+    try {
+      // The journal's projections cannot run without the audit key.
+      CheckpointSigner.validateKeyFile(Path.of(config.getString(AUDIT_KEY)));
+      Config fullConfig =
+          store.withJournalConfig(
+              ClusterFormation.pekkoConfig(settings.cluster()).withFallback(config));
+      ActorSystem<Void> system =
+          ActorSystem.create(
+              Behaviors.empty(), NAME, ClusterFormation.setup(fullConfig, settings.cluster()));
+      startedSystem = Optional.of(system);
+      ClusterFormation.join(system, settings.cluster());
+      NodeAssembly assembly =
+          new NodeAssembly(
+              system,
+              store.database(),
+              NodeAssembly.ModuleSettings.from(config, key, Optional.of(store.gatewayDatabase())),
+              MetricsSetup.start(fullConfig, system.getWhenTerminated()));
+      NodeMetrics.watch(system);
+      URI address = assembly.startHttp();
+      CompletableFuture<Done> drained = new CompletableFuture<>();
+      ShutdownSignals.listenForDrain(system, drained);
+      CompletableFuture<Done> downed = new CompletableFuture<>();
+      ShutdownSignals.watchDowning(system, downed);
+      GatewayNode gateway =
+          new GatewayNode(folderLock, store, system, assembly, address, settings, drained, downed);
+      var _ =
+          migrated.whenCompleteAsync(
+              gateway::startModules, task -> Thread.ofVirtual().name("opening").start(task));
+      return gateway;
+    } catch (IOException | InvalidConfigurationException | RuntimeException e) {
+      startedSystem.ifPresent(ActorSystem::terminate);
+      store.abortStartup();
+      throw e;
+    }
+  }
+
+  /** Returns the address at which this node serves HTTP. */
+  public URI address() {
+    return address;
+  }
+
+  /** Completes when this node is first ready, or fails if it never can be. */
+  public CompletionStage<Done> ready() {
+    return assembly.ready();
+  }
+
+  /** Completes when the node has terminated, including when the cluster shut it down. */
+  public CompletionStage<Done> terminated() {
+    return system.getWhenTerminated();
+  }
+
+  /** Completes when the node is asked to leave the cluster. The caller should then close it. */
+  public CompletionStage<Done> drained() {
+    return drained;
+  }
+
+  /** Completes when the cluster has downed this node and other nodes take over its work. */
+  public CompletionStage<Done> downed() {
+    return downed;
+  }
+
+  public boolean isStopping() {
+    return stopping.get();
+  }
+
+  /**
+   * Closes the node when the JVM shuts down. Other nodes stay reachable until closing has finished.
+   */
+  public void closeOnJvmShutdown() {
+    // A plain JVM shutdown hook would not keep the connections to other nodes open.
+    CoordinatedShutdown.get(system).addJvmShutdownHook(this::close);
+  }
+
+  /** Leaves the cluster gracefully, so that shards are handed over and requests finish. */
+  @Override
+  public void close() {
+    shutDown();
+    nodeRegistry.get().ifPresent(NodeRegistry::close);
+    store.close();
+    folderLock.close();
+  }
+
+  private void shutDown() {
+    if (!stopping.compareAndSet(false, true)) {
+      return;
+    }
+    announceShutdown();
+    assembly.stopAcceptingRequests();
+    assembly.close();
+    CompletableFuture<Done> ended =
+        CoordinatedShutdown.get(system)
+            .runAll(CoordinatedShutdown.jvmExitReason())
+            .toCompletableFuture();
+    try {
+      ended.get(stopTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      log.warn("The node did not shut down gracefully.", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      log.warn("The node was interrupted during shutdown.");
+    }
+  }
+
+  private void announceShutdown() {
+    assembly.markNotReady();
+    try {
+      RetryPause.of(leaveNotice);
+    } catch (InterruptedIOException e) {
+      log.debug("The shutdown notice period was interrupted.", e);
+    }
+  }
+
+  private void startModules(Done migrated, @Nullable Throwable failure) {
+    try {
+      if (failure != null) {
+        throw failure;
+      }
+      UniqueAddress self = Cluster.get(system).selfMember().uniqueAddress();
+      NodeRegistry registry =
+          NodeRegistry.register(
+              store::open,
+              new NodeRegistry.Node(self.address().toString(), self.toString()),
+              () -> ClusterFormation.members(system),
+              () -> Cluster.get(system).manager().tell(new Down(self.address())));
+      nodeRegistry.set(Optional.of(registry));
+      system.systemActorOf(DeadNodeDetector.create(registry), "deaths", Props.empty());
+      assembly.startModules();
+    } catch (Throwable e) {
+      if (!stopping.get()) {
+        log.error("The node cannot start.", e);
+        assembly.fail(e);
+      }
+    }
+  }
+
+  private static void migrate(NodeDatabase store, CompletableFuture<Done> migrated) {
+    try {
+      store.migrate();
+      migrated.complete(Done.getInstance());
+    } catch (IOException | RuntimeException e) {
+      migrated.completeExceptionally(e);
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package io.signalbox.boot;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.signalbox.agents.AgentsModule;
+import io.signalbox.agents.AgentsSettings;
+import io.signalbox.agents.tool.quota.TenantLimitsSource;
+import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.database.JournalLatency;
+import io.signalbox.http.HttpDependencies;
+import io.signalbox.http.HttpModule;
+import io.signalbox.http.HttpSettings;
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.runtime.RuntimeModule;
+import io.signalbox.runtime.RuntimeSettings;
+import io.signalbox.runtime.SharedServicesModule;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.view.ForeignTenantFinder;
+import java.io.IOException;
+import java.net.URI;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * Starts and connects the modules of one node. HTTP starts immediately, and the other modules start
+ * once the database is available.
+ */
+final class NodeAssembly implements AutoCloseable {
+  private final ActorSystem<?> system;
+  private final Database database;
+  private final ModuleSettings settings;
+  private final Supplier<String> metrics;
+  private final ReadinessMonitor health;
+  private final CompletableFuture<HttpDependencies> backends = new CompletableFuture<>();
+  private final CompletableFuture<Done> ready = new CompletableFuture<>();
+  private final CompletableFuture<HttpModule> api = new CompletableFuture<>();
+
+  /** The settings of the modules, each in its own record. */
+  record ModuleSettings(
+      AdminKey adminKey, HttpSettings http, AgentsSettings agents, RuntimeSettings runtime) {
+    /**
+     * Reads the settings, which each module validates itself.
+     *
+     * @param gateway the gateway's database, for tools that may read it
+     */
+    static ModuleSettings from(Config config, AdminKey adminKey, Optional<GatewayDatabase> gateway)
+        throws InvalidConfigurationException {
+      try {
+        return new ModuleSettings(
+            adminKey,
+            HttpSettings.from(config),
+            AgentsSettings.from(config, gateway),
+            RuntimeSettings.from(config.getConfig("signalbox.runtime")));
+      } catch (IllegalArgumentException | ConfigException e) {
+        throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  NodeAssembly(
+      ActorSystem<?> system, Database database, ModuleSettings settings, Supplier<String> metrics) {
+    this.system = system;
+    this.database = database;
+    this.settings = settings;
+    this.metrics = metrics;
+    this.health = new ReadinessMonitor(system, database);
+    var _ = health.ready().thenRun(() -> ready.complete(Done.getInstance()));
+  }
+
+  /**
+   * Starts serving HTTP. Until the other modules have started, only the health endpoints succeed.
+   */
+  URI startHttp() throws IOException {
+    HttpSettings http = settings.http();
+    try {
+      HttpModule.Listening listening =
+          (hasApiRole()
+                  ? HttpModule.start(system, http, metrics, health::latest, backends)
+                  : HttpModule.withoutApi(system, http, metrics, health::latest))
+              .toCompletableFuture()
+              .join();
+      api.complete(listening.module());
+      return URI.create("http://" + urlHost(http.host()) + ":" + listening.port());
+    } catch (CompletionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IOException(
+          "cannot listen on " + http.host() + ":" + http.port() + ": " + cause.getMessage(), cause);
+    }
+  }
+
+  /** Starts the modules that need the database. */
+  void startModules() throws SQLException {
+    rejectForeignTenants();
+    BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
+    CompletableFuture<TenantLimitsSource> tenantLimits = new CompletableFuture<>();
+    SharedAgentServices sharedServices =
+        SharedServicesModule.start(
+            system,
+            database,
+            settings.runtime().memories(),
+            settings.agents().meaning(),
+            AgentsModule.documentFetcher(settings.agents()),
+            AgentsModule.pushNotifier(settings.agents()));
+    AgentsModule.Services agents =
+        AgentsModule.start(
+            system,
+            settings.agents(),
+            blobs,
+            tenant -> tenantLimits.thenCompose(it -> it.of(tenant)),
+            RuntimeModule.pseudonyms(system, database),
+            sharedServices);
+    RuntimeModule.Services runtime =
+        RuntimeModule.start(
+            system,
+            database,
+            settings.runtime(),
+            agents.builtins(),
+            agents.processes(),
+            agents.secrets(),
+            agents.inlineExecutor(),
+            agents.quotaPrefetch(),
+            agents.dispatcher(),
+            blobs,
+            Optional.of(settings.adminKey().administrator()),
+            this::isHomedElsewhere);
+    tenantLimits.complete(runtime.tenantLimits()::apply);
+    AgentsModule.startMcpMonitor(
+        system, settings.agents(), agents.openMcpServers(), runtime.catalog());
+    CoordinatedShutdown.get(system)
+        .addTask("settle-calls", "last-calls", () -> awaitCallsInFlight(agents.permits()));
+    if (hasApiRole()) {
+      backends.complete(apiBackends(agents, runtime, blobs, sharedServices));
+    }
+    health.modulesStarted(
+        runtime.views()); // This must come last, because clients send requests as soon as the node
+    // reports that it is ready.
+  }
+
+  /**
+   * Waits for calls in flight. The last node does not wait, because its runs have stopped and could
+   * not receive the results.
+   */
+  private CompletionStage<Done> awaitCallsInFlight(FairConcurrencyLimiter limiter) {
+    return Cluster.get(system).state().members().size() > 1
+        ? limiter.whenIdle()
+        : CompletableFuture.completedStage(Done.getInstance());
+  }
+
+  private HttpDependencies apiBackends(
+      AgentsModule.Services agents,
+      RuntimeModule.Services runtime,
+      BlobStore blobs,
+      SharedAgentServices sharedServices) {
+    return new HttpDependencies(
+        runtime.catalog(),
+        runtime.events(),
+        runtime.views(),
+        runtime.access(),
+        agents.mcp(),
+        RuntimeModule.notifier(
+            system,
+            database,
+            settings.runtime(),
+            AgentsModule.startNotifier(system, settings.agents())),
+        runtime.audit(),
+        blobs,
+        sharedServices,
+        agents.tools(),
+        agents.detectors(),
+        settings.agents().models().prices().byModel().keySet(),
+        metrics,
+        health::latest,
+        JournalLatency.of(system)::delay);
+  }
+
+  /**
+   * Refuses to start if this database has runs or schedules of a tenant whose home is another
+   * cluster. They would continue here, where the tenant's data must no longer be.
+   */
+  private void rejectForeignTenants() throws SQLException {
+    List<String> foreignTenants =
+        database.callBlocking(c -> ForeignTenantFinder.find(c, this::isHomedElsewhere));
+    if (!foreignTenants.isEmpty()) {
+      throw new IllegalStateException(
+          "signalbox.http.homes: These tenants have another home cluster but still have runs or"
+              + " schedules in this database: "
+              + String.join(", ", foreignTenants)
+              + ". End them before the tenant moves (docs/cluster.md).");
+    }
+  }
+
+  private boolean isHomedElsewhere(String tenant) {
+    return settings.http().homes().findRemoteHome(tenant).isPresent();
+  }
+
+  private boolean hasApiRole() {
+    return Cluster.get(system).selfMember().hasRole(NodeRole.API.text());
+  }
+
+  /** Reports the node as not ready while it continues to serve requests. */
+  void markNotReady() {
+    var _ = api.thenAccept(HttpModule::markNotReady);
+  }
+
+  /** Stops accepting requests. Requests in progress continue. */
+  void stopAcceptingRequests() {
+    var _ = api.thenAccept(HttpModule::stopServing);
+  }
+
+  /** Completes when the node is first ready, or fails if it never can be. */
+  CompletionStage<Done> ready() {
+    return ready;
+  }
+
+  void fail(Throwable cause) {
+    ready.completeExceptionally(cause);
+  }
+
+  @Override
+  public void close() {
+    health.close();
+  }
+
+  private static String urlHost(String host) {
+    if (host.equals("0.0.0.0") || host.equals("::")) {
+      return "localhost";
+    }
+    return host.contains(":") ? "[" + host + "]" : host;
+  }
+}

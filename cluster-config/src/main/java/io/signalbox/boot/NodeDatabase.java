@@ -1,0 +1,205 @@
+package io.signalbox.boot;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.zaxxer.hikari.HikariDataSource;
+import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.boot.config.BootSettings;
+import io.signalbox.boot.config.DatabaseSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.database.ConnectionPools;
+import io.signalbox.boot.database.DatabaseAddress;
+import io.signalbox.boot.database.SchemaMigrations;
+import io.signalbox.boot.postgres.EmbeddedPostgres;
+import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gateway's embedded or external database, with the connection pool for everything except the
+ * journal.
+ */
+final class NodeDatabase implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeDatabase.class);
+  private static final String NO_KEY = "none";
+  private static final String JOURNAL = "pekko-persistence-jdbc.shared-databases.slick.db.";
+
+  private final DatabaseAddress configuredAddress;
+  private final DatabaseAddress address;
+  private final Optional<RunningPostgres> embedded;
+  private final HikariDataSource pool;
+  private final HikariDataSource migrationPool;
+  private final Optional<Path> contentKey;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  private NodeDatabase(
+      DatabaseAddress configuredAddress,
+      Optional<RunningPostgres> embedded,
+      Optional<Path> contentKey,
+      DatabaseSettings settings) {
+    this.contentKey = contentKey;
+    this.configuredAddress = configuredAddress;
+    this.address = configuredAddress.withSessionTimeouts();
+    this.embedded = embedded;
+    this.pool = ConnectionPools.open(address, settings);
+    this.migrationPool = ConnectionPools.open(address.withoutStatementTimeout(), settings);
+  }
+
+  /** Validates the database address and the master key file. */
+  static void validate(DatabaseSettings settings, Config config)
+      throws InvalidConfigurationException {
+    if (!settings.url().isBlank()) {
+      var _ = DatabaseAddress.parse(settings);
+    }
+    String keyFile = config.getString(EntityKeyExchange.KEY_FILE);
+    if (!keyFile.isBlank() && !keyFile.equals(NO_KEY)) {
+      try {
+        ContentKeyStore.validateKeyFile(Path.of(keyFile));
+      } catch (IOException e) {
+        throw new InvalidConfigurationException(EntityKeyExchange.KEY_FILE + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Opens the connection pools. The embedded database is running when this returns, but an external
+   * one may still be unavailable.
+   *
+   * @param ownsEmbedded whether this node, as opposed to another one, runs the embedded database
+   */
+  static NodeDatabase open(BootSettings settings, boolean ownsEmbedded)
+      throws IOException, InvalidConfigurationException {
+    DatabaseSettings databaseSettings = settings.database();
+    if (!databaseSettings.url().isBlank()) {
+      return new NodeDatabase(
+          withConnectionOptions(DatabaseAddress.parse(databaseSettings), databaseSettings),
+          Optional.empty(),
+          Optional.empty(),
+          databaseSettings);
+    }
+    Optional<Path> key = Optional.of(settings.data().resolve("content.key"));
+    if (!ownsEmbedded) {
+      EmbeddedPostgres.ConnectionInfo found = awaitEmbedded(settings);
+      var address = new DatabaseAddress(found.url(), found.user(), found.password());
+      return new NodeDatabase(
+          withConnectionOptions(address, databaseSettings),
+          Optional.empty(),
+          key,
+          databaseSettings);
+    }
+    RunningPostgres running = EmbeddedPostgres.start(settings.data());
+    var address = new DatabaseAddress(running.url(), running.user(), running.password());
+    return new NodeDatabase(
+        withConnectionOptions(address, databaseSettings),
+        Optional.of(running),
+        key,
+        databaseSettings);
+  }
+
+  /** Waits for the database without a time limit and migrates its schema to this version. */
+  void migrate() throws IOException {
+    try (migrationPool) {
+      SchemaMigrations.run(migrationPool, address);
+    }
+  }
+
+  /** Opens a connection outside the pool. */
+  Connection open() throws SQLException {
+    return DriverManager.getConnection(address.url(), address.user(), address.password());
+  }
+
+  Database database() {
+    return new Database(pool, threads);
+  }
+
+  /**
+   * Returns the address for tools that may read the gateway's database. They set their own
+   * connection options.
+   */
+  GatewayDatabase gatewayDatabase() {
+    return new GatewayDatabase(
+        configuredAddress.url(),
+        configuredAddress.user(),
+        new ConfiguredSecret(configuredAddress.password()));
+  }
+
+  /**
+   * Adds the journal's connection settings to the configuration. For the embedded database it also
+   * adds a master key in the data folder. With an external database, the operator supplies that
+   * key.
+   */
+  Config withJournalConfig(Config config) throws IOException {
+    Map<String, Object> overrides = new HashMap<>();
+    overrides.put(JOURNAL + "url", address.with("reWriteBatchedInserts", true).url());
+    if (!address.user().isEmpty()) {
+      overrides.put(JOURNAL + "user", address.user());
+      overrides.put(JOURNAL + "password", address.password());
+    }
+    String keyFile = config.getString(EntityKeyExchange.KEY_FILE);
+    if (keyFile.equals(NO_KEY)) {
+      overrides.put(EntityKeyExchange.KEY_FILE, "");
+    } else if (keyFile.isBlank() && contentKey.isPresent()) {
+      ContentKeyStore.createKeyFile(contentKey.get());
+      overrides.put(EntityKeyExchange.KEY_FILE, contentKey.get().toString());
+    }
+    return ConfigFactory.parseMap(overrides, "the database's address").withFallback(config);
+  }
+
+  /**
+   * Releases the resources after a failed start. A database that was already running keeps running.
+   */
+  void abortStartup() {
+    migrationPool.close();
+    pool.close();
+    threads.shutdown();
+    embedded.filter(RunningPostgres::wasAdopted).ifPresent(RunningPostgres::release);
+    embedded.filter(running -> !running.wasAdopted()).ifPresent(RunningPostgres::close);
+  }
+
+  @Override
+  public void close() {
+    migrationPool.close();
+    pool.close();
+    threads.shutdown();
+    embedded.ifPresent(RunningPostgres::close);
+  }
+
+  private static EmbeddedPostgres.ConnectionInfo awaitEmbedded(BootSettings settings)
+      throws IOException {
+    for (int attempts = 0; ; attempts++) {
+      Optional<EmbeddedPostgres.ConnectionInfo> found = EmbeddedPostgres.find(settings.data());
+      if (found.isPresent()) {
+        return found.get();
+      }
+      if (attempts % 10 == 0) {
+        log.warn("Waiting for the first node to start the database in {}.", settings.data());
+      }
+      RetryPause.of(Duration.ofMillis(300));
+    }
+  }
+
+  private static DatabaseAddress withConnectionOptions(
+      DatabaseAddress address, DatabaseSettings settings) {
+    return address
+        .with("ApplicationName", "signalbox")
+        .with("connectTimeout", Math.max(1, settings.connectionTimeout().toSeconds()))
+        .with("socketTimeout", settings.socketTimeout().toSeconds())
+        .with("tcpKeepAlive", true);
+  }
+}

@@ -1,0 +1,138 @@
+package io.signalbox.boot.cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.boot.config.BuildInfo;
+import io.signalbox.boot.config.ClusterSettings;
+import io.signalbox.boot.config.DiscoverySettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
+import org.apache.pekko.management.javadsl.PekkoManagement;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+
+/** Configures how a node discovers and joins the other nodes. */
+public final class ClusterFormation {
+  private ClusterFormation() {}
+
+  /** Returns the Pekko settings that application.conf cannot derive from the cluster settings. */
+  public static Config pekkoConfig(ClusterSettings settings) {
+    Map<String, Object> overrides = new HashMap<>();
+    // During an upgrade, shards then move directly to new nodes instead of to other old ones.
+    BuildInfo.version().ifPresent(version -> overrides.put("pekko.cluster.app-version", version));
+    DiscoverySettings discovery = settings.discovery();
+    overrides.put(
+        "pekko.discovery.method",
+        switch (discovery.method()) {
+          case NONE, STATIC -> "config";
+          case KUBERNETES -> "kubernetes-api";
+          case DNS -> "pekko-dns";
+        });
+    if (discovery.method() == DiscoverySettings.Method.STATIC) {
+      overrides.put(
+          "pekko.management.cluster.bootstrap.contact-point-discovery.effective-name", "nodes");
+      overrides.put(
+          "pekko.discovery.config.services", Map.of("nodes", endpoints(discovery.contacts())));
+    }
+    if (!discovery.secret().isEmpty()) {
+      overrides.put("pekko.management.http.base-path", secretPath(discovery.secret()));
+    }
+    settings
+        .namespace()
+        .ifPresent(
+            name -> {
+              overrides.put("pekko.discovery.kubernetes-api.pod-namespace", name);
+              overrides.put("pekko.coordination.lease.kubernetes.namespace", name);
+            });
+    settings.tls().ifPresent(_ -> overrides.put("pekko.remote.artery.transport", "tls-tcp"));
+    return ConfigFactory.parseMap(overrides, "the cluster's settings");
+  }
+
+  /**
+   * Returns the setup of the node's actor system: its configuration and its certificates, if any.
+   */
+  public static ActorSystemSetup setup(Config config, ClusterSettings settings) throws IOException {
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
+    if (settings.tls().isEmpty()) {
+      return setup;
+    }
+    NodeTls tls = NodeTls.of(settings.tls().get());
+    return setup.and(SSLEngineProviderSetup.create(_ -> tls));
+  }
+
+  private static Map<String, Object> endpoints(List<String> contacts) {
+    List<Map<String, Object>> endpoints = new ArrayList<>();
+    for (String contact : contacts) {
+      int colon = contact.indexOf(':');
+      endpoints.add(
+          Map.of(
+              "host",
+              contact.substring(0, colon),
+              "port",
+              Integer.parseInt(contact.substring(colon + 1))));
+    }
+    return Map.of("endpoints", endpoints);
+  }
+
+  /**
+   * Derives the contact point's path from the secret. Other paths return 404, and the secret itself
+   * is never sent.
+   */
+  private static String secretPath(String secret) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256")
+              .digest(("signalbox contact point " + secret).getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Joins an existing cluster or forms a new one. */
+  public static void join(ActorSystem<?> system, ClusterSettings settings) {
+    Cluster cluster = Cluster.get(system);
+    if (!settings.seeds().isEmpty()) {
+      List<Address> seeds =
+          settings.seeds().stream().map(seed -> address(system.name(), seed)).toList();
+      cluster.manager().tell(new JoinSeedNodes(seeds));
+    } else if (settings.discovery().method() == DiscoverySettings.Method.NONE) {
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    } else {
+      var _ = PekkoManagement.get(system).start();
+      ClusterBootstrap.get(system.classicSystem()).start();
+    }
+  }
+
+  /**
+   * Returns the addresses of all members of this node's cluster. The set is empty until the node
+   * has joined.
+   */
+  public static Set<String> members(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    Set<String> all = new HashSet<>();
+    cluster.state().getMembers().forEach(member -> all.add(member.address().toString()));
+    return all.contains(cluster.selfMember().address().toString()) ? all : Set.of();
+  }
+
+  private static Address address(String system, String seed) {
+    return AddressFromURIString.parse("pekko://" + system + "@" + seed);
+  }
+}

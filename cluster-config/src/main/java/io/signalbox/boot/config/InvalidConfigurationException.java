@@ -1,0 +1,19 @@
+package io.signalbox.boot.config;
+
+import java.util.List;
+
+/**
+ * Thrown when the configuration is invalid. The message lists every error with its location and
+ * remedy.
+ */
+public final class InvalidConfigurationException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  public InvalidConfigurationException(List<String> errors) {
+    super(String.join("\n", errors));
+  }
+
+  public InvalidConfigurationException(String error) {
+    this(List.of(error));
+  }
+}

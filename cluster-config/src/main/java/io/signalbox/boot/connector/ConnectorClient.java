@@ -1,0 +1,195 @@
+package io.signalbox.boot.connector;
+
+import io.signalbox.agents.tool.ToolExecutorRegistry;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.boot.config.BuildInfo;
+import io.signalbox.http.tls.ReloadingTlsContext;
+import io.signalbox.protocol.connector.ConnectorFrame;
+import io.signalbox.protocol.connector.ConnectorId;
+import java.io.IOException;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects to the gateway and executes its calls until closed. At any time there is one connection
+ * that accepts calls, or an attempt to open one. Older connections only finish the calls that they
+ * started.
+ */
+final class ConnectorClient implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectorClient.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(25);
+
+  private final ConnectorSettings settings;
+  private final ReloadingTlsContext tls;
+  private final GatewayClock clock;
+  private final ToolExecutorRegistry toolbox;
+  private final ConnectorCallExecutor executor;
+  private final BiConsumer<ConnectorId, URI> onConnected;
+  private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+  private volatile Optional<GatewayConnection> current = Optional.empty();
+  private Duration retryDelay;
+
+  private ConnectorClient(
+      ConnectorSettings settings,
+      ReloadingTlsContext tls,
+      ToolSettings executorSettings,
+      ConnectorToolAllowlist allowed,
+      BiConsumer<ConnectorId, URI> onConnected) {
+    this.settings = settings;
+    this.retryDelay = settings.retryShortest();
+    this.tls = tls;
+    this.onConnected = onConnected;
+    this.clock = new GatewayClock(System::nanoTime, InstantSource.system());
+    this.toolbox = ToolExecutorRegistry.open(executorSettings, clock);
+    this.executor = new ConnectorCallExecutor(allowed, toolbox::execute);
+  }
+
+  /**
+   * Creates a connector that is ready to connect.
+   *
+   * @param onConnected is called for every new connection
+   */
+  static ConnectorClient open(
+      ConnectorSettings settings,
+      ToolSettings executorSettings,
+      BiConsumer<ConnectorId, URI> onConnected)
+      throws IOException {
+    ConnectorToolAllowlist allowed = ConnectorToolAllowlist.of(settings.tools());
+    ReloadingTlsContext tls =
+        ReloadingTlsContext.of(
+            settings.tls(),
+            (certificate, _, reason) ->
+                LOG.error(
+                    "The connector does not trust the gateway certificate {}: {}",
+                    certificate.getSubjectX500Principal(),
+                    reason));
+    return new ConnectorClient(settings, tls, executorSettings, allowed, onConnected);
+  }
+
+  /** Maintains the connection until the connector is closed. */
+  void run() throws InterruptedException {
+    toolbox.warmUp();
+    while (!stopping.isDone()) {
+      Optional<GatewayConnection> next = connect();
+      current.ifPresent(previous -> previous.requestDrain("another connection replaces it"));
+      current = next;
+      if (next.isPresent()) {
+        long since = System.nanoTime();
+        String reason = awaitRenewal(next.get());
+        LOG.info("Opening a new connection: {}", reason);
+        boolean wasStable = System.nanoTime() - since > settings.retryLongest().toNanos();
+        if (wasStable) {
+          retryDelay = settings.retryShortest();
+        }
+        // Back off if the gateway accepts connections and immediately closes them.
+        if (next.get().closed().isDone() || (next.get().leaving().isDone() && !wasStable)) {
+          backOff();
+        }
+      }
+    }
+  }
+
+  private String awaitRenewal(GatewayConnection connection) throws InterruptedException {
+    try {
+      return connection.leaving().get(jittered(settings.renew()).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException _) {
+      return "the current one is due for renewal";
+    } catch (ExecutionException e) {
+      return String.valueOf(e.getCause());
+    }
+  }
+
+  /** Retries until a gateway answers. Returns nothing if the connector is stopped first. */
+  private Optional<GatewayConnection> connect() throws InterruptedException {
+    while (!stopping.isDone()) {
+      for (URI gateway : settings.gateways()) {
+        try {
+          return Optional.of(connect(gateway));
+        } catch (ExecutionException | TimeoutException e) {
+          LOG.warn(
+              "The connector cannot connect to {}: {}", gateway, ConnectionFailures.describe(e));
+        }
+      }
+      backOff();
+    }
+    return Optional.empty();
+  }
+
+  /** Waits before the next attempt. The delay doubles until a connection stays up. */
+  private void backOff() throws InterruptedException {
+    try {
+      stopping.get(jittered(retryDelay).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException _) {
+      // The delay has passed, so try again.
+    }
+    Duration longer = retryDelay.multipliedBy(2);
+    retryDelay = longer.compareTo(settings.retryLongest()) < 0 ? longer : settings.retryLongest();
+  }
+
+  private GatewayConnection connect(URI gateway)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(TIMEOUT);
+    settings.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
+    HttpClient client = builder.build();
+    GatewayConnection connection =
+        new GatewayConnection(client, executor, settings.places(), clock);
+    try {
+      WebSocket socket =
+          client
+              .newWebSocketBuilder()
+              .connectTimeout(TIMEOUT)
+              .subprotocols(ConnectorFrame.PROTOCOL)
+              .buildAsync(gateway.resolve(ConnectorFrame.PATH), connection)
+              .get(TIMEOUT.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS);
+      ConnectorFrame.Hello hello =
+          new ConnectorFrame.Hello(
+              BuildInfo.version().orElse("development"), settings.tools(), settings.places());
+      ConnectorId id = connection.handshake(socket, hello, TIMEOUT);
+      LOG.info(
+          "The connector is connected to {} as {} of tenant {}.", gateway, id.name(), id.tenant());
+      onConnected.accept(id, gateway);
+      return connection;
+    } catch (ExecutionException | TimeoutException | InterruptedException e) {
+      client.shutdownNow();
+      throw e;
+    }
+  }
+
+  /** Adds jitter so that connectors that lost their gateway together do not reconnect together. */
+  private static Duration jittered(Duration base) {
+    return Duration.ofMillis(
+        Math.round(base.toMillis() * ThreadLocalRandom.current().nextDouble(0.5, 1)));
+  }
+
+  /** Stops accepting calls and waits a limited time for those in progress. */
+  @Override
+  public void close() {
+    if (!stopping.complete(null)) {
+      return;
+    }
+    current.ifPresent(
+        connection -> {
+          connection.requestDrain("the connector is stopping");
+          connection
+              .closed()
+              .completeOnTimeout("", DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
+        });
+    toolbox.close();
+  }
+}

@@ -1,0 +1,77 @@
+package io.signalbox.boot.connector;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.config.LogSettings;
+import io.signalbox.boot.telemetry.LoggingSetup;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Implements {@code ./signalbox connector}. On the first connection it prints the line {@code
+ * connected TENANT/NAME GATEWAY} to standard output. Everything else is logged to standard error.
+ * The exit code is 2 for a usage error and 1 for invalid settings.
+ */
+public final class ConnectorMain {
+  private static final int EXIT_USAGE = 2;
+
+  private ConnectorMain() {}
+
+  public static void main(String[] args) throws InterruptedException {
+    PrintStream stdout =
+        new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+    PrintStream stderr =
+        new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+    if (List.of(args).contains("--help")) {
+      stdout.println(ConnectorOptions.USAGE);
+      return;
+    }
+    ConnectorOptions options;
+    try {
+      options = ConnectorOptions.parse(List.of(args));
+    } catch (InvalidConfigurationException e) {
+      stderr.println(e.getMessage());
+      stderr.println(ConnectorOptions.USAGE);
+      System.exit(EXIT_USAGE);
+      return;
+    }
+    try {
+      serve(options, stdout);
+    } catch (InvalidConfigurationException
+        | ConfigException
+        | IllegalArgumentException
+        | IOException e) {
+      stderr.println("The connector cannot start: " + e.getMessage());
+      System.exit(1);
+    }
+  }
+
+  private static void serve(ConnectorOptions options, PrintStream stdout)
+      throws InvalidConfigurationException, IOException, InterruptedException {
+    Config config = options.load(System.getenv());
+    ConnectorSettings settings = ConnectorSettings.from(config.getConfig("signalbox.connector"));
+    ToolSettings executorSettings = ToolSettings.from(config, Optional.empty()).forRemoteControl();
+    LoggingSetup.toConsole(LogSettings.from(config.getConfig("signalbox.log")));
+    AtomicBoolean first = new AtomicBoolean(true);
+    ConnectorClient connector =
+        ConnectorClient.open(
+            settings,
+            executorSettings,
+            (id, gateway) -> {
+              if (first.getAndSet(false)) {
+                stdout.println("connected " + id.tenant() + "/" + id.name() + " " + gateway);
+              }
+            });
+    Runtime.getRuntime()
+        .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(connector::close));
+    connector.run();
+  }
+}

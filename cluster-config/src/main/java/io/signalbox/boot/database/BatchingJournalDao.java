@@ -1,0 +1,290 @@
+package io.signalbox.boot.database;
+
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.StatementBatcher;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.jdbc.config.JournalConfig;
+import org.apache.pekko.persistence.jdbc.journal.dao.DefaultJournalDao;
+import org.apache.pekko.persistence.jdbc.journal.dao.JournalTables.JournalPekkoSerializationRow;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.scaladsl.Source;
+import scala.Tuple2;
+import scala.collection.immutable.Seq;
+import scala.collection.immutable.Set;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
+import scala.util.Try;
+import slick.jdbc.JdbcBackend;
+import slick.jdbc.JdbcProfile;
+
+/**
+ * The plugin's journal DAO with its two most frequent statements batched across entities: writing
+ * rows, and reading the highest sequence number during recovery. If the database rejects a batch
+ * because of one row, each entity's rows are retried separately, so that only the affected entity
+ * fails (decision 0013). These statements use only the live partition of the journal (decision
+ * 0024).
+ */
+public final class BatchingJournalDao extends DefaultJournalDao {
+  /** With two lanes, the next commit is prepared while one waits for the disk. */
+  private static final int LANES = 2;
+
+  private static final int MAX_BATCH_SIZE = 500;
+
+  /** Stores the keys of new entities atomically with their first rows. */
+  private static final String WITH_KEYS =
+      "with keys as (insert into content_key (persistence_id, master, wrapped)"
+          + " select k.id, ?, k.wrapped from unnest(?::text[], ?::bytea[]) k(id, wrapped)) ";
+
+  /**
+   * The sequence number of an archived row is free again in the live partition. A writer that uses
+   * it no longer owns its run. If a later row exists, this expression yields null, which the table
+   * rejects.
+   */
+  private static final String NUMBER_IF_LAST =
+      "case when not exists (select 1 from event_journal_live j"
+          + " where j.persistence_id = id and j.sequence_number > number) then number end";
+
+  private static final String HIGHEST =
+      "select coalesce((select sequence_number from event_journal_live j where j.persistence_id ="
+          + " q.id order by sequence_number desc limit 1), 0) from unnest(?::text[]) with"
+          + " ordinality q(id, n) order by n";
+
+  /** The rows of one entity, with its key if they are its first rows. */
+  private record EntityRows(
+      List<JournalPekkoSerializationRow> rows, Optional<ContentCipher> cipher) {}
+
+  private final StatementBatcher<EntityRows, Optional<SQLException>> writes;
+  private final StatementBatcher<String, Long> highest;
+  private final SequenceNumberCache sequenceCache;
+  private final EntityKeyExchange keyExchange;
+  private final ContentKeyStore keys;
+  private final JournalLatency latency;
+  private final DefaultJournalDao live;
+  private final String insert;
+
+  /** The plugin calls this constructor through the setting {@code jdbc-journal.dao}. */
+  public BatchingJournalDao(
+      JdbcBackend.JdbcDatabaseDef database,
+      JdbcProfile profile,
+      JournalConfig settings,
+      Serialization serialization,
+      ExecutionContext threads,
+      Materializer materializer) {
+    super(database, profile, settings, serialization, threads, materializer);
+    this.sequenceCache = SequenceNumberCache.of(serialization.system());
+    this.keyExchange = EntityKeyExchange.of(serialization.system());
+    this.keys = ContentKeyStore.of(serialization.system());
+    this.latency = JournalLatency.of(serialization.system());
+    this.live =
+        new DefaultJournalDao(
+            database, profile, liveConfig(serialization), serialization, threads, materializer);
+    this.insert =
+        insert(
+            !serialization
+                .system()
+                .settings()
+                .config()
+                .getString("signalbox.runtime.retention.archive-after")
+                .equals("never"));
+    StatementBatcher.Connections connections = () -> database.source().createConnection();
+    StatementBatcher.Limits bounds =
+        new StatementBatcher.Limits(LANES, MAX_BATCH_SIZE, settings.daoConfig().bufferSize());
+    this.writes =
+        new StatementBatcher<>(
+            connections,
+            StatementBatcher.viaQueueOf(
+                serialization.system().dispatcher(), StatementBatcher.threads("journal", LANES)),
+            bounds,
+            this::write);
+    this.highest =
+        new StatementBatcher<>(
+            connections,
+            StatementBatcher.threads("highest", LANES),
+            bounds,
+            (connection, ids) -> BatchLookup.numbers(connection, HIGHEST, ids));
+  }
+
+  @Override
+  public Future<BoxedUnit> queueWriteJournalRows(
+      Seq<Tuple2<JournalPekkoSerializationRow, Set<String>>> rows) {
+    List<JournalPekkoSerializationRow> untagged = new ArrayList<>(rows.length());
+    for (Tuple2<JournalPekkoSerializationRow, Set<String>> row :
+        CollectionConverters.asJava(rows)) {
+      if (!row._2().isEmpty() || row._1().metaPayload().isDefined() || row._1().deleted()) {
+        return super.queueWriteJournalRows(rows);
+      }
+      untagged.add(row._1());
+    }
+    Optional<ContentCipher> cipher =
+        !untagged.isEmpty() && untagged.getFirst().sequenceNumber() == 1
+            ? keyExchange.takeNewKey(untagged.getFirst().persistenceId())
+            : Optional.empty();
+    long startedAt = latency.begin();
+    return FutureConverters.asScala(
+        writes
+            .submit(new EntityRows(untagged, cipher))
+            .whenComplete((_, _) -> latency.end(startedAt))
+            .thenApply(
+                rejection -> {
+                  rejection.ifPresent(
+                      e -> {
+                        throw new java.util.concurrent.CompletionException(e);
+                      });
+                  return BoxedUnit.UNIT;
+                }));
+  }
+
+  /**
+   * Returns the insert statement. The check for a later row costs a tenth of a write, so it is
+   * included only if rows are archived.
+   */
+  static String insert(boolean archives) {
+    return "insert into event_journal_live (persistence_id, sequence_number, writer,"
+        + " write_timestamp, adapter_manifest, event_ser_id, event_ser_manifest, event_payload)"
+        + " select id, "
+        + (archives ? NUMBER_IF_LAST : "number")
+        + ", writer, at, adapter, serializer, manifest, payload"
+        + " from unnest(?::text[], ?::bigint[], ?::text[], ?::bigint[], ?::text[], ?::int[],"
+        + " ?::text[], ?::bytea[])"
+        + " r(id, number, writer, at, adapter, serializer, manifest, payload)";
+  }
+
+  private static JournalConfig liveConfig(Serialization serialization) {
+    return new JournalConfig(
+        ConfigFactory.parseString("tables.event_journal.tableName = event_journal_live")
+            .withFallback(serialization.system().settings().config().getConfig("jdbc-journal")));
+  }
+
+  /** Reads the archives only for an entity whose live rows begin after the requested number. */
+  @Override
+  public Source<Try<Tuple2<PersistentRepr, Object>>, NotUsed> messages(
+      String persistenceId, long from, long to, long max) {
+    return live.messages(persistenceId, from, to, max)
+        .asJava()
+        .grouped((int) Math.min(max, Integer.MAX_VALUE))
+        .flatMapConcat(
+            rows ->
+                rows.getFirst().isSuccess() && rows.getFirst().get()._1().sequenceNr() > from
+                    ? super.messages(persistenceId, from, to, max).asJava()
+                    : org.apache.pekko.stream.javadsl.Source.from(rows))
+        .asScala();
+  }
+
+  @Override
+  public Future<Object> highestSequenceNr(String persistenceId, long from) {
+    CompletionStage<Long> known =
+        sequenceCache
+            .take(persistenceId)
+            .<CompletionStage<Long>>map(CompletableFuture::completedStage)
+            .orElseGet(() -> highest.submit(persistenceId));
+    return FutureConverters.asScala(known.thenApply(Object.class::cast));
+  }
+
+  /** Writes each group of rows and returns the rejection, if any, for each. */
+  private List<Optional<SQLException>> write(Connection connection, List<EntityRows> groups)
+      throws SQLException {
+    try {
+      insert(connection, groups);
+      return Collections.nCopies(groups.size(), Optional.empty());
+    } catch (SQLException e) {
+      if (!isRejection(e)) {
+        throw e;
+      }
+      if (groups.size() == 1) {
+        return List.of(Optional.of(e));
+      }
+    }
+    List<Optional<SQLException>> results = new ArrayList<>(groups.size());
+    for (EntityRows group : groups) {
+      results.addAll(write(connection, List.of(group)));
+    }
+    return results;
+  }
+
+  private void insert(Connection connection, List<EntityRows> groups) throws SQLException {
+    List<JournalPekkoSerializationRow> rows =
+        groups.stream().flatMap(group -> group.rows().stream()).toList();
+    List<EntityRows> withKeys =
+        groups.stream().filter(group -> group.cipher().isPresent()).toList();
+    int n = rows.size();
+    String[] ids = new String[n];
+    Long[] numbers = new Long[n];
+    String[] writers = new String[n];
+    Long[] times = new Long[n];
+    String[] adapters = new String[n];
+    Integer[] serializers = new Integer[n];
+    String[] manifests = new String[n];
+    byte[][] payloads = new byte[n][];
+    for (int i = 0; i < n; i++) {
+      JournalPekkoSerializationRow row = rows.get(i);
+      ids[i] = row.persistenceId();
+      numbers[i] = row.sequenceNumber();
+      writers[i] = row.writer();
+      times[i] = row.writeTimestamp();
+      adapters[i] = row.adapterManifest();
+      serializers[i] = row.eventSerId();
+      manifests[i] = row.eventSerManifest();
+      payloads[i] = row.eventPayload();
+    }
+    try (PreparedStatement statement =
+        connection.prepareStatement(withKeys.isEmpty() ? insert : WITH_KEYS + insert)) {
+      int index = 1;
+      if (!withKeys.isEmpty()) {
+        statement.setString(index++, keys.currentMasterId());
+        statement.setArray(
+            index++,
+            connection.createArrayOf(
+                "text",
+                withKeys.stream().map(it -> it.rows().getFirst().persistenceId()).toArray()));
+        statement.setArray(
+            index++,
+            connection.createArrayOf(
+                "bytea",
+                withKeys.stream()
+                    .map(it -> keys.wrap(it.cipher().orElseThrow()))
+                    .toArray(byte[][]::new)));
+      }
+      statement.setArray(index++, connection.createArrayOf("text", ids));
+      statement.setArray(index++, connection.createArrayOf("int8", numbers));
+      statement.setArray(index++, connection.createArrayOf("text", writers));
+      statement.setArray(index++, connection.createArrayOf("int8", times));
+      statement.setArray(index++, connection.createArrayOf("text", adapters));
+      statement.setArray(index++, connection.createArrayOf("int4", serializers));
+      statement.setArray(index++, connection.createArrayOf("text", manifests));
+      statement.setArray(index, connection.createArrayOf("bytea", payloads));
+      statement.executeUpdate();
+    }
+  }
+
+  /**
+   * Returns whether the database rejected the rows, in which case it stored none of them. An
+   * unavailable database (SQLSTATE classes 08, 57, 58 and 53) may have stored them and would not
+   * accept a retry now.
+   */
+  static boolean isRejection(Throwable failure) {
+    Optional<SQLException> sql = Optional.empty();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SQLException found && found.getSQLState() != null) {
+        sql = Optional.of(found);
+      }
+    }
+    return sql.map(it -> it.getSQLState().matches("(22|23|42|P0).*")).orElse(false);
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.boot.database;
+
+import io.signalbox.protocol.support.cluster.FreshEntityIds;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.StatementBatcher;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.jdbc.config.SnapshotConfig;
+import org.apache.pekko.persistence.jdbc.snapshot.dao.DefaultSnapshotDao;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.stream.Materializer;
+import scala.Option;
+import scala.Tuple2;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
+import slick.jdbc.JdbcBackend;
+import slick.jdbc.JdbcProfile;
+
+/**
+ * The plugin's snapshot DAO with a batched lookup. One statement finds out for many entities
+ * whether they have a snapshot, which most do not, and otherwise their highest sequence number
+ * (decision 0013).
+ */
+public final class BatchingSnapshotDao extends DefaultSnapshotDao {
+  private static final StatementBatcher.Limits BOUNDS =
+      new StatementBatcher.Limits(2, 500, 100_000);
+  // The snapshot of an erased entity cannot be decrypted, but its rows can always be read.
+  private static final String STATE =
+      "select case when (k.persistence_id is null or k.wrapped is not null)"
+          + " and exists (select 1 from snapshot s where s.persistence_id = q.id) then -1"
+          + " else coalesce((select sequence_number from event_journal_live j"
+          + " where j.persistence_id = q.id order by sequence_number desc limit 1), 0) end,"
+          + " k.master, k.wrapped"
+          + " from unnest(?::text[]) with ordinality q(id, n)"
+          + " left join content_key k on k.persistence_id = q.id order by n";
+
+  private static final long SNAPSHOT = -1;
+
+  private final StatementBatcher<String, Long> states;
+  private final EntityKeyExchange keyExchange;
+  private final ContentKeyStore keys;
+  private final SequenceNumberCache sequenceCache;
+  private final FreshEntityIds freshIds;
+
+  /** The plugin calls this constructor through the setting {@code jdbc-snapshot-store.dao}. */
+  public BatchingSnapshotDao(
+      JdbcBackend.JdbcDatabaseDef database,
+      JdbcProfile profile,
+      SnapshotConfig settings,
+      Serialization serialization,
+      ExecutionContext threads,
+      Materializer materializer) {
+    super(database, profile, settings, serialization, threads, materializer);
+    this.sequenceCache = SequenceNumberCache.of(serialization.system());
+    this.freshIds = FreshEntityIds.of(serialization.system());
+    this.keyExchange = EntityKeyExchange.of(serialization.system());
+    this.keys = ContentKeyStore.of(serialization.system());
+    this.states =
+        new StatementBatcher<>(
+            () -> database.source().createConnection(),
+            StatementBatcher.viaQueueOf(
+                serialization.system().dispatcher(),
+                StatementBatcher.threads("awake", BOUNDS.lanes())),
+            BOUNDS,
+            this::loadStates);
+  }
+
+  /**
+   * Returns each entity's highest sequence number or the snapshot marker, and passes any content
+   * keys to their entities.
+   */
+  private List<Long> loadStates(Connection connection, List<String> ids) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(STATE)) {
+      statement.setArray(1, connection.createArrayOf("text", ids.toArray()));
+      try (ResultSet row = statement.executeQuery()) {
+        List<Long> found = new ArrayList<>(ids.size());
+        while (row.next()) {
+          String master = row.getString(2);
+          if (master != null) {
+            keyExchange.offerRecoveredKey(
+                ids.get(found.size()), keys.unwrap(master, Optional.ofNullable(row.getBytes(3))));
+          }
+          found.add(row.getLong(1));
+        }
+        return found;
+      }
+    }
+  }
+
+  @Override
+  public Future<Option<Tuple2<SnapshotMetadata, Object>>> latestSnapshot(String persistenceId) {
+    if (freshIds.take(persistenceId)) {
+      sequenceCache.put(persistenceId, 0);
+      return Future.successful(Option.empty());
+    }
+    CompletionStage<Option<Tuple2<SnapshotMetadata, Object>>> found =
+        states
+            .submit(persistenceId)
+            .thenCompose(
+                state -> {
+                  if (state == SNAPSHOT) {
+                    return FutureConverters.asJava(super.latestSnapshot(persistenceId));
+                  }
+                  sequenceCache.put(persistenceId, state);
+                  return CompletableFuture.completedStage(Option.empty());
+                });
+    return FutureConverters.asScala(found);
+  }
+}

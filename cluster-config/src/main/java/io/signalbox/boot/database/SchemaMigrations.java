@@ -1,0 +1,104 @@
+package io.signalbox.boot.database;
+
+import io.signalbox.boot.postgres.RetryPause;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
+import org.flywaydb.core.api.configuration.FluentConfiguration;
+import org.flywaydb.database.postgresql.PostgreSQLConfigurationExtension;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates the database schema to this version. Nodes that start together migrate one after
+ * another.
+ */
+public final class SchemaMigrations {
+  private static final Logger log = LoggerFactory.getLogger(SchemaMigrations.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  private SchemaMigrations() {}
+
+  /**
+   * Waits without a time limit for the database, logging the wait, and then migrates it. If a
+   * migration fails while the database is available, startup fails.
+   *
+   * @param pool a pool whose connections have no statement timeout
+   */
+  public static void run(DataSource pool, DatabaseAddress address) throws IOException {
+    long startedAt = System.nanoTime();
+    for (Optional<SQLException> failure = connectionFailure(pool);
+        failure.isPresent();
+        failure = connectionFailure(pool)) {
+      failIfPermanent(failure.get(), address);
+      log.warn(
+          "Still waiting for the database at {} after {} s: {}",
+          address,
+          Duration.ofNanos(System.nanoTime() - startedAt).toSeconds(),
+          failure.get().getMessage());
+      RetryPause.of(RETRY_INTERVAL);
+    }
+    try {
+      FluentConfiguration settings =
+          Flyway.configure()
+              .dataSource(pool)
+              .connectRetries(5)
+              .lockRetryCount(
+                  -1); // Another node may migrate for a long time. Flyway's transactional lock is
+      // disabled because it would leave a transaction idle for that whole time.
+      settings
+          .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
+          .setTransactionalLock(false);
+      Flyway flyway = settings.load();
+      int pending = flyway.info().pending().length;
+      if (pending > 0) {
+        log.info(
+            "Now migrating the database at {}: {} migrations are pending, which may take a long"
+                + " time. One node runs them while the others wait.",
+            address,
+            pending);
+      }
+      var result = flyway.migrate();
+      log.info(
+          "The database at {} is up to date: {} migrations run.",
+          address,
+          result.migrationsExecuted);
+    } catch (FlywayException e) {
+      throw new IOException("The database could not be migrated: " + e.getMessage(), e);
+    }
+  }
+
+  private static Optional<SQLException> connectionFailure(DataSource pool) {
+    try (var _ = pool.getConnection()) {
+      return Optional.empty();
+    } catch (SQLException e) {
+      log.debug("The database is not available yet.", e);
+      return Optional.of(e.getCause() instanceof SQLException cause ? cause : e);
+    }
+  }
+
+  /** Fails on errors that waiting cannot fix: a wrong login, database name or address. */
+  static void failIfPermanent(SQLException failure, DatabaseAddress address) throws IOException {
+    String state = String.valueOf(failure.getSQLState());
+    if (state.startsWith("28") || state.equals("3D000")) {
+      throw new IOException(
+          "The database at %s rejected the connection as %s: %s"
+              .formatted(address, address.user(), failure.getMessage())
+              .formatted(address, address.user(), failure.getMessage()),
+          failure);
+    }
+    if (state.equals("08P01") && String.valueOf(failure.getMessage()).contains("options")) {
+      throw new IOException(
+          "The server at %s is a pooler such as PgBouncer, which breaks the session locks that nodes hold."
+                  .formatted(address)
+              + " Use the database's own address ("
+              + failure.getMessage()
+              + ").",
+          failure);
+    }
+  }
+}

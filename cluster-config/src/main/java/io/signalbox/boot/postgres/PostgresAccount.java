@@ -1,0 +1,104 @@
+package io.signalbox.boot.postgres;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The operating system user that runs the database. This is the gateway's own user, unless that is
+ * root, which PostgreSQL refuses. In that case {@code setpriv} switches to an unprivileged id,
+ * which needs no user namespaces.
+ *
+ * @param uid the numeric user id, or -1 for the gateway's own user
+ */
+record PostgresAccount(int uid) {
+  static final int UNPRIVILEGED_UID = 65534;
+  private static final Path SELF = Path.of("/proc/self");
+  private static final List<Path> SETPRIV =
+      List.of(Path.of("/usr/bin/setpriv"), Path.of("/bin/setpriv"));
+
+  static PostgresAccount current() throws IOException {
+    if (!Files.exists(SELF)) {
+      throw new IOException(
+          "The embedded PostgreSQL runs only on Linux. Specify an external database with"
+              + " --db-url.");
+    }
+    return (int) Files.getAttribute(SELF, "unix:uid") == 0
+        ? new PostgresAccount(UNPRIVILEGED_UID)
+        : new PostgresAccount(-1);
+  }
+
+  boolean isSeparateUser() {
+    return uid >= 0;
+  }
+
+  void takeOwnership(Path path) throws IOException {
+    if (isSeparateUser()) {
+      Files.setAttribute(path, "unix:uid", uid);
+      Files.setAttribute(path, "unix:gid", uid);
+    }
+  }
+
+  /**
+   * Runs a command and returns its output. If the command fails, the exception contains the output.
+   */
+  String run(Duration timeout, String... command) throws IOException {
+    Path output = Files.createTempFile("signalbox-postgres", ".out");
+    try {
+      ProcessBuilder builder = new ProcessBuilder(asThisUser(List.of(command)));
+      Map<String, String> environment = builder.environment();
+      environment.keySet().removeIf(name -> name.startsWith("PG") || name.startsWith("LC_"));
+      environment.put("LC_ALL", "C");
+      Process process =
+          builder
+              .directory(Path.of("/").toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      process.getOutputStream().close();
+      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        process.destroyForcibly();
+        throw new IOException(command[0] + " took longer than " + timeout + ".");
+      }
+      String printed = Files.readString(output, StandardCharsets.UTF_8).strip();
+      if (process.exitValue() != 0) {
+        throw new IOException(command[0] + " failed (" + process.exitValue() + "): " + printed);
+      }
+      return printed;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException(
+          "The thread was interrupted while waiting for " + command[0] + ".");
+    } finally {
+      Files.deleteIfExists(output);
+    }
+  }
+
+  private List<String> asThisUser(List<String> command) throws IOException {
+    if (!isSeparateUser()) {
+      return command;
+    }
+    Path setpriv =
+        SETPRIV.stream()
+            .filter(Files::isExecutable)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "PostgreSQL does not run as root, and setpriv (util-linux) is not"
+                            + " installed. Install it, start as an ordinary user, or specify"
+                            + " --db-url."));
+    List<String> fullCommand = new ArrayList<>();
+    fullCommand.addAll(
+        List.of(setpriv.toString(), "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));
+    fullCommand.addAll(command);
+    return fullCommand;
+  }
+}

@@ -1,0 +1,139 @@
+package io.signalbox.boot.postgres;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locations of one database: its cluster folder, its saved port and password, and its binaries.
+ *
+ * @param folder owned by the account, with mode 0700
+ * @param settings server settings in addition to those that the gateway needs
+ */
+record PostgresLayout(
+    Path folder, Path binaries, PostgresAccount account, Map<String, String> settings) {
+  private static final Logger log = LoggerFactory.getLogger(PostgresLayout.class);
+  private static final Path SYSTEM_DATA = Path.of("/var/lib/signalbox");
+  private static final Path SYSTEM_CACHE = Path.of("/var/cache/signalbox");
+
+  PostgresLayout {
+    settings = Map.copyOf(settings);
+  }
+
+  /** Returns the layout for a data folder of the gateway. */
+  static PostgresLayout of(Path data, Map<String, String> settings) throws IOException {
+    Path real = DataFolders.createTraversable(data).toRealPath();
+    PostgresAccount account = PostgresAccount.current();
+    Path base = real;
+    if (account.isSeparateUser() && !DataFolders.isTraversable(real, account.uid())) {
+      base = SYSTEM_DATA.resolve(digest(real.toString()));
+      Files.createDirectories(base);
+      log.info(
+          "User {} cannot reach {}, so its database is stored in {}.", account.uid(), real, base);
+    }
+    Path folder = DataFolders.createPrivate(base.resolve("pg"), account);
+    return new PostgresLayout(
+        folder, PostgresBinaries.install(binariesCache(base, account)), account, settings);
+  }
+
+  Path cluster() {
+    return folder.resolve("data");
+  }
+
+  Path lock() {
+    return folder.resolve("lock");
+  }
+
+  Path log() {
+    return folder.resolve("start.log");
+  }
+
+  String program(String name) {
+    return binaries.resolve("bin").resolve(name).toString();
+  }
+
+  /** Returns the password, which is generated on first use. */
+  String password() throws IOException {
+    Path file = folder.resolve("password");
+    if (!Files.exists(file)) {
+      byte[] random = new byte[24];
+      new SecureRandom().nextBytes(random);
+      DataFolders.writeSecret(file, HexFormat.of().formatHex(random), account);
+    }
+    return Files.readString(file, StandardCharsets.UTF_8).strip();
+  }
+
+  boolean hasPassword() {
+    return Files.exists(passwordFile());
+  }
+
+  Path passwordFile() {
+    return folder.resolve("password");
+  }
+
+  /** Returns the previous port if it is free. Otherwise picks a new port and saves it. */
+  int port() throws IOException {
+    Path file = folder.resolve("port");
+    if (Files.exists(file)) {
+      int savedPort = Integer.parseInt(Files.readString(file, StandardCharsets.UTF_8).strip());
+      if (isFree(savedPort)) {
+        return savedPort;
+      }
+      log.info("Port {} of the embedded database is in use by another process.", savedPort);
+    }
+    int port;
+    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = probe.getLocalPort();
+    }
+    DataFolders.writeSecret(file, Integer.toString(port), account);
+    return port;
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
+      return true;
+    } catch (IOException e) {
+      log.debug("Port {} cannot be bound.", port, e);
+      return false;
+    }
+  }
+
+  private static Path binariesCache(Path base, PostgresAccount account) {
+    Path shared =
+        account.isSeparateUser()
+            ? SYSTEM_CACHE
+            : Path.of(System.getProperty("user.home", "/nonexistent"), ".cache", "signalbox");
+    try {
+      Files.createDirectories(shared);
+      if (Files.isWritable(shared)
+          && (!account.isSeparateUser() || DataFolders.isTraversable(shared, account.uid()))) {
+        return shared;
+      }
+    } catch (IOException e) {
+      log.debug("The shared cache at {} is not usable.", shared, e);
+    }
+    return base.resolve("pg-programs");
+  }
+
+  private static String digest(String text) {
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash, 0, 8);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.boot.connector;
+
+import org.jspecify.annotations.NullMarked;

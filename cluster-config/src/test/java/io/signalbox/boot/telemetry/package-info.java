@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.boot.telemetry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,79 @@
+package io.signalbox.sandbox.github;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.sandbox.SandboxEffect;
+import io.signalbox.sandbox.SandboxJournal;
+import io.signalbox.sandbox.SandboxJson;
+import io.signalbox.sandbox.SandboxResponse;
+import io.signalbox.sandbox.SandboxRouter.Match;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+
+/** Commit statuses. The newest status of a context is the effective one. */
+final class SimulatedGitHubStatuses {
+  private static final String KIND = "github.status";
+  private static final Set<String> STATES = Set.of("error", "failure", "pending", "success");
+
+  private final SandboxJournal journal;
+  private final SimulatedPullRequests pulls;
+
+  SimulatedGitHubStatuses(SandboxJournal journal, SimulatedPullRequests pulls) {
+    this.journal = journal;
+    this.pulls = pulls;
+  }
+
+  SandboxResponse list(Match match) {
+    List<JsonNode> found =
+        journal.effects(KIND).stream()
+            .map(SandboxEffect::data)
+            .filter(status -> status.path("url").asText().endsWith(statusesPath(match)))
+            .toList()
+            .reversed();
+    return SimulatedGitHubPaging.toResponse(match.request(), found);
+  }
+
+  SandboxResponse create(Match match) {
+    JsonNode body = match.request().json();
+    if (body.isMissingNode()) {
+      return SimulatedGitHubErrors.of(400, "Problems parsing JSON");
+    }
+    if (!STATES.contains(body.path("state").asText())) {
+      return SimulatedGitHubErrors.invalid(
+          "Status", "custom", "state", "state is not included in the list");
+    }
+    if (body.path("description").asText().length() > 140) {
+      return SimulatedGitHubErrors.invalid(
+          "Status", "custom", "description", "description is too long (maximum is 140 characters)");
+    }
+    if (!pulls.hasCommit(SimulatedGitHub.repository(match), match.pathParameter("sha"))) {
+      return SimulatedGitHubErrors.of(
+          422, "No commit found for SHA: " + match.pathParameter("sha"));
+    }
+    ObjectNode status = newStatus(match, body);
+    return SandboxResponse.json(201, status).withEffect(new SandboxEffect(KIND, status));
+  }
+
+  private ObjectNode newStatus(Match match, JsonNode body) {
+    long id = 3_000_000_001L + journal.effectCount();
+    String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    ObjectNode status = SandboxJson.object();
+    status.put("url", match.request().baseUrl() + statusesPath(match)).put("id", id);
+    status.put("node_id", "SC_sandbox" + id).put("state", body.path("state").asText());
+    status.set("description", body.path("description"));
+    status.set("target_url", body.path("target_url"));
+    status.put("context", body.path("context").asText("default"));
+    status.put("created_at", now).put("updated_at", now);
+    status.set("creator", SimulatedGitHubComments.user());
+    return status;
+  }
+
+  private static String statusesPath(Match match) {
+    return "/repos/"
+        + SimulatedGitHub.repository(match)
+        + "/statuses/"
+        + match.pathParameter("sha");
+  }
+}

@@ -1,0 +1,65 @@
+package io.signalbox.sandbox.github;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.sandbox.SandboxJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A diff in git's format, split into the files that it changes. */
+record SimulatedUnifiedDiff(String text) {
+  private static final Pattern START = Pattern.compile("(?m)^diff --git a/(.+) b/(.+)$");
+  private static final Pattern BLOB = Pattern.compile("(?m)^index [0-9a-f]+\\.\\.([0-9a-f]+)");
+  private static final Pattern RENAMED = Pattern.compile("(?m)^rename from (.+)$");
+
+  /** Returns the files in the format of GitHub's list of pull request files. */
+  List<ObjectNode> files() {
+    List<Integer> starts = new ArrayList<>();
+    Matcher start = START.matcher(text);
+    while (start.find()) {
+      starts.add(start.start());
+    }
+    List<ObjectNode> files = new ArrayList<>();
+    for (int i = 0; i < starts.size(); i++) {
+      int end = i + 1 < starts.size() ? starts.get(i + 1) : text.length();
+      files.add(parseFile(text.substring(starts.get(i), end)));
+    }
+    return files;
+  }
+
+  private static ObjectNode parseFile(String part) {
+    int hunks = part.indexOf("\n@@");
+    String header = hunks < 0 ? part : part.substring(0, hunks + 1);
+    String patch = hunks < 0 ? "" : part.substring(hunks + 1).stripTrailing();
+    long added = patch.lines().filter(line -> line.startsWith("+")).count();
+    long removed = patch.lines().filter(line -> line.startsWith("-")).count();
+    ObjectNode file = SandboxJson.object();
+    file.put("sha", firstGroup(BLOB, header, 1)).put("filename", firstGroup(START, header, 2));
+    file.put("status", status(header)).put("additions", added).put("deletions", removed);
+    file.put("changes", added + removed);
+    if (!patch.isEmpty()) {
+      file.put("patch", patch);
+    }
+    String previousName = firstGroup(RENAMED, header, 1);
+    if (!previousName.isEmpty()) {
+      file.put("previous_filename", previousName);
+    }
+    return file;
+  }
+
+  private static String status(String header) {
+    if (header.contains("\nnew file mode")) {
+      return "added";
+    }
+    if (header.contains("\ndeleted file mode")) {
+      return "removed";
+    }
+    return header.contains("\nrename from") ? "renamed" : "modified";
+  }
+
+  private static String firstGroup(Pattern pattern, String header, int group) {
+    Matcher matcher = pattern.matcher(header);
+    return matcher.find() ? matcher.group(group) : "";
+  }
+}

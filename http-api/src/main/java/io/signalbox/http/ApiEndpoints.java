@@ -1,0 +1,82 @@
+package io.signalbox.http;
+
+import io.signalbox.http.a2a.A2aEndpoint;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.llm.openai.OpenAiEndpoint;
+import io.signalbox.http.mcp.McpEndpoints;
+import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.rest.RestEndpoints;
+import io.signalbox.http.rest.support.RequestTimeouts;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.audit.AuditTrail;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Assembles all endpoints that the server exposes. A test compares them with the OpenAPI document.
+ */
+final class ApiEndpoints {
+  private ApiEndpoints() {}
+
+  static List<HttpEndpoint> endpoints(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      HttpDependencies dependencies,
+      InstantSource clock) {
+    ModuleClients modules = dependencies.moduleClients(system, settings);
+    LongLivedConnectionLimiter streamLimiter =
+        new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
+    RunStarter starter = new RunStarter(modules, clock, streamLimiter);
+    ApprovalDecisionService decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
+    McpEndpoints mcp =
+        new McpEndpoints(
+            system,
+            settings.host(),
+            settings.mcp(),
+            settings.patience(),
+            settings.callPatience(),
+            settings.heartbeat(),
+            dependencies.mcp());
+    RestEndpoints rest =
+        new RestEndpoints(
+            system,
+            clock,
+            new RequestTimeouts(
+                settings.patience(),
+                settings.waitLimit(),
+                settings.callPatience(),
+                settings.heartbeat(),
+                settings.poll(),
+                settings.pollMost()),
+            settings.hooks(),
+            dependencies.blobs(),
+            dependencies.sharedServices(),
+            dependencies.audit(),
+            dependencies.toolHealth(),
+            dependencies.detectors());
+    JobService jobs = new JobService(modules, starter);
+    return Stream.of(
+            rest.endpoints(modules, starter, decisions, streamLimiter),
+            mcp.endpoints(modules, starter, decisions, streamLimiter),
+            jobs.endpoints(),
+            new OpenAiEndpoint(jobs, streamLimiter, dependencies.models(), clock).endpoints(),
+            new A2aEndpoint(
+                    modules,
+                    starter,
+                    decisions,
+                    dependencies.sharedServices().pushes(),
+                    streamLimiter,
+                    new McpOriginPolicy(settings.host(), settings.mcp()))
+                .endpoints(),
+            new ConsoleSessionRoutes(modules.access(), new ConsoleSessionCookie(settings.site()))
+                .endpoints())
+        .flatMap(List::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,179 @@
+package io.signalbox.http;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * The routes for signing in to and out of the console. The browser presents an API key once or
+ * signs in through OIDC, and then uses a session cookie.
+ */
+final class ConsoleSessionRoutes {
+  private static final String CALLBACK_PATH = "/v1/session/return";
+  private static final String OIDC_STATE_COOKIE = "signalbox-way";
+
+  /** Covers three requests to an issuer, each of which has its own timeout. */
+  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
+
+  private final ModuleClient<AccessCommand, Reply> access;
+  private final ConsoleSessionCookie cookie;
+
+  ConsoleSessionRoutes(ModuleClient<AccessCommand, Reply> access, ConsoleSessionCookie cookie) {
+    this.access = access;
+    this.cookie = cookie;
+  }
+
+  List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/session/ways", _ -> listSignInMethods()).unauthenticated(),
+        HttpEndpoint.get("/v1/session/start", this::startOidcSignIn).unauthenticated(),
+        HttpEndpoint.get("/v1/session/return", this::completeOidcSignIn).unauthenticated(),
+        HttpEndpoint.post("/v1/session", this::signIn).unauthenticated(),
+        HttpEndpoint.delete("/v1/session", this::signOut).unauthenticated());
+  }
+
+  private CompletionStage<ApiResponse> listSignInMethods() {
+    return access
+        .ask(Reply.SignInOptions.class, AccessCommand.ListSignInOptions::new)
+        .thenApply(ConsoleSessionRoutes::toResponse);
+  }
+
+  private static ApiResponse toResponse(Reply.SignInOptions target) {
+    ObjectNode methods = Json.object().put("key", true);
+    ArrayNode issuers = methods.putArray("oidc");
+    new TreeMap<>(target.issuers())
+        .forEach(
+            (name, label) ->
+                issuers
+                    .addObject()
+                    .put("name", name)
+                    .put("label", label)
+                    .put(
+                        "start",
+                        "/v1/session/start?issuer="
+                            + URLEncoder.encode(name, StandardCharsets.UTF_8)));
+    return ApiResponse.ok(methods);
+  }
+
+  private CompletionStage<ApiResponse> startOidcSignIn(ApiCall call) {
+    String issuer =
+        call.query("issuer")
+            .orElseThrow(() -> ProblemException.invalid("The query parameter issuer is required."));
+    return access
+        .ask(
+            Reply.class,
+            ISSUER_TIMEOUT,
+            replyTo -> new AccessCommand.BeginOidcSignIn(issuer, redirectUri(call), replyTo))
+        .thenApply(
+            reply -> {
+              if (reply instanceof Reply.Redirect(String target, String signInState)) {
+                return redirect(target, oidcStateCookie(call, signInState) + "; Max-Age=600");
+              }
+              throw RequestAuthenticator.rejection(reply);
+            });
+  }
+
+  /**
+   * Uses SameSite=Lax, because this cookie must accompany the redirect back from the issuer's site.
+   */
+  private String oidcStateCookie(ApiCall call, String signInState) {
+    return OIDC_STATE_COOKIE
+        + "="
+        + signInState
+        + "; Path="
+        + CALLBACK_PATH
+        + "; HttpOnly; SameSite=Lax"
+        + cookie.secureAttribute(call.request());
+  }
+
+  private CompletionStage<ApiResponse> completeOidcSignIn(ApiCall call) {
+    String signInState = ConsoleSessionCookie.read(call.request(), OIDC_STATE_COOKIE).orElse("");
+    String state = call.query("state").orElse("");
+    String code = call.query("code").orElse("");
+    if (code.isEmpty()) {
+      throw RequestAuthenticator.rejection(
+          new Reply.Rejected("session:issuer", "The issuer did not return an authorization code."));
+    }
+    return access
+        .ask(
+            Reply.class,
+            ISSUER_TIMEOUT,
+            replyTo ->
+                new AccessCommand.CompleteOidcSignIn(
+                    redirectUri(call), state, code, signInState, replyTo))
+        .thenApply(
+            reply -> {
+              if (reply instanceof Reply.SessionStarted(String session)) {
+                return redirect(
+                    "/",
+                    cookie.setCookieValue(call.request(), session),
+                    oidcStateCookie(call, "") + "; Max-Age=0");
+              }
+              throw RequestAuthenticator.rejection(reply);
+            });
+  }
+
+  private String redirectUri(ApiCall call) {
+    return cookie.publicUrl(call.request()) + CALLBACK_PATH;
+  }
+
+  private static ApiResponse redirect(String target, String... cookies) {
+    HttpResponse response =
+        HttpResponse.create().withStatus(303).addHeader(RawHeader.create("Location", target));
+    for (String setCookie : cookies) {
+      response = response.addHeader(RawHeader.create("Set-Cookie", setCookie));
+    }
+    return new ApiResponse.RawResponse(response);
+  }
+
+  private CompletionStage<ApiResponse> signIn(ApiCall call) {
+    if (RequestOrigin.of(call.request()) == RequestOrigin.ANOTHER) {
+      throw RequestOrigin.crossSiteProblem();
+    }
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String key = fields.requiredText("key").strip();
+    fields.validate();
+    return access
+        .ask(Reply.class, replyTo -> new AccessCommand.SignIn(key, replyTo))
+        .thenApply(
+            reply -> {
+              if (reply instanceof Reply.SessionStarted(String session)) {
+                return ApiResponse.noContent()
+                    .withHeader("Set-Cookie", cookie.setCookieValue(call.request(), session));
+              }
+              throw RequestAuthenticator.rejection(reply);
+            });
+  }
+
+  private CompletionStage<ApiResponse> signOut(ApiCall call) {
+    ApiResponse signedOut =
+        ApiResponse.noContent().withHeader("Set-Cookie", cookie.clearCookieValue(call.request()));
+    return ConsoleSessionCookie.read(call.request())
+        .map(
+            session -> {
+              RequestOrigin.requireSameOrigin(call.request());
+              return access
+                  .ask(Reply.Done.class, replyTo -> new AccessCommand.SignOut(session, replyTo))
+                  .thenApply(_ -> signedOut);
+            })
+        .orElseGet(() -> completedStage(signedOut));
+  }
+}

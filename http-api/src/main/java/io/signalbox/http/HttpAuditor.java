@@ -1,0 +1,202 @@
+package io.signalbox.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records logins, rejected requests and administrative actions in the audit trail. The actions of
+ * runs are already in their journals and are not recorded again.
+ */
+final class HttpAuditor {
+  private static final Duration LOGIN_INTERVAL = Duration.ofHours(1);
+  private static final int MAX_TRACKED_PRINCIPALS = 10_000;
+
+  /** The paths whose runs, events and messages are journaled anyway. */
+  private static final List<String> JOURNALED_PATHS =
+      List.of(
+          "/v1/runs",
+          "/v1/events",
+          "/v1/hooks",
+          "/v1/approvals",
+          "/mcp",
+          "/a2a",
+          "/v1/chat",
+          "/v1/responses",
+          "/v1/embeddings",
+          "/jobs");
+
+  private final AuditTrail auditTrail;
+  private final InstantSource clock;
+  private final Map<String, Instant> lastLogins = new ConcurrentHashMap<>();
+
+  HttpAuditor(AuditTrail auditTrail, InstantSource clock) {
+    this.auditTrail = auditTrail;
+    this.clock = clock;
+  }
+
+  /**
+   * Records a failed authentication, or a caller's first login in a while. Callers of another home
+   * cluster are recorded by that cluster.
+   */
+  void recordAuthentication(
+      HttpRequest request,
+      RequestRouter.Match match,
+      @Nullable RequestCaller visitor,
+      @Nullable Throwable failure) {
+    if (failure != null) {
+      recordRejection(request, match, Optional.empty(), failure);
+    } else if (visitor instanceof RequestCaller.Local(Optional<Principal> caller)
+        && caller.isPresent()
+        && isFirstLoginInInterval(caller.get())) {
+      Principal principal = caller.get();
+      auditTrail.record(
+          withRemoteAddress(
+              request,
+              AuditNote.done(principal.tenant(), principal.id(), "login", principal.id())
+                  .with("roles", String.join(" ", principal.roles()))));
+    }
+  }
+
+  /** Records that an authenticated request was served or rejected. */
+  void recordRequest(
+      HttpRequest request,
+      RequestRouter.Match match,
+      Optional<Principal> caller,
+      @Nullable ApiResponse response,
+      @Nullable Throwable failure) {
+    if (failure != null) {
+      recordRejection(request, match, caller, failure);
+    } else if (caller.isPresent() && isAdministrative(match.endpoint())) {
+      auditTrail.record(
+          withRemoteAddress(request, administrationNote(request, match, caller.get(), response)));
+    }
+  }
+
+  private void recordRejection(
+      HttpRequest request,
+      RequestRouter.Match match,
+      Optional<Principal> caller,
+      Throwable failure) {
+    if (!ProblemException.hasStatus(401, failure) && !ProblemException.hasStatus(403, failure)) {
+      return;
+    }
+    JsonNode problem =
+        ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)).body().orElseThrow();
+    AuditNote note =
+        AuditNote.refused(
+            caller.map(Principal::tenant).orElse(AuditNote.NO_TENANT),
+            caller.map(Principal::id).orElse("unknown"),
+            ProblemException.hasStatus(401, failure) ? "login" : action(match.endpoint()),
+            caller.isPresent() ? target(request, match) : route(match.endpoint()),
+            problem.path("rule").asText(problem.path("type").asText()));
+    auditTrail.record(
+        withRemoteAddress(request, note.with("why", problem.path("detail").asText())));
+  }
+
+  private static AuditNote administrationNote(
+      HttpRequest request,
+      RequestRouter.Match match,
+      Principal caller,
+      @Nullable ApiResponse response) {
+    AuditNote note =
+        AuditNote.done(
+            caller.tenant(), caller.id(), action(match.endpoint()), target(request, match));
+    if (response instanceof ApiResponse.JsonResponse document) {
+      AuditNote withStatus = note.with("status", Integer.toString(document.status()));
+      return document
+          .body()
+          .flatMap(HttpAuditor::createdName)
+          .map(name -> withStatus.with("made", name))
+          .orElse(withStatus);
+    }
+    return note;
+  }
+
+  /**
+   * Returns the ID or name of the created resource. Nothing else is taken from the response,
+   * because it may hold secrets.
+   */
+  private static Optional<String> createdName(JsonNode body) {
+    return List.of("id", "name").stream()
+        .map(body::path)
+        .filter(JsonNode::isTextual)
+        .map(JsonNode::textValue)
+        .findFirst();
+  }
+
+  private boolean isFirstLoginInInterval(Principal caller) {
+    Instant now = clock.instant();
+    String key = caller.tenant() + '|' + caller.id();
+    Instant last = lastLogins.get(key);
+    if (last != null && last.plus(LOGIN_INTERVAL).isAfter(now)) {
+      return false;
+    }
+    if (lastLogins.size() >= MAX_TRACKED_PRINCIPALS) {
+      lastLogins.clear(); // At worst, a login is recorded one extra time.
+    }
+    Instant previous = lastLogins.put(key, now);
+    return previous == null || !previous.plus(LOGIN_INTERVAL).isAfter(now);
+  }
+
+  private static boolean isAdministrative(HttpEndpoint endpoint) {
+    return !endpoint.method().equals("GET")
+        && JOURNALED_PATHS.stream().noneMatch(endpoint.pattern()::startsWith)
+        && !endpoint.pattern().endsWith("/call")
+        && !endpoint.pattern().endsWith("/messages")
+        && !endpoint.pattern().endsWith("/runs");
+  }
+
+  /**
+   * Returns the action name, which consists of the resource kind and the method, such as {@code
+   * keys.post}.
+   */
+  private static String action(HttpEndpoint endpoint) {
+    List<String> segments = endpoint.segments();
+    String kind = segments.size() > 1 ? segments.get(1) : segments.getFirst();
+    return kind + "." + endpoint.method().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Uses the route pattern for non-administrative requests, so that all rejections on one route
+   * look the same.
+   */
+  private static String target(HttpRequest request, RequestRouter.Match match) {
+    return isAdministrative(match.endpoint()) ? ApiCall.instance(request) : route(match.endpoint());
+  }
+
+  /**
+   * Returns the method and route pattern. Only these are recorded for an unauthenticated request,
+   * because its path may name any tenant's resources.
+   */
+  private static String route(HttpEndpoint endpoint) {
+    return endpoint.method() + " " + endpoint.pattern();
+  }
+
+  private static AuditNote withRemoteAddress(HttpRequest request, AuditNote note) {
+    return request
+        .getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(address -> address.getAddress())
+        .map(InetAddress::getHostAddress)
+        .map(address -> note.with("address", address))
+        .orElse(note);
+  }
+}

@@ -1,0 +1,106 @@
+package io.signalbox.http;
+
+import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.runs.BlobInliner;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.guardrail.DetectorCatalog;
+import io.signalbox.protocol.mcp.McpDirectRequest;
+import io.signalbox.protocol.notify.ApprovalLinkCommand;
+import io.signalbox.protocol.support.concurrent.CpuScheduler;
+import io.signalbox.protocol.tool.ToolHealth;
+import io.signalbox.protocol.view.ViewQuery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The services that the HTTP module needs from other modules. Runs and sessions are located through
+ * sharding instead.
+ *
+ * @param mcp sends requests to federated Model Context Protocol servers
+ * @param links the actor that manages approval links
+ * @param blobs the store for large values
+ * @param toolHealth the health of tools on this node
+ * @param models the models of the configured providers
+ * @param prometheus supplies the metrics in Prometheus text format
+ * @param health supplies the readiness checks from memory, without blocking
+ * @param journalLatency supplies the current latency of journal writes, also from memory
+ */
+public record HttpDependencies(
+    ActorRef<CatalogCommand> catalog,
+    ActorRef<EventCommand> events,
+    ActorRef<ViewQuery> views,
+    ActorRef<AccessCommand> access,
+    ActorRef<McpDirectRequest> mcp,
+    ActorRef<ApprovalLinkCommand> links,
+    AuditArchive audit,
+    BlobStore blobs,
+    SharedAgentServices sharedServices,
+    ToolHealth.Source toolHealth,
+    DetectorCatalog detectors,
+    Set<String> models,
+    Supplier<String> prometheus,
+    Supplier<List<HealthCheck>> health,
+    Supplier<Duration> journalLatency) {
+  /** Creates clients for the other modules that use the configured request timeout. */
+  ModuleClients moduleClients(ActorSystem<?> system, HttpSettings settings) {
+    return new ModuleClients(
+        client(
+            catalog(),
+            reply ->
+                reply instanceof CatalogReply.Refused(Refusal reason)
+                    ? Optional.of(reason)
+                    : Optional.empty(),
+            system,
+            settings),
+        client(
+            events(),
+            reply ->
+                reply instanceof EventCommand.Reply.Refused(Refusal reason)
+                    ? Optional.of(reason)
+                    : Optional.empty(),
+            system,
+            settings),
+        client(
+            views(),
+            reply ->
+                reply instanceof ViewQuery.Reply.Refused(Refusal reason)
+                    ? Optional.of(reason)
+                    : Optional.empty(),
+            system,
+            settings),
+        client(
+            access(),
+            reply ->
+                reply instanceof AccessCommand.Reply.Refused(Refusal reason)
+                    ? Optional.of(reason)
+                    : Optional.empty(),
+            system,
+            settings),
+        client(links(), _ -> Optional.empty(), system, settings),
+        new RunEntityClient(system, blobs(), settings.patience()),
+        new BlobInliner(blobs(), settings.showMost(), CpuScheduler.of(system.classicSystem())));
+  }
+
+  private static <Q, A> ModuleClient<Q, A> client(
+      ActorRef<Q> actor,
+      Function<A, Optional<Refusal>> refusal,
+      ActorSystem<?> system,
+      HttpSettings settings) {
+    return new ModuleClient<>(actor, refusal, settings.patience(), system.scheduler());
+  }
+}

@@ -1,0 +1,279 @@
+package io.signalbox.http;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.admission.AdmissionController;
+import io.signalbox.http.connector.ConnectorEndpoint;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.homecluster.HomeClusterProxy;
+import io.signalbox.http.mcp.McpSessionActor;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.protocol.audit.AuditTrail;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+
+/**
+ * The HTTP server. It binds and serves health checks immediately, and serves the API as soon as the
+ * other modules are available.
+ */
+public final class HttpModule {
+  // Requests still in flight after this time get a 503, so that clients retry on another node.
+  private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
+
+  private final ActorSystem<?> system;
+  private final long bodyLimit;
+  private final RequestRouter site;
+  private final ConsoleRoute console;
+  private final AtomicBoolean ready;
+  private final AtomicReference<ServingMode> serving;
+
+  /** Determines how requests are currently handled. */
+  private sealed interface ServingMode {
+    /** Serves only the health checks and the endpoints that describe the gateway. */
+    record Closed(String reason) implements ServingMode {}
+
+    record Open(RequestPipeline pipeline) implements ServingMode {}
+  }
+
+  private HttpModule(
+      ActorSystem<?> system,
+      long bodyLimit,
+      List<HttpEndpoint> site,
+      ConsoleRoute console,
+      AtomicBoolean ready,
+      String reason) {
+    this.bodyLimit = bodyLimit;
+    this.system = system;
+    this.console = console;
+    this.site = new RequestRouter(site, console::find);
+    this.ready = ready;
+    this.serving = new AtomicReference<>(new ServingMode.Closed(reason));
+  }
+
+  /** A bound HTTP module and its port. */
+  public record Listening(HttpModule module, int port) {}
+
+  /** Binds the server and serves the API. */
+  public static CompletionStage<ServerBinding> start(
+      ActorSystem<?> system, HttpSettings settings, HttpDependencies dependencies) {
+    HttpModule module =
+        create(
+            system,
+            settings,
+            dependencies.prometheus(),
+            dependencies.health(),
+            CompletableFuture.completedStage(dependencies));
+    return module
+        .bind(settings)
+        .thenCompose(
+            binding ->
+                startConnectorListener(
+                        system, settings, CompletableFuture.completedStage(dependencies))
+                    .thenApply(_ -> binding));
+  }
+
+  /**
+   * Binds the server immediately. Until the dependencies are available, everything except health
+   * checks, metrics and the API description returns 503 with Retry-After.
+   */
+  public static CompletionStage<Listening> start(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      Supplier<String> prometheus,
+      Supplier<List<HealthCheck>> health,
+      CompletionStage<HttpDependencies> dependencies) {
+    return create(system, settings, prometheus, health, dependencies)
+        .bindAndGetPort(settings)
+        .thenCompose(
+            listening ->
+                startConnectorListener(system, settings, dependencies).thenApply(_ -> listening));
+  }
+
+  /** Serves only health checks and metrics, for a node that does not serve the API. */
+  public static CompletionStage<Listening> withoutApi(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      Supplier<String> prometheus,
+      Supplier<List<HealthCheck>> health) {
+    McpSessionActor.initSharding(
+        system,
+        settings.mcp()); // MCP sessions run on other nodes, but must be reachable from this one.
+    AtomicBoolean ready = new AtomicBoolean(true);
+    ConsoleRoute console =
+        new ConsoleRoute(
+            ConsoleAssets.empty()); // The console would have no API to call on this node.
+    List<HttpEndpoint> site =
+        siteEndpoints(settings.openAlone(), prometheus, health, ready::get, console);
+    return new HttpModule(
+            system, settings.bodyLimit(), site, console, ready, "This node does not serve the API.")
+        .bindAndGetPort(settings);
+  }
+
+  private static HttpModule create(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      Supplier<String> prometheus,
+      Supplier<List<HealthCheck>> health,
+      CompletionStage<HttpDependencies> dependencies) {
+    AtomicBoolean ready = new AtomicBoolean();
+    ConsoleRoute console = new ConsoleRoute(ConsoleAssets.bundled());
+    List<HttpEndpoint> site =
+        siteEndpoints(settings.openMetrics(), prometheus, health, ready::get, console);
+    HttpModule module =
+        new HttpModule(
+            system,
+            settings.bodyLimit(),
+            site,
+            console,
+            ready,
+            "The gateway is starting. See /health/ready.");
+    var _ =
+        dependencies.thenAccept(
+            available -> {
+              module.serving.set(new ServingMode.Open(module.pipeline(settings, site, available)));
+              ready.set(true);
+            });
+    return module;
+  }
+
+  private CompletionStage<Listening> bindAndGetPort(HttpSettings settings) {
+    return bind(settings)
+        .thenApply(binding -> new Listening(this, binding.localAddress().getPort()));
+  }
+
+  private CompletionStage<ServerBinding> bind(HttpSettings settings) {
+    return Http.get(system)
+        .newServerAt(settings.host(), settings.port())
+        .withSettings(serverSettings(system, settings))
+        .bind(this::handle)
+        .thenApply(binding -> binding.addToCoordinatedShutdown(SHUTDOWN_GRACE, system));
+  }
+
+  private static CompletionStage<?> startConnectorListener(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      CompletionStage<HttpDependencies> dependencies) {
+    return settings.connectors().isEmpty()
+        ? CompletableFuture.completedStage(Done.getInstance())
+        : ConnectorEndpoint.bind(
+            system,
+            settings.connectors().get(),
+            settings.homes(),
+            dependencies.thenApply(HttpDependencies::blobs));
+  }
+
+  /** Makes the readiness check fail from now on. */
+  public void markNotReady() {
+    ready.set(false);
+  }
+
+  /**
+   * Makes the readiness check fail and rejects further API requests, so that clients use another
+   * node.
+   */
+  public void stopServing() {
+    ready.set(false);
+    serving.set(new ServingMode.Closed("This node is leaving the cluster. Retry on another node."));
+  }
+
+  private static List<HttpEndpoint> siteEndpoints(
+      boolean openMetrics,
+      Supplier<String> prometheus,
+      Supplier<List<HealthCheck>> health,
+      BooleanSupplier ready,
+      ConsoleRoute console) {
+    return Stream.concat(
+            new HealthRoutes(health, ready).endpoints().stream(),
+            new SiteRoutes(prometheus, openMetrics, console).endpoints().stream())
+        .toList();
+  }
+
+  /** Returns all endpoints that are served once the dependencies are available. */
+  static List<HttpEndpoint> endpoints(
+      ActorSystem<?> system, HttpSettings settings, HttpDependencies dependencies) {
+    List<HttpEndpoint> site =
+        siteEndpoints(
+            settings.openMetrics(),
+            dependencies.prometheus(),
+            dependencies.health(),
+            () -> true,
+            new ConsoleRoute(ConsoleAssets.empty()));
+    List<HttpEndpoint> api =
+        ApiEndpoints.endpoints(system, settings, dependencies, InstantSource.system());
+    return Stream.concat(site.stream(), api.stream()).toList();
+  }
+
+  private RequestPipeline pipeline(
+      HttpSettings settings, List<HttpEndpoint> site, HttpDependencies dependencies) {
+    List<HttpEndpoint> api =
+        ApiEndpoints.endpoints(system, settings, dependencies, InstantSource.system());
+    ModuleClients modules = dependencies.moduleClients(system, settings);
+    return new RequestPipeline(
+        system,
+        settings,
+        new RequestRouter(Stream.concat(site.stream(), api.stream()).toList(), console::find),
+        new RequestAuthenticator(modules.access()),
+        new HomeClusterProxy(
+            system, settings.homes(), settings.maxRequestDuration().plusSeconds(10)),
+        new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),
+        new NamespaceScopeGuard(modules.runs()),
+        modules.blobInliner(),
+        new HttpAuditor(AuditTrail.of(system), InstantSource.system()),
+        AdmissionController.start(system, settings.admission(), dependencies.journalLatency()));
+  }
+
+  private CompletionStage<HttpResponse> handle(HttpRequest request) {
+    return switch (serving.get()) {
+      case ServingMode.Open(RequestPipeline pipeline) -> pipeline.handle(request);
+      case ServingMode.Closed(String reason) ->
+          RequestPipeline.handleWhileUnavailable(site, request, bodyLimit, reason, system);
+    };
+  }
+
+  private static ServerSettings serverSettings(ActorSystem<?> system, HttpSettings settings) {
+    // This exceeds every timeout of the HTTP module, so that the module's own error responses come
+    // first.
+    long request = settings.maxRequestDuration().toSeconds() + 15;
+    Config overrides =
+        ConfigFactory.parseString(
+            """
+            pekko.http.server {
+              server-header = "signalbox"
+              request-timeout = %ds
+              idle-timeout = %ds
+              max-connections = %d
+              transparent-head-requests = on
+              remote-address-attribute = on
+              parsing {
+                max-content-length = %d
+                max-uri-length = %d
+                error-handler = "%s"
+              }
+            }
+            """
+                .formatted(
+                    request,
+                    request + 30,
+                    settings.connections(),
+                    settings.bodyLimit(),
+                    settings.targetLimit(),
+                    MalformedRequestHandler.class.getName()));
+    return ServerSettings.create(overrides.withFallback(system.settings().config()));
+  }
+}

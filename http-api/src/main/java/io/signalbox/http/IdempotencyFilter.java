@@ -1,0 +1,139 @@
+package io.signalbox.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HexDigests;
+import io.signalbox.http.core.HttpEndpoint.Handler;
+import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes a request with an Idempotency-Key once and replays its response for a day. Only final
+ * responses are stored, so a retry after a 429 or 5xx executes the request again.
+ */
+final class IdempotencyFilter {
+  private static final Logger LOG = LoggerFactory.getLogger(IdempotencyFilter.class);
+  private static final String HEADER = "Idempotency-Key";
+  private static final Pattern KEY_PATTERN = Pattern.compile("[\\x21-\\x7e]{1,256}");
+
+  private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
+  private final Duration maxRequestDuration;
+
+  /** Creates the filter, given the longest time that a request can take. */
+  IdempotencyFilter(
+      ModuleClient<AccessCommand, AccessCommand.Reply> access, Duration maxRequestDuration) {
+    this.access = access;
+    this.maxRequestDuration = maxRequestDuration;
+  }
+
+  CompletionStage<ApiResponse> handle(ApiCall call, Handler handler) {
+    Optional<String> key = call.header(HEADER);
+    boolean applies = call.endpoint().method().equals("POST") && call.principal().isPresent();
+    if (key.isEmpty() || !applies) {
+      return handler.handle(call).thenApply(Function.identity());
+    }
+    if (!KEY_PATTERN.matcher(key.get()).matches()) {
+      throw ProblemException.invalid(HEADER + " must be 1 to 256 printable ASCII characters.")
+          .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID);
+    }
+    String target =
+        call.request().getUri().path()
+            + call.request().getUri().rawQueryString().map(q -> "?" + q).orElse("");
+    String hash = HexDigests.sha256("POST", target, HexDigests.sha256(call.body().toArrayUnsafe()));
+    ApiCall seeded = call.withIdempotencySeed(HexDigests.sha256(key.get(), hash));
+    return claim(call.tenant(), key.get(), hash)
+        .thenCompose(
+            stored ->
+                stored
+                    .<CompletionStage<ApiResponse>>map(CompletableFuture::completedStage)
+                    .orElseGet(() -> execute(seeded, key.get(), handler)));
+  }
+
+  private CompletionStage<Optional<ApiResponse.JsonResponse>> claim(
+      String tenant, String key, String hash) {
+    return ask(replyTo ->
+            new AccessCommand.ClaimIdempotencyKey(tenant, key, hash, maxRequestDuration, replyTo))
+        .thenApply(
+            reply ->
+                reply instanceof AccessCommand.Reply.Replay replay
+                    ? Optional.of(deserialize(replay))
+                    : Optional.empty());
+  }
+
+  private CompletionStage<ApiResponse> execute(ApiCall call, String key, Handler handler) {
+    return invokeHandler(call, handler)
+        .<ApiResponse>thenApply(Function.identity())
+        .exceptionally(
+            failure ->
+                ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(call.request())))
+        .thenCompose(response -> storeOrRelease(call.tenant(), key, response));
+  }
+
+  private static CompletionStage<? extends ApiResponse> invokeHandler(
+      ApiCall call, Handler handler) {
+    try {
+      return handler.handle(call);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private CompletionStage<ApiResponse> storeOrRelease(
+      String tenant, String key, ApiResponse response) {
+    CompletionStage<AccessCommand.Reply> settled =
+        response instanceof ApiResponse.JsonResponse it && it.status() < 500 && it.status() != 429
+            ? ask(
+                replyTo ->
+                    new AccessCommand.StoreResponse(
+                        tenant, key, it.status(), serialize(it), replyTo))
+            : ask(replyTo -> new AccessCommand.ReleaseIdempotencyKey(tenant, key, replyTo));
+    return settled.handle(
+        (_, failure) -> {
+          if (failure != null) {
+            LOG.warn("The response to an idempotent request could not be stored.", failure);
+          }
+          return response;
+        });
+  }
+
+  private CompletionStage<AccessCommand.Reply> ask(
+      Function<ActorRef<AccessCommand.Reply>, AccessCommand> command) {
+    return access.ask(AccessCommand.Reply.class, command);
+  }
+
+  private static JsonNode serialize(ApiResponse.JsonResponse response) {
+    ObjectNode json = Json.object();
+    json.set("headers", Json.tree(response.headers()));
+    response.kept().or(response::body).ifPresent(body -> json.set("body", body));
+    return json;
+  }
+
+  private static ApiResponse.JsonResponse deserialize(AccessCommand.Reply.Replay replay) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    replay
+        .body()
+        .path("headers")
+        .properties()
+        .forEach(e -> headers.put(e.getKey(), e.getValue().asText()));
+    headers.put("Idempotency-Replayed", "true");
+    Optional<JsonNode> body = Optional.ofNullable(replay.body().get("body"));
+    return new ApiResponse.JsonResponse(replay.status(), body, headers, Optional.empty());
+  }
+}

@@ -1,0 +1,106 @@
+package io.signalbox.http;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.Principal;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * Authenticates the caller by API key, token or session cookie, and checks that the caller may use
+ * the endpoint.
+ */
+final class RequestAuthenticator {
+  private static final String SCHEME = "bearer ";
+  private static final String INVALID_TOKEN_PARAMETER = ", error=\"invalid_token\"";
+  private static final int MAX_CREDENTIAL_LENGTH = 8192;
+
+  private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
+
+  RequestAuthenticator(ModuleClient<AccessCommand, AccessCommand.Reply> access) {
+    this.access = access;
+  }
+
+  CompletionStage<RequestCaller> authenticate(HttpRequest request, RequestRouter.Match match) {
+    return match.endpoint().access() == Access.OPEN
+        ? completedStage(new RequestCaller.Local(Optional.empty()))
+        : resolveCaller(request);
+  }
+
+  /**
+   * Requires the endpoint's permission in at least one namespace, and names the permission if it is
+   * missing. The specific namespace is checked later, when the requested resource is known.
+   */
+  static void authorize(Optional<Principal> principal, RequestRouter.Match match) {
+    String permission = match.endpoint().permission(match.path());
+    if (principal.isPresent()
+        && match.endpoint().access() != Access.EVERYBODY
+        && !principal.get().rights().allowsInAnyNamespace(permission)) {
+      throw ProblemException.notPermitted(permission);
+    }
+  }
+
+  private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
+    Optional<String> header = request.getHeader("Authorization").map(HttpHeader::value);
+    Optional<String> session =
+        header.isPresent() ? Optional.empty() : ConsoleSessionCookie.read(request);
+    if (session.isPresent()) {
+      RequestOrigin.requireSameOrigin(request);
+    }
+    String credential = session.orElseGet(() -> parseBearerToken(header.orElse("")));
+    if (credential.length() > MAX_CREDENTIAL_LENGTH) {
+      throw unauthorized(
+          "A credential may have at most " + MAX_CREDENTIAL_LENGTH + " characters.",
+          INVALID_TOKEN_PARAMETER);
+    }
+    return access
+        .ask(
+            AccessCommand.Reply.class,
+            replyTo -> new AccessCommand.Authenticate(credential, replyTo))
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case AccessCommand.Reply.Authenticated(Principal principal) ->
+                      new RequestCaller.Local(Optional.of(principal));
+                  case AccessCommand.Reply.OtherCluster(String tenant) ->
+                      new RequestCaller.Remote(tenant);
+                  default -> throw rejection(reply);
+                });
+  }
+
+  private static String parseBearerToken(String header) {
+    if (!header.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
+      throw unauthorized(
+          "Send an API key or token in the header \"Authorization: Bearer ...\".", "");
+    }
+    String credential = header.substring(SCHEME.length()).strip();
+    if (credential.isEmpty()) {
+      throw unknownCredential();
+    }
+    return credential;
+  }
+
+  /** Returns the 401 problem that explains why authentication failed. */
+  static ProblemException rejection(AccessCommand.Reply reply) {
+    return reply instanceof AccessCommand.Reply.Rejected(String rule, String reason)
+        ? unauthorized(reason, INVALID_TOKEN_PARAMETER).withMember("rule", TextNode.valueOf(rule))
+        : unknownCredential();
+  }
+
+  private static ProblemException unknownCredential() {
+    return unauthorized("The credential is unknown, expired or revoked.", INVALID_TOKEN_PARAMETER);
+  }
+
+  private static ProblemException unauthorized(String detail, String error) {
+    return ProblemException.of(401, "unauthorized", "Who are you?", detail)
+        .withHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"" + error);
+  }
+}

@@ -1,0 +1,240 @@
+package io.signalbox.http;
+
+import io.signalbox.http.admission.AdmissionController;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.http.homecluster.HomeClusterProxy;
+import io.signalbox.http.llm.openai.OpenAiErrors;
+import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.runs.BlobInliner;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.protocol.access.Principal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Processes every request in these steps: routing, authentication, reading the body, idempotency,
+ * the handler, the response and metrics.
+ */
+final class RequestPipeline {
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * The admission key of unauthenticated callers. It cannot clash with a tenant, because no tenant
+   * name is empty.
+   */
+  private static final String ANONYMOUS_TENANT = "";
+
+  private final ActorSystem<?> system;
+  private final HttpSettings settings;
+  private final RequestRouter router;
+  private final RequestAuthenticator authenticator;
+  private final HomeClusterProxy homeClusterProxy;
+  private final IdempotencyFilter idempotency;
+  private final BlobInliner blobInliner;
+  private final NamespaceScopeGuard scopeGuard;
+  private final HttpAuditor auditor;
+  private final RequestBodyBudget budget;
+  private final McpOriginPolicy challenge;
+  private final AdmissionController admission;
+
+  RequestPipeline(
+      ActorSystem<?> system,
+      HttpSettings settings,
+      RequestRouter router,
+      RequestAuthenticator authenticator,
+      HomeClusterProxy homeClusterProxy,
+      IdempotencyFilter idempotency,
+      NamespaceScopeGuard scopeGuard,
+      BlobInliner blobInliner,
+      HttpAuditor auditor,
+      AdmissionController admission) {
+    this.system = system;
+    this.settings = settings;
+    this.router = router;
+    this.authenticator = authenticator;
+    this.homeClusterProxy = homeClusterProxy;
+    this.idempotency = idempotency;
+    this.blobInliner = blobInliner;
+    this.scopeGuard = scopeGuard;
+    this.auditor = auditor;
+    this.budget = new RequestBodyBudget(settings.bodyBudget());
+    this.challenge = new McpOriginPolicy(settings.host(), settings.mcp());
+    this.admission = admission;
+  }
+
+  CompletionStage<HttpResponse> handle(HttpRequest request) {
+    RequestMetrics metrics = RequestMetrics.begin(request);
+    RequestRouter.Match match;
+    try {
+      match = router.find(request);
+    } catch (RuntimeException e) {
+      return errorResponse(request, e).thenApply(metrics::end);
+    }
+    return authenticateAndServe(metrics.withSpan(request), match)
+        .exceptionallyCompose(failure -> errorResponse(request, failure))
+        .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
+  }
+
+  /**
+   * Handles a request while the other modules are unavailable. Only public endpoints that need no
+   * body are served.
+   */
+  static CompletionStage<HttpResponse> handleWhileUnavailable(
+      RequestRouter router,
+      HttpRequest request,
+      long maxBytes,
+      String reason,
+      ActorSystem<?> system) {
+    CompletionStage<Done> drained = drain(request, maxBytes, system);
+    try {
+      RequestRouter.Match match = router.find(request);
+      if (match.endpoint().access() == Access.OPEN) {
+        ApiCall call =
+            new ApiCall(
+                request,
+                match.endpoint(),
+                match.path(),
+                Optional.empty(),
+                ByteString.emptyByteString(),
+                Optional.empty());
+        return drained
+            .thenCompose(_ -> match.endpoint().handler().handle(call))
+            .thenApply(ResponseRenderer::render);
+      }
+    } catch (ProblemException noSuchRoute) {
+      // The route may exist once startup completes, so the response is 503 instead of 404.
+    }
+    return drained.thenApply(
+        _ ->
+            ResponseRenderer.render(
+                OpenAiErrors.adapt(
+                    request,
+                    ProblemException.notReady(reason, RETRY_AFTER)
+                        .toResponse(ApiCall.instance(request)))));
+  }
+
+  private CompletionStage<HttpResponse> authenticateAndServe(
+      HttpRequest request, RequestRouter.Match match) {
+    try {
+      return authenticator
+          .authenticate(request, match)
+          .whenComplete(
+              (visitor, failure) -> auditor.recordAuthentication(request, match, visitor, failure))
+          .thenCompose(
+              visitor ->
+                  switch (visitor) {
+                    case RequestCaller.Local(Optional<Principal> caller) ->
+                        serve(request, match, caller);
+                    case RequestCaller.Remote(String tenant) ->
+                        homeClusterProxy.forward(request, tenant);
+                  });
+    } catch (RuntimeException e) {
+      auditor.recordAuthentication(request, match, null, e);
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private CompletionStage<HttpResponse> serve(
+      HttpRequest request, RequestRouter.Match match, Optional<Principal> caller) {
+    return admit(match.endpoint(), caller)
+        .thenCompose(
+            _ ->
+                budget.withReservation(
+                    reservedBodySize(request), () -> execute(request, match, caller)))
+        .thenApply(response -> ResponseRenderer.render(OpenAiErrors.adapt(request, response)));
+  }
+
+  /**
+   * Waits for admission. Unauthenticated callers share one queue, and health checks and static
+   * documents never wait.
+   */
+  private CompletionStage<Done> admit(HttpEndpoint endpoint, Optional<Principal> principal) {
+    return principal.isPresent() || endpoint.isOfTheApi()
+        ? admission.admit(
+            principal.map(Principal::tenant).orElse(ANONYMOUS_TENANT), endpoint.isUrgent())
+        : CompletableFuture.completedStage(Done.getInstance());
+  }
+
+  private CompletionStage<ApiResponse> execute(
+      HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
+    return CompletableFuture.completedStage(principal)
+        .thenAccept(caller -> RequestAuthenticator.authorize(caller, match))
+        .thenCompose(_ -> readCall(request, match, principal))
+        .thenCompose(call -> scopeGuard.check(call).thenApply(_ -> call))
+        .thenCompose(call -> idempotency.handle(call, blobInliner.wrap(match.endpoint().handler())))
+        .whenComplete(
+            (response, failure) ->
+                auditor.recordRequest(request, match, principal, response, failure));
+  }
+
+  /** Returns the declared content length, or the body limit if no length is declared. */
+  private long reservedBodySize(HttpRequest request) {
+    long maxBytes = settings.bodyLimit();
+    return Math.min(maxBytes, request.entity().getContentLengthOption().orElse(maxBytes));
+  }
+
+  private CompletionStage<ApiCall> readCall(
+      HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
+    request
+        .getHeader("Content-Encoding")
+        .map(HttpHeader::value)
+        .filter(encoding -> !encoding.equalsIgnoreCase("identity"))
+        .ifPresent(
+            encoding -> {
+              throw ProblemException.unsupported(
+                  "Content-Encoding " + encoding + " is not supported. Send the body without it.");
+            });
+    return RequestBodyReader.read(request, settings.bodyLimit(), settings.bodyPatience(), system)
+        .thenApply(
+            body ->
+                new ApiCall(
+                    request, match.endpoint(), match.path(), principal, body, Optional.empty()));
+  }
+
+  private CompletionStage<HttpResponse> errorResponse(HttpRequest request, Throwable failure) {
+    ApiResponse.JsonResponse response =
+        challenge.withResourceMetadata(
+            request, ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)));
+    return drain(request, settings.bodyLimit(), system)
+        .thenApply(_ -> ResponseRenderer.render(OpenAiErrors.adapt(request, response)));
+  }
+
+  /**
+   * Discards the rest of the body for a limited time. Responding early closes the connection, and a
+   * client that is still sending would see a connection error instead of the response. A client
+   * that sent an Expect header receives the response anyway.
+   */
+  private static CompletionStage<Done> drain(
+      HttpRequest request, long maxBytes, ActorSystem<?> system) {
+    if (request.getHeader("Expect").isPresent()) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    return request
+        .entity()
+        .withSizeLimit(RequestBodyReader.DRAIN_FACTOR * maxBytes)
+        .discardBytes(system)
+        .completionStage()
+        .exceptionally(
+            _ -> Done.getInstance()) // The body was already consumed or is not worth waiting for.
+        .toCompletableFuture()
+        .completeOnTimeout(Done.getInstance(), DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

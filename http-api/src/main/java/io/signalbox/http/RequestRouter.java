@@ -1,0 +1,113 @@
+package io.signalbox.http;
+
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.scaladsl.model.Uri;
+
+/**
+ * Finds the endpoint for a request. It fails with 404 if no pattern matches, and with 405 if only
+ * the method differs.
+ */
+final class RequestRouter {
+  private final List<Route> routes;
+  private final Function<HttpRequest, Optional<HttpEndpoint>> fallback;
+
+  private record Route(HttpEndpoint endpoint, List<String> segments) {}
+
+  /** The matched endpoint and the values of its path parameters. */
+  record Match(HttpEndpoint endpoint, Map<String, String> path) {
+    Match {
+      path = Map.copyOf(path);
+    }
+  }
+
+  /** Creates a router for the endpoints. {@code fallback} is consulted if no pattern matches. */
+  RequestRouter(
+      List<HttpEndpoint> endpoints, Function<HttpRequest, Optional<HttpEndpoint>> fallback) {
+    this.routes = endpoints.stream().map(e -> new Route(e, e.segments())).toList();
+    this.fallback = fallback;
+  }
+
+  Match find(HttpRequest request) {
+    List<String> segments = segments(request);
+    String method = request.method().value();
+    TreeSet<String> allowed = new TreeSet<>();
+    for (Route route : routes) {
+      Optional<Map<String, String>> path = matchPattern(route.segments(), segments);
+      if (path.isPresent()) {
+        if (route.endpoint().method().equals(method)) {
+          return new Match(route.endpoint(), path.get());
+        }
+        allowed.add(route.endpoint().method());
+      }
+    }
+    if (allowed.isEmpty()) {
+      return fallback
+          .apply(request)
+          .map(endpoint -> new Match(endpoint, Map.of()))
+          .orElseThrow(
+              () ->
+                  ProblemException.notFound("No endpoint exists at this path.")
+                      .withCode(ErrorCode.ENDPOINT_NOT_FOUND));
+    }
+    String methods = String.join(", ", allowed);
+    throw ProblemException.of(
+            405,
+            "method-not-allowed",
+            "Method not allowed",
+            "This path allows only these methods: " + methods + ".")
+        .withHeader("Allow", methods);
+  }
+
+  /**
+   * Splits the path before decoding it and keeps empty segments, so a path with an extra slash
+   * matches nothing.
+   */
+  private static List<String> segments(HttpRequest request) {
+    List<String> segments = new ArrayList<>();
+    String current = "";
+    Uri.Path rest = request.getUri().asScala().path();
+    rest = rest.startsWithSlash() ? rest.tail() : rest;
+    while (!rest.isEmpty()) {
+      if (rest.startsWithSlash()) {
+        segments.add(current);
+        current = "";
+      } else {
+        current = rest.head().toString();
+      }
+      rest = rest.tail();
+    }
+    // A2A clients treat the address as a base URL and post to it with a trailing slash.
+    if (!current.isEmpty() || segments.isEmpty() || !segments.getFirst().equals("a2a")) {
+      segments.add(current);
+    }
+    return segments;
+  }
+
+  private static Optional<Map<String, String>> matchPattern(
+      List<String> pattern, List<String> segments) {
+    if (pattern.size() != segments.size()) {
+      return Optional.empty();
+    }
+    Map<String, String> path = new HashMap<>();
+    for (int i = 0; i < pattern.size(); i++) {
+      String expected = pattern.get(i);
+      String actual = segments.get(i);
+      if (expected.startsWith("{") && !actual.isEmpty() && actual.indexOf(0) < 0) {
+        path.put(expected.substring(1, expected.length() - 1), actual);
+      } else if (!expected.equals(actual)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(path);
+  }
+}

@@ -1,0 +1,286 @@
+package io.signalbox.http.a2a;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.http.core.StreamingResponses;
+import io.signalbox.http.mcp.McpJsonRpc;
+import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aLegacyTranslator;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Serves Agent2Agent 1.0 and 0.3 over JSON-RPC, at {@code /a2a/SKILL} for one skill and at {@code
+ * /a2a} for all skills. The method name determines the protocol version of a request.
+ */
+public record A2aEndpoint(
+    ModuleClients modules,
+    RunStarter starter,
+    ApprovalDecisionService decisions,
+    A2aPushConfigStore pushes,
+    LongLivedConnectionLimiter streamLimiter,
+    McpOriginPolicy urls) {
+  /** The response must start within this time, or the connection would be closed as idle. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(50);
+
+  /** Clients of version 0.3 send no version header, so their agent card has its own path. */
+  private static final String LEGACY_PATH = "/a2a/{skill}/" + A2aLegacyTranslator.VERSION;
+
+  private static final Pattern SNAKE_CASE = Pattern.compile("_([a-z])");
+
+  public List<HttpEndpoint> endpoints() {
+    HttpEndpoint.Handler post =
+        call ->
+            streamLimiter.withStream(
+                call.tenant(), () -> Blocking.runOnVirtualThread(() -> post(call)));
+    return List.of(
+        HttpEndpoint.get(A2a.CARD, HttpEndpoint.blocking(this::card)).unauthenticated(),
+        HttpEndpoint.get("/a2a/{skill}" + A2a.CARD, HttpEndpoint.blocking(this::card))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.get(LEGACY_PATH + A2a.CARD, HttpEndpoint.blocking(this::card))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.post("/a2a", post).requiresPermission("mcp:write"),
+        HttpEndpoint.post("/a2a/{skill}", post).requiresPermission("mcp:write"));
+  }
+
+  private ApiResponse card(ApiCall call) {
+    ObjectNode card =
+        card(
+            call,
+            call.endpoint().pattern().startsWith(LEGACY_PATH)
+                || call.header(A2a.HEADER).orElse("").startsWith(A2aLegacyTranslator.VERSION));
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(card))
+            .addHeaders(
+                List.of(
+                    RawHeader.create("Cache-Control", "private, max-age=60"),
+                    RawHeader.create("Vary", A2a.HEADER),
+                    RawHeader.create("ETag", "\"" + JsonDigest.of(card) + "\""))));
+  }
+
+  private ObjectNode card(ApiCall call, boolean legacy) {
+    Optional<A2aSkill> singleSkill =
+        Optional.ofNullable(call.path().get("skill")).map(it -> A2aSkill.find(modules, call, it));
+    String address =
+        urls.resourceUrl(call.request()).replaceFirst("/mcp$", "")
+            + "/a2a"
+            + singleSkill.map(it -> "/" + it.id()).orElse("");
+    return A2aAgentCards.build(
+        address,
+        singleSkill,
+        singleSkill.isEmpty() && call.principal().isPresent()
+            ? A2aSkill.listVisible(modules, call)
+            : singleSkill.stream().toList(),
+        legacy);
+  }
+
+  private ApiResponse post(ApiCall call) {
+    JsonNode id = NullNode.getInstance();
+    try {
+      JsonNode request = readJson(call);
+      id = request.path("id");
+      if (!request.path("jsonrpc").asText().equals("2.0") || !request.path("method").isTextual()) {
+        throw A2aException.Kind.INVALID_REQUEST.withMessage(
+            "The body must be a single JSON-RPC 2.0 request.");
+      }
+      if (!call.header(A2a.HEADER).orElse("").matches("|(1\\.0|0\\.3)(\\.\\d+)?")) {
+        throw A2aException.Kind.VERSION_NOT_SUPPORTED.withMessage(
+            "Only A2A versions 1.0 and 0.3 are supported.");
+      }
+      return dispatch(call, request);
+    } catch (A2aException | ProblemException | RefusalException e) {
+      // A transient failure is returned as an HTTP status, so that it is neither stored for
+      // idempotent replay nor treated as final.
+      if (!(e instanceof A2aException) && ProblemMapper.toProblem(e).status() >= 500) {
+        throw e;
+      }
+      return ApiResponse.ok(A2aException.toRpcError(id, e));
+    }
+  }
+
+  private static JsonNode readJson(ApiCall call) {
+    try {
+      return call.json();
+    } catch (ProblemException e) {
+      throw (e.status() == 415
+              ? A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED
+              : A2aException.Kind.JSON_PARSE)
+          .withMessage(e.detail());
+    }
+  }
+
+  private ApiResponse dispatch(ApiCall call, JsonNode request) {
+    String requestedMethod = request.path("method").asText();
+    String method = A2aLegacyTranslator.METHODS.getOrDefault(requestedMethod, requestedMethod);
+    boolean legacy = !method.equals(requestedMethod);
+    JsonNode params =
+        legacy
+            ? A2aLegacyTranslator.readParams(method, request.path("params"))
+            : toCamelCase(request.path("params"));
+    UnaryOperator<JsonNode> toRpcResult =
+        it ->
+            McpJsonRpc.result(
+                request.path("id"), legacy ? A2aLegacyTranslator.writeResult(method, it) : it);
+    A2aTasks tasks = new A2aTasks(modules, call);
+    A2aPushConfigs pushConfigs = new A2aPushConfigs(tasks, pushes, legacy);
+    A2aMessageHandler messages = new A2aMessageHandler(tasks, starter, decisions, pushConfigs);
+    return switch (method) {
+      case "SendMessage" ->
+          awaitResult(tasks, messages.handle(params), params.path("configuration"), toRpcResult);
+      case "SendStreamingMessage" ->
+          stream(new A2aTaskUpdates(tasks, messages.handle(params), false), toRpcResult);
+      case "SubscribeToTask" ->
+          stream(
+              new A2aTaskUpdates(
+                  tasks,
+                  requireActiveTask(tasks, params, A2aException.Kind.UNSUPPORTED_OPERATION),
+                  true),
+              toRpcResult);
+      default ->
+          ApiResponse.ok(
+              toRpcResult.apply(
+                  switch (method) {
+                    case "GetTask" -> tasks.toTask(tasks.find(params.path("id")), params);
+                    case "ListTasks" -> tasks.list(params);
+                    case "CancelTask" ->
+                        tasks.toTask(
+                            Blocking.await(
+                                modules
+                                    .runs()
+                                    .cancel(
+                                        tasks.id(
+                                            requireActiveTask(
+                                                tasks,
+                                                params,
+                                                A2aException.Kind.TASK_NOT_CANCELABLE)),
+                                        call.caller().id(),
+                                        "The A2A client cancelled its task.")),
+                            Json.object());
+                    case "CreateTaskPushNotificationConfig" ->
+                        pushConfigs.put(
+                            tasks.find(params.path("taskId")), A2aPushConfigs.validate(params));
+                    case "GetTaskPushNotificationConfig" -> pushConfigs.get(params);
+                    case "ListTaskPushNotificationConfigs" ->
+                        Json.tree(Map.of("configs", pushConfigs.list(params)));
+                    case "DeleteTaskPushNotificationConfig" -> pushConfigs.delete(params);
+                    case "GetExtendedAgentCard" -> card(call, legacy);
+                    default ->
+                        throw A2aException.Kind.METHOD_NOT_FOUND.withMessage(
+                            "There is no such method.");
+                  }));
+    };
+  }
+
+  /**
+   * Converts field names to camel case, because ProtoJSON also allows the names from the proto
+   * file.
+   */
+  private static JsonNode toCamelCase(JsonNode node) {
+    if (!node.isContainerNode()) {
+      return node;
+    }
+    if (node.isArray()) {
+      return Json.MAPPER
+          .createArrayNode()
+          .addAll(node.valueStream().map(A2aEndpoint::toCamelCase).toList());
+    }
+    ObjectNode converted = Json.object();
+    node.forEachEntry(
+        (name, value) ->
+            converted.set(
+                SNAKE_CASE.matcher(name).replaceAll(it -> it.group(1).toUpperCase(Locale.ROOT)),
+                name.equals("data") || name.equals("metadata") ? value : toCamelCase(value)));
+    return converted;
+  }
+
+  private static RunView requireActiveTask(
+      A2aTasks tasks, JsonNode params, A2aException.Kind errorKind) {
+    return Optional.of(tasks.find(params.path("id")))
+        .filter(it -> !it.status().ended())
+        .orElseThrow(() -> errorKind.withMessage("The task has already ended."));
+  }
+
+  private static ApiResponse awaitResult(
+      A2aTasks tasks, RunView run, JsonNode options, UnaryOperator<JsonNode> toRpcResult) {
+    if (options.path("returnImmediately").asBoolean()) {
+      return ApiResponse.ok(toRpcResult.apply(result(tasks, run, options)));
+    }
+    A2aTaskUpdates updates = new A2aTaskUpdates(tasks, run, false);
+    for (long deadline = System.nanoTime() + MAX_SILENCE.toNanos();
+        !updates.isFinished() && System.nanoTime() < deadline; ) {
+      updates.next();
+    }
+    return updates.isFinished()
+        ? ApiResponse.ok(toRpcResult.apply(result(tasks, updates.run(), options)))
+        : StreamingResponses.chunked(
+            ContentTypes.APPLICATION_JSON,
+            () ->
+                Optional.of(updates)
+                    .filter(it -> !it.isFinished())
+                    .map(A2aTaskUpdates::next)
+                    .map(
+                        _ ->
+                            updates.isFinished()
+                                ? toRpcResult
+                                    .apply(result(tasks, updates.run(), options))
+                                    .toString()
+                                : "\n"));
+  }
+
+  /** Returns the task, or only a message if the workflow's output is an agent message. */
+  private static JsonNode result(A2aTasks tasks, RunView run, JsonNode options) {
+    ObjectNode task = tasks.toTask(run, options);
+    return run.output().filter(it -> it.path("role").asText().equals("ROLE_AGENT")).isPresent()
+        ? Json.object()
+            .set(
+                "message",
+                A2a.message("AGENT", run.id(), "")
+                    .put("contextId", A2aTasks.context(run))
+                    .set("parts", task.at("/artifacts/0/parts")))
+        : Json.object().set("task", task);
+  }
+
+  private static ApiResponse stream(A2aTaskUpdates updates, UnaryOperator<JsonNode> toRpcResult) {
+    return StreamingResponses.sse(
+        () ->
+            Optional.of(updates)
+                .filter(it -> !it.isFinished())
+                .map(A2aTaskUpdates::next)
+                .map(
+                    events ->
+                        events.isEmpty()
+                            ? ": still here\n\n"
+                            : events.stream()
+                                .map(toRpcResult)
+                                .map(StreamingResponses::sseData)
+                                .collect(Collectors.joining())));
+  }
+}

@@ -1,0 +1,168 @@
+package io.signalbox.http.a2a;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An A2A skill: an agent by its name, a crew as {@code crew.NAME}, or a workflow as {@code
+ * workflow.NAMESPACE.NAME}. A skill that the caller may not use is reported as not found.
+ */
+record A2aSkill(CatalogResource resource) {
+  private static final String WORKFLOW_PREFIX = "workflow.";
+
+  /** The field of a run's input that holds the initial message. */
+  static final String MESSAGE = "a2a";
+
+  static List<A2aSkill> listVisible(ModuleClients modules, ApiCall call) {
+    return Stream.of("agent", "workflow")
+        .flatMap(
+            kind ->
+                Blocking.await(new CatalogLister(modules, call.tenant()).listAll(kind)).stream())
+        .map(A2aSkill::new)
+        .filter(it -> it.isVisibleTo(call))
+        .toList();
+  }
+
+  static A2aSkill find(ModuleClients modules, ApiCall call, String id) {
+    String[] parts =
+        id.replaceFirst("^crew\\.", WORKFLOW_PREFIX + InternalTools.CREWS + ".").split("\\.", 3);
+    ProblemException missing = ProblemException.notFound("There is no such skill.");
+    try {
+      A2aSkill skill =
+          new A2aSkill(
+              Blocking.await(
+                      modules
+                          .catalog()
+                          .ask(
+                              CatalogReply.Found.class,
+                              replyTo ->
+                                  parts.length == 3 && parts[0].equals("workflow")
+                                      ? new CatalogCommand.GetWorkflow(
+                                          call.tenant(),
+                                          parts[1],
+                                          parts[2],
+                                          Optional.empty(),
+                                          replyTo)
+                                      : new CatalogCommand.Get(
+                                          call.tenant(), "agent", id, replyTo)))
+                  .resource());
+      return Optional.of(skill).filter(it -> it.isVisibleTo(call)).orElseThrow(() -> missing);
+    } catch (ProblemException e) {
+      throw e.status() == 404 ? missing : e;
+    }
+  }
+
+  private boolean isAgent() {
+    return resource.kind().equals("agent");
+  }
+
+  private boolean isCrew() {
+    return resource.namespace().equals(InternalTools.CREWS);
+  }
+
+  private boolean isVisibleTo(ApiCall call) {
+    return isAgent()
+        ? call.caller().rights().allowsInAnyNamespace("agent:" + resource.name() + ":message")
+        : !resource.namespace().equals(MessageOrigin.DIRECT)
+            && call.caller().rights().allowsIn(resource.namespace(), "run:start");
+  }
+
+  /**
+   * Returns whether this is a workflow without an input schema, which receives the whole message
+   * including files.
+   */
+  boolean acceptsWholeMessage() {
+    return !isAgent() && !isCrew() && resource.body().at("/input/schema").isMissingNode();
+  }
+
+  String id() {
+    return (isAgent()
+            ? ""
+            : isCrew() ? InternalTools.CREW : WORKFLOW_PREFIX + resource.namespace() + ".")
+        + resource.name();
+  }
+
+  ObjectNode toJson() {
+    String kind = isCrew() ? "crew" : resource.kind();
+    String description =
+        Stream.of("/goal", "/role", "/document/summary", "/document/title")
+            .map(it -> resource.body().at(it).asText())
+            .filter(it -> !it.isBlank())
+            .findFirst()
+            .orElse("The " + kind + " " + resource.name());
+    return Json.object()
+        .put("id", id())
+        .put("name", resource.name())
+        .put("description", description)
+        .set("tags", Json.tree(List.of(kind)));
+  }
+
+  /**
+   * Builds the request that starts a run for the message. A workflow with an input schema receives
+   * only the message's data.
+   */
+  RunStarter.StartRequest toStartRequest(
+      ApiCall call, JsonNode message, String context, Map<String, String> labels) {
+    JsonNode parts = message.path("parts");
+
+    if (!acceptsWholeMessage()
+        && parts.valueStream().anyMatch(it -> !it.has("text") && !it.has("data"))) {
+      throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
+          "This skill accepts text and data, but no files.");
+    }
+    ObjectNode input =
+        isAgent() || isCrew() ? Json.object().set("data", A2a.data(parts)) : A2a.data(parts);
+    if (isAgent() || acceptsWholeMessage()) {
+      input
+          .<ObjectNode>set(MESSAGE, message)
+          .putIfAbsent("message", TextNode.valueOf(A2a.text(parts)));
+    }
+    if (isAgent()) {
+      // A context is private to its caller, even if another caller uses the same context ID.
+      input
+          .put("agent", resource.name())
+          .put(
+              "session",
+              NamespaceScopeGuard.sessionName(
+                  call,
+                  resource.name(),
+                  "a2a-" + RunIds.derive(call.caller().id() + "|" + context)));
+      return new RunStarter.StartRequest(
+          MessageOrigin.DIRECT,
+          "ask-agent",
+          Optional.empty(),
+          input,
+          labels,
+          Optional.empty(),
+          false);
+    }
+    return new RunStarter.StartRequest(
+        resource.namespace(),
+        resource.name(),
+        Optional.empty(),
+        isCrew() ? input.put("topic", A2a.text(parts)) : input,
+        labels,
+        Optional.empty(),
+        false);
+  }
+}

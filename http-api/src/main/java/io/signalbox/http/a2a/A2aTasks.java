@@ -1,0 +1,312 @@
+package io.signalbox.http.a2a;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.view.ViewQuery;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Presents one caller's runs as A2A tasks. Other callers' tasks are reported as not found. Methods
+ * block.
+ */
+record A2aTasks(ModuleClients modules, ApiCall call) {
+  static final String OWNER = "a2a.owner";
+  static final String CONTEXT = "a2a.context";
+  static final String SKILL = "a2a.skill";
+  private static final int PAGE_SIZE = 500;
+
+  /** A listing covers at most this many of the newest runs. */
+  private static final int MAX_LISTED_RUNS = 5_000;
+
+  RunId id(RunView run) {
+    return new RunId(call.tenant(), run.id());
+  }
+
+  RunView find(JsonNode id) {
+    if (id.asText("").isEmpty()) {
+      throw A2aException.invalid("A task ID is required.");
+    }
+    A2aException missing = A2aException.Kind.TASK_NOT_FOUND.withMessage("The task does not exist.");
+    try {
+      return Optional.of(get(ResourceNames.validOrNotFound("task", id.asText())))
+          .filter(it -> call.caller().id().equals(it.labels().get(OWNER)))
+          .orElseThrow(() -> missing);
+    } catch (ProblemException e) {
+      throw e.status() == 404 ? missing : e;
+    }
+  }
+
+  RunView get(String id) {
+    return Blocking.await(modules.runs().get(new RunId(call.tenant(), id)));
+  }
+
+  static String context(RunView run) {
+    return run.labels().getOrDefault(CONTEXT, "");
+  }
+
+  /**
+   * Returns the approval that the run is waiting for, or else that of the first run it is waiting
+   * for.
+   */
+  Optional<ApprovalView> pendingApproval(RunView run) {
+    try {
+      return awaitedId(run, "approval")
+          .map(
+              it ->
+                  Blocking.await(
+                      modules
+                          .runs()
+                          .askApproval(
+                              id(run), replyTo -> new RunCommand.GetApproval(it, replyTo))))
+          .or(() -> awaitedId(run, "run").flatMap(it -> pendingApproval(get(it))));
+    } catch (ProblemException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return Optional.empty(); // The approval was just decided, or the run has not started yet.
+    }
+  }
+
+  private static Optional<String> awaitedId(RunView run, String kind) {
+    return run.waitingFor().stream()
+        .filter(it -> it.kind().equals(kind))
+        .flatMap(it -> it.id().stream())
+        .findFirst();
+  }
+
+  /**
+   * Converts the run to a task with the last {@code historyLength} messages given in {@code
+   * options}, or with all messages.
+   */
+  ObjectNode toTask(RunView unresolvedRun, JsonNode options) {
+    int max = intParameter(options, "historyLength", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
+    RunView run = Blocking.await(modules.runs().loadBlobs(id(unresolvedRun), unresolvedRun));
+    Optional<ApprovalView> approval = pendingApproval(run);
+    ObjectNode task = Json.object().put("id", run.id()).put("contextId", context(run));
+    ObjectNode status =
+        task.putObject("status")
+            .put("state", A2a.state(run.status(), approval.isPresent()))
+            .put(
+                "timestamp",
+                run.endedAt()
+                    .or(() -> approval.map(ApprovalView::requestedAt))
+                    .orElse(run.startedAt())
+                    .truncatedTo(ChronoUnit.MILLIS)
+                    .toString());
+    approval
+        .map(
+            it ->
+                A2a.message("AGENT", it.id(), it.title())
+                    .<ObjectNode>set("metadata", Json.object().put("approvalId", it.id())))
+        .or(
+            () ->
+                run.error()
+                    .map(
+                        it ->
+                            A2a.message(
+                                "AGENT", run.id() + "-error", it.detail().orElse(it.title()))))
+        .ifPresent(it -> status.set("message", withTaskIds(run, it)));
+    run.output()
+        .ifPresent(
+            it ->
+                task.putArray("artifacts")
+                    .addObject()
+                    .put("artifactId", "result")
+                    .set("parts", toParts(it)));
+    if (max > 0) {
+      List<ObjectNode> history = history(run);
+      task.putArray("history")
+          .addAll(history.subList(Math.max(0, history.size() - max), history.size()));
+    }
+    return task;
+  }
+
+  private static ObjectNode withTaskIds(RunView run, ObjectNode message) {
+    return message.put("taskId", run.id()).put("contextId", context(run));
+  }
+
+  /**
+   * Converts an output to parts. The output may already consist of parts, and that of an agent or
+   * crew has text and data.
+   */
+  private static JsonNode toParts(JsonNode output) {
+    if (output.path("parts") instanceof ArrayNode existing && isValidParts(existing)) {
+      return existing;
+    }
+    ArrayNode parts = Json.MAPPER.createArrayNode();
+    Stream.of(output, output.path("message"))
+        .filter(JsonNode::isTextual)
+        .forEach(it -> parts.addObject().set("text", it));
+    JsonNode data =
+        output.has("message") && (output.has("usage") || output.has("ended"))
+            ? output.path("data")
+            : output;
+    if (parts.isEmpty() || !data.isEmpty()) {
+      parts.addObject().set("data", data.isNull() || data.isMissingNode() ? Json.object() : data);
+    }
+    return parts;
+  }
+
+  static boolean isValidParts(JsonNode parts) {
+    return parts.isArray()
+        && !parts.isEmpty()
+        && parts
+            .valueStream()
+            .allMatch(
+                part ->
+                    part.has("data")
+                        || Stream.of("text", "raw", "url")
+                            .anyMatch(it -> part.path(it).isTextual()));
+  }
+
+  private List<ObjectNode> history(RunView run) {
+    List<ObjectNode> messages = new ArrayList<>();
+    if (run.input().path(A2aSkill.MESSAGE) instanceof ObjectNode first) {
+      messages.add(first.deepCopy());
+    }
+    for (ViewQuery.HistoryEvent it :
+        Blocking.await(
+                modules
+                    .views()
+                    .ask(
+                        ViewQuery.Reply.Events.class,
+                        replyTo -> new ViewQuery.History(id(run), 0, PAGE_SIZE, replyTo)))
+            .items()) {
+      String approval = it.data().path("approvalId").asText();
+      if (it.type().equals("approval.requested")) {
+        messages.add(A2a.message("AGENT", approval, it.data().path("title").asText()));
+      } else if (it.data().at("/vote/via").asText().equals(A2aSkill.MESSAGE)) {
+        messages.add(
+            A2a.message("USER", approval + "-answer", it.data().at("/vote/reason").asText()));
+      }
+    }
+    return messages.stream().map(it -> withTaskIds(run, it)).toList();
+  }
+
+  /** Lists tasks (section 3.1.4) from the run list view, which lags slightly behind. */
+  JsonNode list(JsonNode params) {
+    int size = intParameter(params, "pageSize", 50, 1, 100);
+    String state = params.path("status").asText("").replace(A2a.STATE + "UNSPECIFIED", "");
+    if (!state.isEmpty() && !state.startsWith(A2a.STATE)) {
+      throw A2aException.invalid("status must be a task state.");
+    }
+    Instant after;
+    try {
+      after = Instant.parse(params.path("statusTimestampAfter").asText(Instant.EPOCH.toString()));
+    } catch (DateTimeException _) {
+      throw A2aException.invalid("statusTimestampAfter must be an RFC 3339 timestamp.");
+    }
+    Function<ViewQuery.RunRow, Instant> lastChanged = it -> it.endedAt().orElse(it.startedAt());
+    String context = params.path("contextId").asText("");
+    List<String> ids =
+        listRuns(context.isEmpty() ? OWNER + "=" + call.caller().id() : CONTEXT + "=" + context)
+            .stream()
+            .filter(
+                it ->
+                    call.caller().id().equals(it.labels().get(OWNER))
+                        && !lastChanged.apply(it).isBefore(after))
+            .filter(
+                it ->
+                    !call.path().containsKey("skill")
+                        || call.path("skill").equals(it.labels().get(SKILL)))
+            .filter(
+                it ->
+                    state.isEmpty()
+                        || state.equals(
+                            A2a.state(
+                                RunStatus.parse(it.status()),
+                                it.waitingFor().stream()
+                                    .anyMatch(kind -> kind.startsWith("approval")))))
+            .sorted(Comparator.comparing(lastChanged).reversed())
+            .map(ViewQuery.RunRow::id)
+            .toList();
+    String token = params.path("pageToken").asText("");
+    int from = ids.indexOf(token) + 1;
+    if (from == 0 && !token.isEmpty()) {
+      throw A2aException.invalid("The pageToken does not belong to this list.");
+    }
+    List<String> page = ids.subList(from, Math.min(ids.size(), from + size));
+    ObjectNode result =
+        Json.object()
+            .put("pageSize", size)
+            .put("totalSize", ids.size())
+            .put("nextPageToken", from + size < ids.size() ? page.getLast() : "");
+    ObjectNode options =
+        Json.object()
+            .put("historyLength", intParameter(params, "historyLength", 0, 0, Integer.MAX_VALUE));
+    result
+        .putArray("tasks")
+        .addAll(
+            page.stream()
+                .map(
+                    it ->
+                        toTask(get(it), options)
+                            .remove(
+                                params.path("includeArtifacts").asBoolean()
+                                    ? List.of()
+                                    : List.of("artifacts")))
+                .toList());
+    return result;
+  }
+
+  private List<ViewQuery.RunRow> listRuns(String label) {
+    List<ViewQuery.RunRow> rows = new ArrayList<>();
+    Optional<String> next = Optional.empty();
+    do {
+      Optional<String> cursor = next;
+      var page =
+          Blocking.await(
+              modules
+                  .views()
+                  .ask(
+                      ViewQuery.Reply.Runs.class,
+                      replyTo ->
+                          new ViewQuery.ListRuns(
+                              call.tenant(),
+                              Optional.empty(),
+                              Optional.empty(),
+                              Optional.empty(),
+                              Optional.of(label),
+                              Optional.empty(),
+                              Optional.empty(),
+                              Optional.empty(),
+                              Optional.empty(),
+                              true,
+                              PAGE_SIZE,
+                              cursor,
+                              replyTo)));
+      rows.addAll(page.items());
+      next = page.nextCursor();
+    } while (next.isPresent() && rows.size() < MAX_LISTED_RUNS);
+    return rows;
+  }
+
+  static int intParameter(JsonNode params, String name, int defaultValue, int min, int max) {
+    int count = params.hasNonNull(name) ? params.get(name).asInt(-1) : defaultValue;
+    if (count < min || count > max) {
+      throw A2aException.invalid(name + " must be from " + min + " to " + max + ".");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,227 @@
+package io.signalbox.http.admission;
+
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import kamon.Kamon;
+import kamon.metric.Metric;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * Admission control for HTTP requests. While the node keeps up, every request starts immediately.
+ * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
+ * fair share for each tenant, and the rest wait in bounded queues. Excess requests get a 503 with
+ * Retry-After before memory runs out.
+ */
+public final class AdmissionController {
+  private static final Duration TICK = Duration.ofMillis(10);
+  static final int TICKS_PER_WINDOW = 10;
+
+  /**
+   * The number of windows of {@code TICKS_PER_WINDOW} ticks after which an idle tenant is
+   * forgotten, which is 10 s.
+   */
+  private static final int IDLE_WINDOWS = 100;
+
+  private static final int WINDOWS_BETWEEN_GCS = 50;
+  private static final Duration LOW_MEMORY_RETRY_AFTER = Duration.ofSeconds(5);
+
+  private static final Metric.Counter REJECTED =
+      Kamon.counter(
+          "signalbox.http.turned.away",
+          "Requests rejected with 503 because the node was overloaded");
+  private static final Metric.Gauge WAITING =
+      Kamon.gauge("signalbox.http.waiting", "Requests waiting for admission");
+  private static final Metric.Timer DISPATCHER_DELAY =
+      Kamon.timer(
+          "signalbox.dispatcher.delay", "Sampled time that work waits for a dispatcher thread");
+
+  private final AdmissionSettings settings;
+  private final Executor dispatcher;
+  private final Supplier<Duration> journalLatency;
+  private final BooleanSupplier heapFull;
+  private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
+  private final FairShareQueues<Waiter> queues;
+
+  // All fields below are guarded by the lock of {@code shares}.
+  private final long[] delays = new long[TICKS_PER_WINDOW];
+  private AdmissionRate rate = AdmissionRate.UNLIMITED;
+  private int tick;
+  private int admitted;
+  private double perSecond;
+  private int heapFullWindows;
+  private long lastDistributionNanos = System.nanoTime();
+
+  private record Waiter(CompletableFuture<Done> admitted, long enqueuedNanos) {}
+
+  AdmissionController(
+      AdmissionSettings settings,
+      Executor dispatcher,
+      Supplier<Duration> journalLatency,
+      BooleanSupplier heapFull) {
+    this.settings = settings;
+    this.dispatcher = dispatcher;
+    this.journalLatency = journalLatency;
+    this.heapFull = heapFull;
+    this.queues = new FairShareQueues<>(settings.burst(), settings.waiting());
+  }
+
+  /**
+   * Creates a controller and starts sampling the delay of the system's dispatcher.
+   *
+   * @param journalLatency supplies the current latency of journal writes
+   */
+  public static AdmissionController start(
+      ActorSystem<?> system, AdmissionSettings settings, Supplier<Duration> journalLatency) {
+    ExecutionContext dispatcher = system.executionContext();
+    AdmissionController admission =
+        new AdmissionController(
+            settings,
+            dispatcher::execute,
+            journalLatency,
+            new HeapPressureMonitor(settings.heap()));
+    // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
+    // thread.
+    Executor probe =
+        task -> {
+          long submittedNanos = System.nanoTime();
+          dispatcher.execute(
+              () -> {
+                admission.recordDispatcherDelay(System.nanoTime() - submittedNanos);
+                task.run();
+              });
+        };
+    var _ =
+        system
+            .scheduler()
+            .scheduleAtFixedRate(
+                TICK,
+                TICK,
+                admission::onTick,
+                scala.concurrent.ExecutionContext.fromExecutor(probe));
+    return admission;
+  }
+
+  /**
+   * Completes when the tenant's request may start.
+   *
+   * @param urgent whether the request must not wait, such as a decision or a cancellation
+   * @throws ProblemException with status 503 if the queue is full or memory is low
+   */
+  public CompletionStage<Done> admit(String tenant, boolean urgent) {
+    synchronized (queues) {
+      if (urgent || (rate.isUnlimited() && heapFullWindows == 0)) {
+        queues.recordAdmission(tenant);
+        admitted++;
+        return Admitted.IMMEDIATELY;
+      }
+      if (heapFullWindows > 0) {
+        throw reject("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
+      }
+      if (queues.tryAcquire(tenant)) {
+        admitted++;
+        return Admitted.IMMEDIATELY;
+      }
+      Waiter waiter = new Waiter(new CompletableFuture<>(), System.nanoTime());
+      if (queues.enqueue(tenant, waiter)) {
+        return waiter.admitted();
+      }
+      throw reject(
+          "Too many requests are waiting for admission. Retry later.", estimatedDrainTime(tenant));
+    }
+  }
+
+  private static final class Admitted {
+    static final CompletionStage<Done> IMMEDIATELY =
+        CompletableFuture.completedStage(Done.getInstance());
+  }
+
+  private Duration estimatedDrainTime(String tenant) {
+    double share = rate.perSecond() / Math.max(1, queues.tenants());
+    return Duration.ofSeconds(Math.clamp((long) (queues.waiting(tenant) / share), 1, 60));
+  }
+
+  static ProblemException reject(String reason, Duration retryAfter) {
+    REJECTED.withoutTags().increment();
+    return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
+  }
+
+  private void recordDispatcherDelay(long nanos) {
+    DISPATCHER_DELAY.withoutTags().record(nanos);
+    synchronized (queues) {
+      delays[tick % TICKS_PER_WINDOW] = nanos;
+    }
+  }
+
+  void onTick() {
+    List<Waiter> next;
+    List<Waiter> overdue;
+    long now = System.nanoTime();
+    synchronized (queues) {
+      if (++tick % TICKS_PER_WINDOW == 0) {
+        adjustRate();
+      }
+      double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
+      lastDistributionNanos = now;
+      overdue =
+          queues.removeExpired(it -> now - it.enqueuedNanos() > settings.patience().toNanos());
+      next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
+      admitted += next.size();
+    }
+    next.forEach(it -> dispatcher.execute(() -> it.admitted().complete(Done.getInstance())));
+    overdue.forEach(
+        it ->
+            dispatcher.execute(
+                () ->
+                    it.admitted()
+                        .completeExceptionally(
+                            reject("The gateway is busy. Retry later.", Duration.ofSeconds(1)))));
+  }
+
+  /** Adjusts the admission rate from the measurements of the last window. */
+  private void adjustRate() {
+    double now = admitted / (TICKS_PER_WINDOW * TICK.toMillis() / 1e3);
+    perSecond = perSecond == 0 ? now : 0.8 * perSecond + 0.2 * now;
+    admitted = 0;
+    boolean multipleTenants = queues.tenants() > 1;
+    boolean overdue =
+        medianDelay() > (multipleTenants ? settings.delay() : settings.alone()).toNanos()
+            || journalLatency.get().compareTo(settings.journal()) > 0;
+    double busy = cpuLoad.getAsDouble() / settings.busy();
+    int waiting = queues.waiting();
+    WAITING.withoutTags().update(waiting);
+    double load = queues.isDemandUneven() ? busy : 0;
+    rate =
+        rate.adjust(
+            new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.least());
+    queues.decay(IDLE_WINDOWS);
+    checkMemory();
+  }
+
+  private void checkMemory() {
+    if (!heapFull.getAsBoolean()) {
+      heapFullWindows = 0;
+    } else if (++heapFullWindows % WINDOWS_BETWEEN_GCS == 0) {
+      // While nothing is admitted, nothing would trigger the collection that shows that memory is
+      // free again.
+      Thread.ofVirtual().start(ManagementFactory.getMemoryMXBean()::gc);
+    }
+  }
+
+  private long medianDelay() {
+    long[] sorted = delays.clone();
+    Arrays.sort(sorted);
+    return sorted[TICKS_PER_WINDOW / 2];
+  }
+}

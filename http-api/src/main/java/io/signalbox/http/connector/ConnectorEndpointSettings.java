@@ -1,0 +1,78 @@
+package io.signalbox.http.connector;
+
+import com.typesafe.config.Config;
+import io.signalbox.http.tls.TlsFiles;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The settings of the connector listener. reference.conf describes each key.
+ *
+ * @param each the maximum number of connections of one connector
+ * @param places the maximum number of concurrent calls on one connection
+ * @param frameLimit the maximum length of one message, in characters
+ * @param framesLimit the maximum number of characters buffered for all connections together
+ */
+public record ConnectorEndpointSettings(
+    String host,
+    int port,
+    TlsFiles tls,
+    int connections,
+    int each,
+    int places,
+    long frameLimit,
+    long framesLimit) {
+  private static final Set<String> KEYS =
+      Set.of(
+          "enabled",
+          "host",
+          "port",
+          "certificate",
+          "key",
+          "authorities",
+          "revoked",
+          "connections",
+          "connections-each",
+          "places",
+          "frame-limit",
+          "frames-limit");
+
+  public ConnectorEndpointSettings {
+    require(port >= 0 && port <= 65_535, "port must be from 0 to 65535");
+    require(
+        connections > 0 && each > 0 && places > 0,
+        "connections, connections-each and places must be positive");
+    require(frameLimit >= 65_536, "frame-limit must be at least 64k");
+    require(framesLimit >= frameLimit, "frames-limit must be at least frame-limit");
+  }
+
+  /** Reads {@code signalbox.http.connectors}. Returns empty if the listener is disabled. */
+  public static Optional<ConnectorEndpointSettings> from(Config config) {
+    for (String key : config.root().keySet()) {
+      require(KEYS.contains(key), "unknown key " + key);
+    }
+    if (!config.getBoolean("enabled")) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new ConnectorEndpointSettings(
+              config.getString("host"),
+              config.getInt("port"),
+              TlsFiles.from(config),
+              config.getInt("connections"),
+              config.getInt("connections-each"),
+              config.getInt("places"),
+              config.getBytes("frame-limit"),
+              config.getBytes("frames-limit")));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("signalbox.http.connectors: " + e.getMessage(), e);
+    }
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.signalbox.http.core;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.trace.SpanId;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A request that has been routed and authenticated, and whose body has been read.
+ *
+ * @param path the decoded values of the pattern's parameters
+ * @param principal the caller, which is absent only on public endpoints
+ * @param seed a value that is the same for every retry of a request with an Idempotency-Key
+ */
+public record ApiCall(
+    HttpRequest request,
+    HttpEndpoint endpoint,
+    Map<String, String> path,
+    Optional<Principal> principal,
+    ByteString body,
+    Optional<String> seed) {
+  /** The request attribute that holds the span ID, if the span is exported to a collector. */
+  public static final AttributeKey<SpanId> SPAN = AttributeKey.create("span", SpanId.class);
+
+  public ApiCall {
+    path = Map.copyOf(path);
+  }
+
+  public String path(String name) {
+    String value = path.get(name);
+    if (value == null) {
+      throw new IllegalArgumentException(endpoint.pattern() + " has no parameter " + name);
+    }
+    return value;
+  }
+
+  /** Returns the query parameter if it is present and not empty. */
+  public Optional<String> query(String name) {
+    Optional<String> value = request.getUri().query().get(name).filter(text -> !text.isEmpty());
+    if (value.isPresent() && !JsonTextValidator.isStorable(value.get())) {
+      throw ProblemException.malformed(
+          "The query parameter " + name + " contains a NUL or half of a surrogate pair.");
+    }
+    return value;
+  }
+
+  public Optional<String> header(String name) {
+    return request.getHeader(name).map(HttpHeader::value);
+  }
+
+  public Principal caller() {
+    return principal.orElseThrow(
+        () ->
+            new IllegalStateException(
+                endpoint.pattern() + " is a public endpoint and has no caller."));
+  }
+
+  public String tenant() {
+    return caller().tenant();
+  }
+
+  /**
+   * Returns the body's {@code type/subtype} in lower case, or an empty string if the request has
+   * none.
+   */
+  public String mediaType() {
+    String type = RequestBodyReader.mediaType(request.entity());
+    return type.equals("none/none") ? "" : type;
+  }
+
+  /** Parses the JSON body. */
+  public JsonNode json() {
+    if (body.isEmpty()) {
+      throw ProblemException.malformed("A JSON body is required.");
+    }
+    RequestBodyReader.requireJson(mediaType());
+    return RequestBodyReader.parse(body.toArrayUnsafe());
+  }
+
+  /** Parses the JSON body, or returns an empty object if the request has no body. */
+  public JsonNode jsonOrEmpty() {
+    return body.isEmpty() ? Json.object() : json();
+  }
+
+  /** Returns the request path, for the {@code instance} field of problem documents. */
+  public static String instance(HttpRequest request) {
+    return request.getUri().path();
+  }
+
+  /** Returns the same request with another principal. */
+  public ApiCall withPrincipal(Principal other) {
+    return new ApiCall(request, endpoint, path, Optional.of(other), body, seed);
+  }
+
+  public ApiCall withIdempotencySeed(String value) {
+    return new ApiCall(request, endpoint, path, principal, body, Optional.of(value));
+  }
+}

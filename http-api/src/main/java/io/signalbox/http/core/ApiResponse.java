@@ -1,0 +1,67 @@
+package io.signalbox.http.core;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * The response of a route: either a JSON document that can be stored and replayed, or a raw HTTP
+ * response.
+ */
+public sealed interface ApiResponse {
+
+  /**
+   * A JSON response.
+   *
+   * @param body the body, which is absent for a response without content
+   * @param kept the body stored for idempotent replay instead, if the real one holds a secret that
+   *     is returned only once
+   */
+  record JsonResponse(
+      int status, Optional<JsonNode> body, Map<String, String> headers, Optional<JsonNode> kept)
+      implements ApiResponse {
+    public JsonResponse {
+      headers = Map.copyOf(headers);
+    }
+
+    public JsonResponse(int status, JsonNode body) {
+      this(status, Optional.of(body), Map.of(), Optional.empty());
+    }
+
+    public JsonResponse withHeader(String name, String value) {
+      Map<String, String> newHeaders = new LinkedHashMap<>(headers);
+      newHeaders.put(name, value);
+      return withHeaders(newHeaders);
+    }
+
+    public JsonResponse withHeaders(Map<String, String> newHeaders) {
+      return new JsonResponse(status, body, newHeaders, kept);
+    }
+
+    public JsonResponse withReplayBody(JsonNode replacement) {
+      return new JsonResponse(status, body, headers, Optional.of(replacement));
+    }
+  }
+
+  /** Any other response, such as a stream, a page or plain text. */
+  record RawResponse(HttpResponse response) implements ApiResponse {}
+
+  static JsonResponse ok(Object value) {
+    return new JsonResponse(200, Json.tree(value));
+  }
+
+  static JsonResponse created(String location, Object value) {
+    return new JsonResponse(201, Json.tree(value)).withHeader("Location", location);
+  }
+
+  static JsonResponse accepted(Object value) {
+    return new JsonResponse(202, Json.tree(value));
+  }
+
+  static JsonResponse noContent() {
+    return new JsonResponse(204, Optional.empty(), Map.of(), Optional.empty());
+  }
+}

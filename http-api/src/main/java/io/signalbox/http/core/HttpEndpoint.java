@@ -1,0 +1,144 @@
+package io.signalbox.http.core;
+
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One API endpoint: a method, a path pattern such as {@code /v1/runs/{id}}, its access rule and its
+ * handler. The router is built from these endpoints, and a test compares them with the OpenAPI
+ * document.
+ *
+ * @param isUrgent whether requests bypass admission control under overload
+ */
+public record HttpEndpoint(
+    String method,
+    String pattern,
+    Access access,
+    Handler handler,
+    Optional<String> named,
+    boolean isUrgent) {
+  private static final String ROOT = "/v1/";
+
+  /** The callers that may use an endpoint. */
+  public enum Access {
+    /** Any caller, without authentication. Webhooks verify their own signatures. */
+    OPEN,
+    /** Any authenticated caller. The response contains only the data that the caller may see. */
+    EVERYBODY,
+    /** An authenticated caller with the endpoint's permission. */
+    KEY,
+    /** A caller with the role {@code admin}. */
+    ADMIN
+  }
+
+  /** Handles one request, or fails with a {@link ProblemException}. */
+  @FunctionalInterface
+  public interface Handler {
+    CompletionStage<? extends ApiResponse> handle(ApiCall call);
+  }
+
+  /** Creates a handler that may block and therefore runs on a virtual thread. */
+  public static Handler blocking(Function<ApiCall, ApiResponse> function) {
+    return call -> Blocking.runOnVirtualThread(() -> function.apply(call));
+  }
+
+  public static HttpEndpoint get(String pattern, Handler handler) {
+    return new HttpEndpoint("GET", pattern, Access.KEY, handler, Optional.empty(), false);
+  }
+
+  public static HttpEndpoint post(String pattern, Handler handler) {
+    return new HttpEndpoint("POST", pattern, Access.KEY, handler, Optional.empty(), false);
+  }
+
+  public static HttpEndpoint put(String pattern, Handler handler) {
+    return new HttpEndpoint("PUT", pattern, Access.KEY, handler, Optional.empty(), false);
+  }
+
+  public static HttpEndpoint delete(String pattern, Handler handler) {
+    return new HttpEndpoint("DELETE", pattern, Access.KEY, handler, Optional.empty(), false);
+  }
+
+  public HttpEndpoint unauthenticated() {
+    return new HttpEndpoint(method, pattern, Access.OPEN, handler, named, isUrgent);
+  }
+
+  /**
+   * Requires no permission. The handler must return only the data that the caller's permissions
+   * allow.
+   */
+  public HttpEndpoint anyAuthenticated() {
+    return new HttpEndpoint(method, pattern, Access.EVERYBODY, handler, named, isUrgent);
+  }
+
+  public HttpEndpoint admin() {
+    return new HttpEndpoint(method, pattern, Access.ADMIN, handler, named, isUrgent);
+  }
+
+  /**
+   * Marks a control action, such as a cancellation, that must not queue behind the work it is meant
+   * to stop.
+   */
+  public HttpEndpoint urgent() {
+    return new HttpEndpoint(method, pattern, access, handler, named, true);
+  }
+
+  /**
+   * Sets the required permission where it cannot be derived from the path.
+   *
+   * @param permission the permission, in which {@code {name}} stands for the path parameter of that
+   *     name
+   */
+  public HttpEndpoint requiresPermission(String permission) {
+    return new HttpEndpoint(method, pattern, access, handler, Optional.of(permission), isUrgent);
+  }
+
+  /**
+   * Returns the permission that a caller needs. It consists of a resource and an action, such as
+   * {@code run:read}, {@code tool:write} or {@code run:cancel}, and is derived from the route by
+   * default, so every new route has one. Administrative permissions start with {@code admin:}.
+   */
+  public String permission(Map<String, String> path) {
+    String text = named.orElseGet(this::derivedPermission);
+    for (Map.Entry<String, String> parameter : path.entrySet()) {
+      text = text.replace("{" + parameter.getKey() + "}", parameter.getValue());
+    }
+    return access == Access.ADMIN ? "admin:" + text : text;
+  }
+
+  private String derivedPermission() {
+    List<String> literalSegments =
+        Stream.of(
+                (pattern.startsWith(ROOT) ? pattern.substring(ROOT.length()) : pattern).split("/"))
+            .filter(word -> !word.isEmpty() && !word.startsWith("{"))
+            .toList();
+    if (literalSegments.isEmpty()) {
+      return "site:read";
+    }
+    String resource = literalSegments.getFirst().replaceAll("ies$", "y").replaceAll("s$", "");
+    String action =
+        method.equals("GET")
+            ? "read"
+            : method.equals("POST") && literalSegments.size() > 1
+                ? literalSegments.getLast()
+                : "write";
+    return resource + ":" + action;
+  }
+
+  /**
+   * Returns whether this endpoint is below {@code /v1/}, as opposed to those that describe the
+   * gateway.
+   */
+  public boolean isOfTheApi() {
+    return pattern.startsWith(ROOT);
+  }
+
+  /** Returns the segments of the path pattern. */
+  public List<String> segments() {
+    return List.of(pattern.substring(1).split("/", -1));
+  }
+}

@@ -1,0 +1,270 @@
+package io.signalbox.http.core;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a JSON object field by field and then reports all validation errors at once: missing
+ * fields, wrong types and unknown fields.
+ */
+public final class JsonFieldReader {
+  private final JsonNode node;
+  private final String basePointer;
+  private final List<ValidationError> errors;
+  private final List<JsonFieldReader> nested = new ArrayList<>();
+  private final Set<String> knownFields = new HashSet<>();
+
+  private JsonFieldReader(JsonNode node, String basePointer, List<ValidationError> errors) {
+    this.node = node;
+    this.basePointer = basePointer;
+    this.errors = errors;
+  }
+
+  public static JsonFieldReader of(JsonNode body) {
+    if (!body.isObject()) {
+      throw ProblemException.invalid("The body must be a JSON object.");
+    }
+    return new JsonFieldReader(body, "", new ArrayList<>());
+  }
+
+  /** Fails with all errors found so far, including unknown fields. */
+  public void validate() {
+    reportUnknownFields();
+    if (!errors.isEmpty()) {
+      String first = errors.getFirst().pointer() + " " + errors.getFirst().message();
+      int others = errors.size() - 1;
+      throw ProblemException.invalid(
+          others == 0 ? first : first + " (and " + others + " more)", errors);
+    }
+  }
+
+  private void reportUnknownFields() {
+    for (String name : (Iterable<String>) node::fieldNames) {
+      if (!knownFields.contains(name)) {
+        addError(name, "is not a known field");
+      }
+    }
+    nested.forEach(JsonFieldReader::reportUnknownFields);
+  }
+
+  public void addError(String name, String message) {
+    errors.add(new ValidationError(pointer(name), message));
+  }
+
+  /** Adds an error at a JSON pointer relative to this object. */
+  public void addErrorAt(String pointer, String message) {
+    errors.add(new ValidationError(basePointer + pointer, message));
+  }
+
+  private String pointer(String name) {
+    return basePointer + "/" + name.replace("~", "~0").replace("/", "~1");
+  }
+
+  /** Accepts these fields and ignores their values. */
+  public void ignore(String... names) {
+    knownFields.addAll(List.of(names));
+  }
+
+  /** Returns a value of any type. An explicit null counts as a value. */
+  public Optional<JsonNode> any(String name) {
+    knownFields.add(name);
+    return Optional.ofNullable(node.get(name));
+  }
+
+  private Optional<JsonNode> nonNull(String name) {
+    return any(name).filter(value -> !value.isNull());
+  }
+
+  public Optional<JsonNode> object(String name) {
+    return nonNull(name).filter(value -> expect(value.isObject(), name, "must be an object"));
+  }
+
+  /**
+   * Returns a reader for a required nested object. If the object is missing, an error is recorded
+   * and the reader is empty.
+   */
+  public JsonFieldReader nestedObject(String name) {
+    JsonFieldReader fields = openObject(name);
+    nested.add(fields);
+    return fields;
+  }
+
+  /** Like {@link #nestedObject}, but allows unknown fields in the nested object. */
+  public JsonFieldReader openObject(String name) {
+    Optional<JsonNode> found = object(name);
+    if (found.isEmpty() && nonNull(name).isEmpty()) {
+      addError(name, "is required");
+    }
+    return new JsonFieldReader(found.orElseGet(Json::object), pointer(name), errors);
+  }
+
+  /** Returns a reader for each object in an array, or none if the array is missing. */
+  public List<JsonFieldReader> objects(String name) {
+    Optional<JsonNode> list =
+        nonNull(name).filter(value -> expect(value.isArray(), name, "must be an array of objects"));
+    List<JsonFieldReader> readers = new ArrayList<>();
+    for (JsonNode item : list.orElseGet(Json::object)) {
+      String itemPointer = pointer(name) + "/" + readers.size();
+      if (!item.isObject()) {
+        errors.add(new ValidationError(itemPointer, "must be an object"));
+      }
+      JsonFieldReader fields = new JsonFieldReader(item, itemPointer, errors);
+      nested.add(fields);
+      readers.add(fields);
+    }
+    return readers;
+  }
+
+  public Optional<String> text(String name) {
+    return nonNull(name)
+        .filter(value -> expect(value.isTextual(), name, "must be a string"))
+        .map(JsonNode::textValue);
+  }
+
+  /** Returns a string that is required and must not be blank. */
+  public String requiredText(String name) {
+    boolean missing = nonNull(name).isEmpty();
+    Optional<String> found = text(name).filter(value -> expect(!value.isBlank(), name, "is empty"));
+    if (missing) {
+      addError(name, "is required");
+    }
+    return found.orElse("");
+  }
+
+  /** Returns an optional string that must match the pattern. */
+  public Optional<String> matching(String name, Pattern pattern, String message) {
+    return text(name).filter(value -> expect(pattern.matcher(value).matches(), name, message));
+  }
+
+  /** Returns one of the given options. The first one is the default. */
+  public String choice(String name, List<String> options) {
+    return text(name)
+        .filter(value -> expect(options.contains(value), name, "must be one of " + options))
+        .orElse(options.getFirst());
+  }
+
+  public List<String> texts(String name) {
+    Optional<JsonNode> list =
+        nonNull(name).filter(value -> expect(value.isArray(), name, "must be an array of strings"));
+    List<String> texts = new ArrayList<>();
+    list.ifPresent(
+        values -> {
+          for (JsonNode value : values) {
+            if (expect(value.isTextual(), name, "must hold strings only")) {
+              texts.add(value.textValue());
+            }
+          }
+        });
+    return texts;
+  }
+
+  /** Returns an object whose values are strings. */
+  public Map<String, String> textMap(String name) {
+    Map<String, String> map = new LinkedHashMap<>();
+    object(name)
+        .ifPresent(
+            values ->
+                values
+                    .properties()
+                    .forEach(
+                        e -> {
+                          if (expect(e.getValue().isTextual(), name, "must hold strings only")) {
+                            map.put(e.getKey(), e.getValue().textValue());
+                          }
+                        }));
+    return map;
+  }
+
+  /** Returns a reader for each object in an array. Other elements are reported and skipped. */
+  public List<JsonFieldReader> list(String name) {
+    List<JsonFieldReader> list = new ArrayList<>();
+    nonNull(name)
+        .filter(value -> expect(value.isArray(), name, "must be an array of objects"))
+        .ifPresent(
+            values -> {
+              for (int i = 0; i < values.size(); i++) {
+                JsonNode value = values.get(i);
+                if (expect(value.isObject(), name, "must hold objects only")) {
+                  list.add(new JsonFieldReader(value, pointer(name) + "/" + i, errors));
+                }
+              }
+            });
+    nested.addAll(list);
+    return list;
+  }
+
+  public boolean flag(String name, boolean defaultValue) {
+    return nonNull(name)
+        .filter(value -> expect(value.isBoolean(), name, "must be true or false"))
+        .map(JsonNode::booleanValue)
+        .orElse(defaultValue);
+  }
+
+  public int integer(String name, int defaultValue, int min, int max) {
+    return nonNull(name)
+        .filter(
+            value ->
+                expect(
+                    value.canConvertToInt()
+                        && value.isIntegralNumber()
+                        && value.intValue() >= min
+                        && value.intValue() <= max,
+                    name,
+                    "must be a whole number from " + min + " to " + max))
+        .map(JsonNode::intValue)
+        .orElse(defaultValue);
+  }
+
+  public Optional<BigDecimal> number(String name, double min, double max) {
+    return nonNull(name)
+        .filter(
+            value ->
+                expect(
+                    value.isNumber() && value.doubleValue() >= min && value.doubleValue() <= max,
+                    name,
+                    "must be a number from " + (long) min + " to " + (long) max))
+        .map(value -> BigDecimal.valueOf(value.doubleValue()));
+  }
+
+  public Optional<Instant> time(String name) {
+    return parseText(name, Instant::parse, "must be an RFC 3339 time such as 2026-01-31T12:00:00Z");
+  }
+
+  public Optional<Duration> duration(String name) {
+    return parseText(name, Duration::parse, "must be an ISO 8601 duration such as PT30S");
+  }
+
+  private <T> Optional<T> parseText(String name, Function<String, T> parser, String message) {
+    return text(name)
+        .flatMap(
+            value -> {
+              try {
+                return Optional.of(parser.apply(value));
+              } catch (DateTimeException _) {
+                addError(name, message);
+                return Optional.empty();
+              }
+            });
+  }
+
+  private boolean expect(boolean condition, String name, String message) {
+    if (!condition) {
+      addError(name, message);
+    }
+    return condition;
+  }
+}

@@ -1,0 +1,96 @@
+package io.signalbox.http.core;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Parses typed query parameters and builds paginated list responses. */
+public final class QueryParameters {
+  private static final int DEFAULT_LIMIT = 50;
+  private static final int MAX_LIMIT = 500;
+
+  private QueryParameters() {}
+
+  public static int limit(ApiCall call) {
+    return (int) number(call, "limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
+  }
+
+  public static Optional<String> cursor(ApiCall call) {
+    return call.query("cursor");
+  }
+
+  public static long number(ApiCall call, String name, long defaultValue, long min, long max) {
+    Optional<String> text = call.query(name);
+    if (text.isEmpty()) {
+      return defaultValue;
+    }
+    try {
+      long value = Long.parseLong(text.get());
+      if (value >= min && value <= max) {
+        return value;
+      }
+    } catch (NumberFormatException _) {
+      // This is reported below, like a number that is out of range.
+    }
+    throw ProblemException.invalid(
+        "The query parameter " + name + " must be a whole number from " + min + " to " + max + ".");
+  }
+
+  public static Optional<Instant> time(ApiCall call, String name) {
+    return call.query(name)
+        .map(
+            text -> {
+              try {
+                return Instant.parse(text);
+              } catch (DateTimeException _) {
+                throw ProblemException.invalid(
+                    "The query parameter "
+                        + name
+                        + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.");
+              }
+            });
+  }
+
+  /** Parses a duration and caps it at {@code max}. */
+  public static Optional<Duration> duration(ApiCall call, String name, Duration max) {
+    return call.query(name)
+        .map(
+            text -> {
+              try {
+                Duration requested = Duration.parse(text);
+                if (!requested.isNegative()) {
+                  return requested.compareTo(max) > 0 ? max : requested;
+                }
+              } catch (DateTimeException _) {
+                // This is reported below, like a negative duration.
+              }
+              throw ProblemException.invalid(
+                  "The query parameter " + name + " must be an ISO 8601 duration such as PT30S.");
+            });
+  }
+
+  /** Returns one of the given options, or fails with an error that lists them. */
+  public static Optional<String> choice(ApiCall call, String name, List<String> options) {
+    Optional<String> value = call.query(name);
+    if (value.isPresent() && !options.contains(value.get())) {
+      throw ProblemException.invalid(
+          "The query parameter " + name + " must be one of " + options + ".");
+    }
+    return value;
+  }
+
+  public static ApiResponse.JsonResponse pageResponse(
+      List<? extends JsonNode> items, Optional<String> nextCursor) {
+    ObjectNode page = Json.object();
+    ArrayNode array = page.putArray("items");
+    items.forEach(array::add);
+    nextCursor.ifPresent(cursor -> page.put("nextCursor", cursor));
+    return ApiResponse.ok(page);
+  }
+}

@@ -1,0 +1,164 @@
+package io.signalbox.http.core;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
+import io.signalbox.protocol.Json;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** Reads request bodies within size and time limits, and reports where they are malformed. */
+public final class RequestBodyReader {
+  private static final ObjectReader STRICT_READER =
+      Json.MAPPER
+          .reader()
+          .with(new FiniteNumberNodes())
+          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+
+  /**
+   * Rejects numbers that would overflow to infinity. JSON has no infinity, and they would otherwise
+   * be stored as text.
+   */
+  private static final class FiniteNumberNodes extends JsonNodeFactory {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public NumericNode numberNode(double value) {
+      require(Double.isFinite(value));
+      return super.numberNode(value);
+    }
+
+    @Override
+    public ValueNode numberNode(@Nullable BigDecimal value) {
+      require(
+          value == null
+              || (Double.isFinite(value.doubleValue())
+                  && Math.abs((long) value.scale()) <= MAX_SCALE));
+      return super.numberNode(value);
+    }
+
+    private static void require(boolean condition) {
+      if (!condition) {
+        throw ProblemException.invalid(
+            "A number in the body is too large or too small. Its magnitude may be at most 1.8e308,"
+                + " with at most "
+                + MAX_SCALE
+                + " digits after the decimal point.");
+      }
+    }
+  }
+
+  /**
+   * The maximum scale of a number. With a larger scale, a single addition could exhaust a node's
+   * memory.
+   */
+  private static final int MAX_SCALE = 1000;
+
+  /** An oversized body is read and discarded up to this multiple of the limit. */
+  public static final int DRAIN_FACTOR = 4;
+
+  private RequestBodyReader() {}
+
+  /** Reads the whole body. Fails if it is longer than {@code limit} or takes too long. */
+  public static CompletionStage<ByteString> read(
+      HttpRequest request, long limit, Duration timeout, ActorSystem<?> system) {
+    if (request.entity().getContentLengthOption().orElse(0) > limit) {
+      return CompletableFuture.failedStage(ProblemException.tooLarge(limit));
+    }
+    if (request.entity() instanceof HttpEntity.Strict strict) {
+      return CompletableFuture.completedStage(strict.getData());
+    }
+    // An oversized body is drained for a while, because a client that is cut off would not see the
+    // response.
+    return request
+        .entity()
+        .withSizeLimit(DRAIN_FACTOR * limit)
+        .getDataBytes()
+        .mapError(EntityStreamSizeException.class, _ -> ProblemException.tooLarge(limit))
+        .completionTimeout(timeout)
+        .runWith(Sink.fold(PartialBody.EMPTY, (part, chunk) -> part.append(chunk, limit)), system)
+        .thenApply(
+            part -> {
+              if (part.size() > limit) {
+                throw ProblemException.tooLarge(limit);
+              }
+              return part.bytes();
+            });
+  }
+
+  /**
+   * The part of the body read so far.
+   *
+   * @param bytes the content, which is dropped once the body exceeds the limit
+   */
+  private record PartialBody(ByteString bytes, long size) {
+    static final PartialBody EMPTY = new PartialBody(ByteString.emptyByteString(), 0);
+
+    PartialBody append(ByteString chunk, long limit) {
+      long total = size + chunk.size();
+      return new PartialBody(
+          total > limit ? ByteString.emptyByteString() : bytes.concat(chunk), total);
+    }
+  }
+
+  public static JsonNode parse(byte[] bytes) {
+    String source = text(bytes);
+    try {
+      return JsonTextValidator.validate(source, STRICT_READER.readTree(source));
+    } catch (JsonProcessingException e) {
+      JsonLocation location = e.getLocation();
+      String position =
+          location == null
+              ? ""
+              : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+      throw ProblemException.malformed(
+          "The body is malformed JSON" + position + ": " + e.getOriginalMessage());
+    }
+  }
+
+  /** Decodes the bytes as UTF-8, and rejects any other encoding as malformed. */
+  public static String text(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw ProblemException.malformed("The body is not UTF-8.");
+    }
+  }
+
+  static String mediaType(HttpEntity entity) {
+    var type = entity.getContentType().mediaType();
+    return (type.mainType() + "/" + type.subType()).toLowerCase(Locale.ROOT);
+  }
+
+  static void requireJson(String mediaType) {
+    if (!mediaType.isEmpty() && !isJson(mediaType)) {
+      throw ProblemException.unsupported(
+          "Send the body with Content-Type: application/json, not " + mediaType + ".");
+    }
+  }
+
+  /** Returns whether the media type is JSON or is based on JSON. */
+  public static boolean isJson(String mediaType) {
+    return mediaType.equals("application/json") || mediaType.endsWith("+json");
+  }
+}

@@ -1,0 +1,38 @@
+package io.signalbox.http.core;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.ValidationError;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Validates resource names. They become part of entity IDs, so few characters are allowed. */
+public final class ResourceNames {
+  public static final Pattern PATTERN = Pattern.compile("[A-Za-z0-9._-]{1,128}");
+  public static final String RULE =
+      "must be 1 to 128 characters of A-Z, a-z, 0-9, dot, underscore and dash";
+
+  private ResourceNames() {}
+
+  /**
+   * Validates a name in the path of a read request. A name that cannot exist is reported as not
+   * found.
+   */
+  public static String validOrNotFound(String kind, String name) {
+    if (!PATTERN.matcher(name).matches()) {
+      throw ProblemException.notFound("There is no " + kind + " with this name.")
+          .withCode(ErrorCode.forMissing(kind));
+    }
+    return name;
+  }
+
+  /**
+   * Validates a name in the path of a write request. A malformed name is reported as invalid input.
+   */
+  public static String requireValid(String kind, String name) {
+    if (!PATTERN.matcher(name).matches()) {
+      String message = "The " + kind + " name " + RULE + ".";
+      throw ProblemException.invalid(message, List.of(new ValidationError("", message)));
+    }
+    return name;
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.http.core;
+
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Builds responses that are sent in chunks. */
+public final class StreamingResponses {
+  private StreamingResponses() {}
+
+  /** Formats an unnamed Server-Sent Event. */
+  public static String sseData(Object data) {
+    return "data: " + data + "\n\n";
+  }
+
+  /**
+   * Streams Server-Sent Events.
+   *
+   * @param next returns the next chunk of text, or empty at the end; it runs on a virtual thread,
+   *     may block, and is not called after the client disconnects
+   */
+  public static ApiResponse.RawResponse sse(Supplier<Optional<String>> next) {
+    return chunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), next);
+  }
+
+  /** Streams chunks of any content type in the same way. */
+  public static ApiResponse.RawResponse chunked(ContentType type, Supplier<Optional<String>> next) {
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withEntity(
+                HttpEntities.createChunked(
+                    type,
+                    Source.repeat(next)
+                        .mapAsync(1, Blocking::runOnVirtualThread)
+                        .takeWhile(Optional::isPresent)
+                        .map(it -> ByteString.fromString(it.orElseThrow())))));
+  }
+}

@@ -1,0 +1,98 @@
+package io.signalbox.http.homecluster;
+
+import com.typesafe.config.Config;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Maps each tenant to its home cluster. reference.conf describes each key.
+ *
+ * @param here the name of this cluster, or empty if no home clusters are configured
+ * @param connections the maximum number of connections from one node to one home cluster
+ */
+public record HomeClusters(String here, List<HomeCluster> all, int connections) {
+  /** The tenant of a cluster's operators. Each cluster has its own. */
+  private static final String OPERATOR_TENANT = "default";
+
+  private static final Set<String> KEYS = Set.of("here", "all", "connections");
+  private static final int MAX_CONNECTIONS = 10_000;
+
+  public HomeClusters {
+    all = List.copyOf(all);
+  }
+
+  /**
+   * Reads {@code signalbox.http.homes}.
+   *
+   * @throws IllegalArgumentException with all validation errors
+   */
+  public static HomeClusters from(Config config) {
+    List<String> errors = new ArrayList<>();
+    config.root().keySet().stream()
+        .filter(key -> !KEYS.contains(key))
+        .forEach(key -> errors.add("unknown key " + key));
+    List<HomeCluster> all =
+        config.getConfigList("all").stream().map(home -> HomeCluster.from(home, errors)).toList();
+    HomeClusters homeClusters =
+        new HomeClusters(config.getString("here"), all, config.getInt("connections"));
+    homeClusters.validate(errors);
+    if (!errors.isEmpty()) {
+      throw new IllegalArgumentException("signalbox.http.homes: " + String.join("; ", errors));
+    }
+    return homeClusters;
+  }
+
+  private void validate(List<String> errors) {
+    Map<String, String> homeByTenant = new HashMap<>();
+    Map<String, HomeCluster> homesByName = new HashMap<>();
+    for (HomeCluster home : all) {
+      if (homesByName.put(home.name(), home) != null) {
+        errors.add("home '" + home.name() + "' is listed twice");
+      }
+      for (String tenant : home.tenants().stream().sorted().toList()) {
+        String other = homeByTenant.put(tenant, home.name());
+        if (other != null) {
+          errors.add(
+              "tenant '%s' is assigned to both '%s' and '%s'"
+                  .formatted(tenant, other, home.name()));
+        }
+      }
+    }
+    if (homeByTenant.containsKey(OPERATOR_TENANT)) {
+      errors.add(
+          "tenant 'default' cannot be assigned to a home, because each cluster has its own for its"
+              + " operators");
+    }
+    if (all.size() > 1 && !homeByTenant.containsKey(HomeCluster.WILDCARD_TENANT)) {
+      errors.add(
+          "one home must have the tenant \"*\", which assigns all unlisted tenants to that"
+              + " cluster");
+    }
+    if (!all.isEmpty() && !homesByName.containsKey(here)) {
+      errors.add("here must name this cluster's home, one of " + homesByName.keySet());
+    }
+    if (all.isEmpty() && !here.isEmpty()) {
+      errors.add("here is '" + here + "', but the list 'all' is empty");
+    }
+    if (connections < 1 || connections > MAX_CONNECTIONS) {
+      errors.add("connections must be from 1 to " + MAX_CONNECTIONS);
+    }
+  }
+
+  /** Returns the tenant's home cluster, or empty if it is this cluster. */
+  public Optional<HomeCluster> findRemoteHome(String tenant) {
+    return tenant.equals(OPERATOR_TENANT)
+        ? Optional.empty()
+        : homeOf(tenant)
+            .or(() -> homeOf(HomeCluster.WILDCARD_TENANT))
+            .filter(home -> !home.name().equals(here));
+  }
+
+  private Optional<HomeCluster> homeOf(String tenant) {
+    return all.stream().filter(home -> home.tenants().contains(tenant)).findFirst();
+  }
+}

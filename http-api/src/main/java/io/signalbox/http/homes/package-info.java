@@ -1,8 +1,0 @@
-/**
- * Assigns tenants to home clusters and forwards the requests of tenants whose data is stored in
- * another cluster.
- */
-@NullMarked
-package io.signalbox.http.homes;
-
-import org.jspecify.annotations.NullMarked;

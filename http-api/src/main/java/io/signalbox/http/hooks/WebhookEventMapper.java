@@ -1,0 +1,113 @@
+package io.signalbox.http.hooks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.event.CloudEvent;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Converts verified webhook deliveries to CloudEvents. The event ID is the delivery ID, so a
+ * repeated delivery takes effect once.
+ */
+final class WebhookEventMapper {
+  private WebhookEventMapper() {}
+
+  static CloudEvent fromGitHub(ApiCall call, Instant now) {
+    JsonNode payload = call.json();
+    String event = requiredHeader(call, "X-GitHub-Event");
+    String id = requiredHeader(call, "X-GitHub-Delivery");
+    Optional<String> action = text(payload.path("action"));
+    JsonNode repository = payload.path("repository");
+    String source =
+        text(repository.path("html_url"))
+            .or(() -> text(repository.path("full_name")).map(name -> "https://github.com/" + name))
+            .or(() -> text(payload.at("/organization/login")).map(o -> "https://github.com/" + o))
+            .orElse("https://github.com");
+    Optional<String> subject =
+        Optional.of(payload.path("number")).filter(JsonNode::isInt).map(JsonNode::asText);
+    String type = "com.github." + event + action.map(a -> "." + a).orElse("");
+    return event(id, source, type, subject, now, payload);
+  }
+
+  static CloudEvent fromSlack(ApiCall call, JsonNode payload, String bodyHash, Instant now) {
+    String kind = text(payload.path("type")).orElse("command");
+    String type =
+        kind.equals("event_callback")
+            ? "com.slack.event." + text(payload.at("/event/type")).orElse("unknown")
+            : "com.slack." + kind;
+    String team =
+        text(payload.path("team_id")).or(() -> text(payload.at("/team/id"))).orElse("unknown");
+    // Interactions have no ID, so an identical signed request counts as the same delivery.
+    String id =
+        text(payload.path("event_id"))
+            .orElseGet(() -> call.header("X-Slack-Request-Timestamp").orElse("") + "-" + bodyHash);
+    return event(id, "https://slack.com/team/" + team, type, Optional.empty(), now, payload);
+  }
+
+  static CloudEvent fromStandardWebhook(ApiCall call, String hook, Instant now) {
+    JsonNode payload = call.json();
+    String type = text(payload.path("type")).orElse("webhook." + hook);
+    String id = requiredHeader(call, "webhook-id");
+    return event(id, "urn:signalbox:hook:" + hook, type, Optional.empty(), now, payload);
+  }
+
+  /**
+   * Parses a Slack payload. Slack sends events as JSON, interactions as JSON in a form field, and
+   * commands as a form.
+   */
+  static JsonNode slackPayload(ApiCall call) {
+    if (!call.mediaType().equals("application/x-www-form-urlencoded")) {
+      return call.json();
+    }
+    ObjectNode form = Json.object();
+    for (String pair : RequestBodyReader.text(call.body().toArrayUnsafe()).split("&", -1)) {
+      int separator = pair.indexOf('=');
+      if (separator > 0) {
+        form.set(
+            urlDecode(pair.substring(0, separator)),
+            TextNode.valueOf(urlDecode(pair.substring(separator + 1))));
+      }
+    }
+    JsonNode payload = form.path("payload");
+    return payload.isTextual()
+        ? RequestBodyReader.parse(payload.textValue().getBytes(StandardCharsets.UTF_8))
+        : form;
+  }
+
+  private static String urlDecode(String text) {
+    try {
+      return URLDecoder.decode(text, StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw ProblemException.malformed(
+          "The form is not correctly percent-encoded: " + e.getMessage());
+    }
+  }
+
+  private static CloudEvent event(
+      String id, String source, String type, Optional<String> subject, Instant now, JsonNode data) {
+    Optional<String> json = Optional.of("application/json");
+    return new CloudEvent(id, source, type, subject, now, json, Map.of(), data);
+  }
+
+  private static String requiredHeader(ApiCall call, String header) {
+    return call.header(header)
+        .filter(value -> !value.isBlank() && value.length() <= 256)
+        .orElseThrow(
+            () ->
+                ProblemException.malformed(
+                    "The header " + header + " is missing, blank or longer than 256 characters."));
+  }
+
+  private static Optional<String> text(JsonNode node) {
+    return Optional.of(node).filter(JsonNode::isTextual).map(JsonNode::textValue);
+  }
+}

@@ -1,0 +1,162 @@
+package io.signalbox.http.hooks;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HexDigests;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventCommand;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Receives inbound webhooks by their configured name. Nothing is parsed until the signature is
+ * verified.
+ */
+public final class WebhookRoutes {
+  private final Map<String, WebhookSettings> hooks;
+  private final ModuleClient<EventCommand, EventCommand.Reply> events;
+  private final InstantSource clock;
+  private final ButtonHandler buttonHandler;
+
+  /**
+   * Handles a button press on a message that Signalbox sent. It returns empty for any other
+   * payload.
+   */
+  @FunctionalInterface
+  public interface ButtonHandler {
+    Optional<CompletionStage<ApiResponse>> handle(String tenant, JsonNode payload);
+  }
+
+  public WebhookRoutes(
+      Map<String, WebhookSettings> hooks,
+      ModuleClient<EventCommand, EventCommand.Reply> events,
+      InstantSource clock,
+      ButtonHandler buttonHandler) {
+    this.hooks = Map.copyOf(hooks);
+    this.events = events;
+    this.clock = clock;
+    this.buttonHandler = buttonHandler;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.post("/v1/hooks/{name}", this::deliver).unauthenticated());
+  }
+
+  private CompletionStage<ApiResponse> deliver(ApiCall call) {
+    WebhookSettings hook = hooks.get(call.path("name"));
+    if (hook == null) {
+      throw ProblemException.notFound("There is no webhook with this name.");
+    }
+    Instant now = clock.instant();
+    if (!hasValidSignature(hook, call, now)) {
+      throw signatureProblem(hook, call, now).withHeader("WWW-Authenticate", "Signature");
+    }
+    return switch (hook.kind()) {
+      case GITHUB -> publish(hook, WebhookEventMapper.fromGitHub(call, now));
+      case STANDARD ->
+          publish(hook, WebhookEventMapper.fromStandardWebhook(call, hook.name(), now));
+      case SLACK -> handleSlack(hook, call, now);
+    };
+  }
+
+  private static boolean hasValidSignature(WebhookSettings hook, ApiCall call, Instant now) {
+    byte[] body = call.body().toArrayUnsafe();
+    return switch (hook.kind()) {
+      case GITHUB ->
+          WebhookSignatures.verifyGitHub(hook.secret(), body, header(call, "X-Hub-Signature-256"));
+      case SLACK ->
+          WebhookSignatures.verifySlack(
+              hook.secret(),
+              body,
+              header(call, "X-Slack-Request-Timestamp"),
+              header(call, "X-Slack-Signature"),
+              now);
+      case STANDARD ->
+          WebhookSignatures.verifyStandard(
+              hook.secret(),
+              body,
+              header(call, "webhook-id"),
+              header(call, "webhook-timestamp"),
+              header(call, "webhook-signature"),
+              now);
+    };
+  }
+
+  /**
+   * Distinguishes a stale timestamp from a wrong signature, so that the audit trail separates
+   * replays from forgeries.
+   */
+  private static ProblemException signatureProblem(
+      WebhookSettings hook, ApiCall call, Instant now) {
+    String timestamp =
+        switch (hook.kind()) {
+          case GITHUB -> "";
+          case SLACK -> header(call, "X-Slack-Request-Timestamp");
+          case STANDARD -> header(call, "webhook-timestamp");
+        };
+    return timestamp.isEmpty() || WebhookSignatures.isRecent(timestamp, now)
+        ? ProblemException.of(
+                401, "bad-signature", "The signature is wrong", signatureRequirement(hook))
+            .withCode(ErrorCode.SIGNATURE_INVALID)
+        : ProblemException.of(
+                401, "stale-signature", "The request is too old", signatureRequirement(hook))
+            .withCode(ErrorCode.SIGNATURE_EXPIRED);
+  }
+
+  private static String header(ApiCall call, String name) {
+    return call.header(name).orElse("");
+  }
+
+  private static String signatureRequirement(WebhookSettings hook) {
+    return switch (hook.kind()) {
+      case GITHUB ->
+          "X-Hub-Signature-256 must be a signature of the body made with the webhook's secret.";
+      case SLACK ->
+          "X-Slack-Signature must be a signature of the body made within the last five minutes.";
+      case STANDARD ->
+          "webhook-signature must be a signature of the body made within the last five minutes.";
+    };
+  }
+
+  private CompletionStage<ApiResponse> handleSlack(
+      WebhookSettings hook, ApiCall call, Instant now) {
+    JsonNode payload = WebhookEventMapper.slackPayload(call);
+    if (payload.path("type").asText("").equals("url_verification")) {
+      return completedStage(
+          ApiResponse.ok(Json.object().set("challenge", payload.path("challenge"))));
+    }
+    Optional<CompletionStage<ApiResponse>> decided = buttonHandler.handle(hook.tenant(), payload);
+    if (decided.isPresent()) {
+      return decided.get();
+    }
+    String hash = HexDigests.sha256(call.body().toArrayUnsafe());
+    return publish(hook, WebhookEventMapper.fromSlack(call, payload, hash, now));
+  }
+
+  private CompletionStage<ApiResponse> publish(WebhookSettings hook, CloudEvent event) {
+    return events
+        .ask(
+            EventCommand.Reply.Accepted.class,
+            replyTo -> new EventCommand.Publish(hook.tenant(), List.of(event), replyTo))
+        .thenApply(
+            accepted ->
+                ApiResponse.accepted(
+                    Json.object()
+                        .put("source", event.source())
+                        .put("id", event.id())
+                        .put("type", event.type())
+                        .put("fresh", accepted.fresh() > 0)));
+  }
+}

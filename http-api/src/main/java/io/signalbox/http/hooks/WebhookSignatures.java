@@ -1,0 +1,97 @@
+package io.signalbox.http.hooks;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Verifies webhook signatures over the raw body in constant time. A missing signature never
+ * matches.
+ */
+public final class WebhookSignatures {
+  private static final Duration TIMESTAMP_TOLERANCE = Duration.ofMinutes(5);
+
+  private WebhookSignatures() {}
+
+  /** Verifies a GitHub signature, which is {@code sha256=} followed by the hex HMAC of the body. */
+  public static boolean verifyGitHub(String secret, byte[] body, String signature) {
+    return constantTimeEquals("sha256=" + hex(mac(utf8(secret), body)), signature);
+  }
+
+  /**
+   * Verifies a recent Slack signature, which is {@code v0=} followed by the hex HMAC of {@code
+   * v0:TIMESTAMP:BODY}.
+   */
+  public static boolean verifySlack(
+      String secret, byte[] body, String timestamp, String signature, Instant now) {
+    byte[] signed = concat("v0:" + timestamp + ":", body);
+    return isRecent(timestamp, now)
+        && constantTimeEquals("v0=" + hex(mac(utf8(secret), signed)), signature);
+  }
+
+  /**
+   * Verifies that any of the Standard Webhooks signatures ({@code v1,BASE64}) signs {@code
+   * ID.TIMESTAMP.BODY}.
+   */
+  public static boolean verifyStandard(
+      String secret, byte[] body, String id, String timestamp, String signatures, Instant now) {
+    byte[] key =
+        secret.startsWith("whsec_")
+            ? Base64.getDecoder().decode(secret.substring("whsec_".length()))
+            : utf8(secret);
+    byte[] signed = concat(id + "." + timestamp + ".", body);
+    String expected = "v1," + Base64.getEncoder().encodeToString(mac(key, signed));
+    boolean found = false;
+    for (String signature : signatures.split(" ", -1)) {
+      found |= constantTimeEquals(expected, signature);
+    }
+    return found && !id.isEmpty() && isRecent(timestamp, now);
+  }
+
+  /** Returns whether the timestamp is within five minutes of now. An invalid timestamp is not. */
+  static boolean isRecent(String timestamp, Instant now) {
+    try {
+      Instant sent = Instant.ofEpochSecond(Long.parseLong(timestamp));
+      return Duration.between(sent, now).abs().compareTo(TIMESTAMP_TOLERANCE) <= 0;
+    } catch (NumberFormatException | DateTimeException | ArithmeticException _) {
+      return false;
+    }
+  }
+
+  private static boolean constantTimeEquals(String expected, String actual) {
+    return MessageDigest.isEqual(utf8(expected), utf8(actual));
+  }
+
+  private static byte[] mac(byte[] key, byte[] message) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key, "HmacSHA256"));
+      return mac.doFinal(message);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("HmacSHA256 is not available in this JVM.", e);
+    }
+  }
+
+  private static byte[] concat(String prefix, byte[] body) {
+    byte[] start = utf8(prefix);
+    byte[] combined = new byte[start.length + body.length];
+    System.arraycopy(start, 0, combined, 0, start.length);
+    System.arraycopy(body, 0, combined, start.length, body.length);
+    return combined;
+  }
+
+  private static String hex(byte[] bytes) {
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,198 @@
+package io.signalbox.http.jobs;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * Opens and ends jobs, and submits requests to them. Methods block, so call them on a virtual
+ * thread.
+ */
+public record JobService(ModuleClients modules, RunStarter starter) {
+  /** The path prefix of a job's endpoints. */
+  public static final String PATH = "/jobs/{job}";
+
+  private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofHours(24);
+  private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(90);
+  private static final int MAX_NAME_LENGTH = 200;
+
+  /**
+   * Names that appear unchanged in the run ID. They are short and cannot be confused with the IDs
+   * of a job's child runs.
+   */
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
+
+  /**
+   * Returns the job endpoints. A job belongs to the caller that opened it, and needs no permissions
+   * beyond those for the calls it makes.
+   */
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.put(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(openOrCreate(call))))
+            .requiresPermission("mcp:write"),
+        HttpEndpoint.get(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(requireOwned(call))))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.delete(PATH, HttpEndpoint.blocking(this::end))
+            .requiresPermission("mcp:write"));
+  }
+
+  /** Returns whether the request arrived at one of a job's endpoints. */
+  public static boolean isJobRequest(ApiCall call) {
+    return call.path().containsKey(JobRequest.JOB);
+  }
+
+  /** Returns the run ID of the job named in the path. */
+  public static RunId runId(ApiCall call) {
+    String name = call.path(JobRequest.JOB);
+    if (name.length() > MAX_NAME_LENGTH) {
+      throw ProblemException.invalid(
+          "A job name may have at most " + MAX_NAME_LENGTH + " characters.");
+    }
+    return new RunId(
+        call.tenant(),
+        PLAIN_NAME.matcher(name).matches() ? name + ".job" : RunIds.derive(name) + "_job");
+  }
+
+  /** Returns the caller's job, and starts it if it does not exist. */
+  public RunView openOrCreate(ApiCall call) {
+    Duration idle = durationParameter(call, "idle", MAX_IDLE_TIMEOUT).orElse(DEFAULT_IDLE_TIMEOUT);
+    try {
+      return Blocking.await(
+          starter.start(
+              call,
+              new RunStarter.StartRequest(
+                  MessageOrigin.DIRECT,
+                  JobRequest.JOB,
+                  Optional.empty(),
+                  Json.object().put("idle", idle.toString()).put("owner", call.caller().id()),
+                  Map.of(JobRequest.JOB, call.path(JobRequest.JOB)),
+                  Optional.of(runId(call).id()),
+                  false)));
+    } catch (ProblemException conflict) {
+      if (conflict.status() != 409) {
+        throw conflict;
+      }
+      RunView job = requireOwned(call);
+      if (job.status().ended()) {
+        throw ProblemException.conflict("This job has ended. Use a new name to start another job.")
+            .withCode(ErrorCode.JOB_ENDED);
+      }
+      return job;
+    }
+  }
+
+  /**
+   * Returns the caller's job. Fails with 404 if it does not exist, and with 409 if another caller
+   * owns it.
+   */
+  public RunView requireOwned(ApiCall call) {
+    RunView job = Blocking.await(modules.runs().get(runId(call)));
+    if (!job.workflow().namespace().equals(MessageOrigin.DIRECT)
+        || !job.input().path("owner").asText().equals(call.caller().id())) {
+      throw ProblemException.conflict("Another caller owns a job with this name.")
+          .withCode(ErrorCode.JOB_IN_USE);
+    }
+    return job;
+  }
+
+  private ApiResponse end(ApiCall call) {
+    if (!requireOwned(call).status().ended()) {
+      Blocking.await(
+          modules
+              .runs()
+              .ask(
+                  runId(call),
+                  replyTo ->
+                      new RunCommand.Drive(
+                          new JobRequest.End(), call.caller().id(), processId(call), "", replyTo)));
+    }
+    return ApiResponse.noContent();
+  }
+
+  /**
+   * Submits the request and returns the new or existing call that it maps to. Fails with 503 if the
+   * job is unreachable within the timeout, for example while it moves away from a failed node.
+   */
+  public RunReply.IsCall submit(ApiCall call, JobRequest request, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    JobRequest stored =
+        Blocking.await(modules.blobInliner().blobs().externalize(call.tenant(), request));
+    String ticket = UUID.randomUUID().toString();
+    do {
+      try {
+        Optional<RunReply.IsCall> accepted =
+            modules
+                .runs()
+                .askCall(
+                    runId(call),
+                    timeout,
+                    replyTo ->
+                        new RunCommand.Drive(
+                            stored, call.caller().id(), processId(call), ticket, replyTo));
+        if (accepted.isPresent()) {
+          return accepted.get();
+        }
+      } catch (ProblemException problem) {
+        if (problem.status() != 404) {
+          throw problem;
+        }
+        openOrCreate(call);
+      }
+    } while (System.nanoTime() < deadline);
+    throw ProblemException.notReady(
+        "The job is temporarily unreachable. Retry in a moment.", Duration.ofSeconds(1));
+  }
+
+  private static Optional<String> processId(ApiCall call) {
+    return call.header("Signalbox-Process")
+        .map(it -> JobRequest.PROCESS + ResourceNames.requireValid("process", it))
+        .or(
+            () ->
+                call.header("Mcp-Session-Id")
+                    .map(it -> "session:" + ResourceNames.requireValid("session", it)));
+  }
+
+  /**
+   * Reads a duration from the query parameter {@code NAME} or the header {@code Signalbox-NAME}, in
+   * seconds or in ISO 8601 format.
+   */
+  public static Optional<Duration> durationParameter(ApiCall call, String name, Duration max) {
+    return call.query(name)
+        .or(() -> call.header("Signalbox-" + name))
+        .map(
+            text -> {
+              ProblemException invalid =
+                  ProblemException.invalid(
+                      "%s must be from 1 to %d seconds, given as a number or as a duration such as PT1M."
+                          .formatted(name, max.toSeconds()));
+              try {
+                return Optional.of(Duration.parse(text.startsWith("P") ? text : "PT" + text + "S"))
+                    .filter(it -> it.toSeconds() >= 1 && it.compareTo(max) <= 0)
+                    .orElseThrow(() -> invalid);
+              } catch (DateTimeException _) {
+                throw invalid;
+              }
+            });
+  }
+}

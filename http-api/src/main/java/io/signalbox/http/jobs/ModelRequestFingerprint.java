@@ -1,0 +1,157 @@
+package io.signalbox.http.jobs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.model.ChatFormat;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Identifies a model request so that it is recognized when a restarted process sends it again. The
+ * digest omits everything that differs between two executions of an agent: call IDs, the current
+ * time, and rounds in which the agent was asked to call again. All methods are pure.
+ *
+ * @param recentCalls the most recent tool calls in the request
+ */
+public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptCall> recentCalls) {
+  private static final int MAX_RECENT_CALLS = 256;
+  private static final int PREFIX_LENGTH = 300;
+  private static final List<String> IGNORED_FIELDS =
+      List.of(
+          "stream",
+          "stream_options",
+          "user",
+          "metadata",
+          "store",
+          "prompt_cache_key",
+          "safety_identifier");
+
+  /**
+   * Matches the phrases with which the gateway and agent frameworks report a call that produced no
+   * result.
+   */
+  private static final Pattern FAILURE =
+      Pattern.compile(
+          "(?i)^\\W*(type\\W+text\\W+text\\W+)?(an? )?(\\w*(error|exception)\\b(?![\"']:"
+              + " ?(null|none|false))|(mcp|tool|function)\\b[^{]{0,80}\\b(failed|error)|failed)|\\btimed"
+              + " out\\b|\\bconnection (error|failed|refused|reset|closed|lost)");
+
+  public ModelRequestFingerprint {
+    recentCalls = List.copyOf(recentCalls);
+  }
+
+  /** Computes the fingerprint of a chat completion or embeddings request made at the given time. */
+  public static ModelRequestFingerprint of(ObjectNode request, Instant now) {
+    ObjectNode normalized = Json.object().<ObjectNode>setAll(request).remove(IGNORED_FIELDS);
+    ArrayNode lines = normalized.putArray("messages");
+    List<JsonNode> messages = request.path("messages").valueStream().toList();
+    List<JobRequest.TranscriptCall> recentCalls = new ArrayList<>();
+    Map<String, Deque<ObjectNode>> awaited = new HashMap<>();
+    JsonNode lastPrompt = NullNode.getInstance();
+    boolean repeating = false;
+    for (int i = 0; i < messages.size(); i++) {
+      JsonNode message = messages.get(i);
+      List<ModelToolCall> toolCalls = ModelToolCall.fromMessage(message);
+      if (toolCalls.isEmpty()) {
+        // Some frameworks repeat the same prompt after each round of calls.
+        if (!isToolResult(message) && !(repeating && message.equals(lastPrompt))) {
+          lines.add(normalizeMessage(message, now));
+          lastPrompt = message;
+          repeating = false;
+        }
+        continue;
+      }
+      Map<String, String> results =
+          messages.subList(i + 1, messages.size()).stream()
+              .takeWhile(ModelRequestFingerprint::isToolResult)
+              .collect(
+                  Collectors.toMap(
+                      it -> it.path("tool_call_id").asText(),
+                      it -> ChatFormat.text(it.path("content")),
+                      (first, _) -> first));
+      int before = lines.size();
+      recentCalls.addAll(addToolRound(toolCalls, results, lines, awaited));
+      repeating = lines.size() == before;
+      if (!repeating) {
+        lines.add(ChatFormat.text(message.path("content")));
+      }
+    }
+    return new ModelRequestFingerprint(
+        JsonDigest.of(normalized),
+        recentCalls.subList(
+            Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()));
+  }
+
+  /** Adds one round of tool calls. A late result is placed where its call was first made. */
+  private static List<JobRequest.TranscriptCall> addToolRound(
+      List<ModelToolCall> toolCalls,
+      Map<String, String> results,
+      ArrayNode lines,
+      Map<String, Deque<ObjectNode>> awaited) {
+    List<JobRequest.TranscriptCall> seen = new ArrayList<>();
+    List<ObjectNode> pending = new ArrayList<>();
+    for (ModelToolCall toolCall : toolCalls) {
+      String digest = toolCall.digest();
+      String result = results.getOrDefault(toolCall.id(), JobRequest.NOT_YET);
+      JobRequest.TranscriptResult resultKind = classifyResult(result);
+      ObjectNode line =
+          Optional.ofNullable(awaited.get(digest))
+              .map(Deque::poll)
+              .orElseGet(() -> lines.addObject().put("call", digest));
+      if (resultKind == JobRequest.TranscriptResult.NOTHING) {
+        pending.add(line.put("waited", line.path("waited").asInt() + 1));
+      } else {
+        line.put("result", result).remove("waited");
+      }
+      seen.add(
+          new JobRequest.TranscriptCall(
+              toolCall.id().substring(0, Math.min(toolCall.id().length(), PREFIX_LENGTH)),
+              digest,
+              resultKind));
+    }
+    pending.forEach(
+        it -> awaited.computeIfAbsent(it.path("call").asText(), _ -> new ArrayDeque<>()).add(it));
+    return seen;
+  }
+
+  private static JobRequest.TranscriptResult classifyResult(String result) {
+    String prefix = result.substring(0, Math.min(result.length(), PREFIX_LENGTH));
+    return prefix.contains(JobRequest.NOT_YET)
+        ? JobRequest.TranscriptResult.NOTHING
+        : prefix.isBlank() || FAILURE.matcher(prefix).find()
+            ? JobRequest.TranscriptResult.FAILURE
+            : JobRequest.TranscriptResult.RESULT;
+  }
+
+  private static boolean isToolResult(JsonNode message) {
+    return message.path("role").asText().equals("tool");
+  }
+
+  private static JsonNode normalizeMessage(JsonNode message, Instant now) {
+    ObjectNode line =
+        Json.object()
+            .put("role", message.path("role").asText())
+            .put("name", message.path("name").asText(""))
+            .put("text", CurrentTimeMasker.mask(ChatFormat.text(message.path("content")), now));
+    message
+        .path("content")
+        .valueStream()
+        .filter(it -> !it.has("text"))
+        .forEach(line.putArray("others")::add);
+    return line;
+  }
+}

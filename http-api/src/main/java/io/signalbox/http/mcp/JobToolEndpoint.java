@@ -1,0 +1,206 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HexDigests;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.StreamingResponses;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+
+/**
+ * The MCP endpoint of a job. It keeps no state between requests, so any node can serve it. The
+ * session ID only distinguishes client processes.
+ */
+record JobToolEndpoint(
+    McpOriginPolicy originPolicy,
+    McpCatalog catalog,
+    JobService jobs,
+    LongLivedConnectionLimiter streamLimiter) {
+  private static final String PATH = JobService.PATH + "/mcp";
+  private static final String VERSION_HEADER = "MCP-Protocol-Version";
+  private static final String SESSION_HEADER = "Mcp-Session-Id";
+
+  /** The clients with the shortest timeouts give up after five seconds. */
+  private static final Duration HOLD = Duration.ofSeconds(4);
+
+  private static final Duration HOLD_WITH_PROGRESS = Duration.ofSeconds(25);
+  private static final Duration MAX_HOLD = Duration.ofHours(1);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+  List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post(
+                PATH,
+                call ->
+                    streamLimiter.withStream(
+                        call.tenant(), () -> Blocking.runOnVirtualThread(() -> post(call))))
+            .requiresPermission("mcp:write"),
+        HttpEndpoint.delete(PATH, _ -> CompletableFuture.completedStage(ApiResponse.noContent()))
+            .requiresPermission("mcp:write"));
+  }
+
+  private ApiResponse post(ApiCall call) {
+    Optional<String> originRejection = originPolicy.refusal(call.request());
+    JsonNode message = call.json();
+    JsonNode id = message.path("id");
+    if (originRejection.isPresent() || !message.path("jsonrpc").asText().equals("2.0")) {
+      return McpResponse.json(
+              originRejection.isPresent() ? 403 : 400,
+              McpJsonRpc.error(
+                  id,
+                  McpJsonRpc.INVALID_REQUEST,
+                  originRejection.orElse("The body must be a single JSON-RPC 2.0 message.")))
+          .build();
+    }
+    // A request that the client cancels keeps running, because the client will send it again.
+    if (!message.hasNonNull("id") || !message.has("method")) {
+      return McpResponse.accepted();
+    }
+    boolean stateless =
+        McpStatelessProtocol.isStatelessMessage(
+            message, call.header(VERSION_HEADER), call.header(SESSION_HEADER).isPresent());
+    Optional<McpStatelessProtocol.Rejection> rejection =
+        stateless ? McpStatelessProtocol.validate(message, call::header) : Optional.empty();
+    if (rejection.isPresent()) {
+      return McpResponse.json(rejection.get().httpStatus(), rejection.get().message()).build();
+    }
+    String method = message.path("method").asText();
+    UnaryOperator<JsonNode> toRpcResult =
+        result ->
+            stateless
+                ? McpStatelessProtocol.adaptResponse(McpJsonRpc.result(id, result), method)
+                : McpJsonRpc.result(id, result);
+    try {
+      return switch (method) {
+        case "initialize" ->
+            McpResponse.json(
+                    200,
+                    toRpcResult.apply(
+                        serverDescription(call)
+                            .put(
+                                "protocolVersion",
+                                McpJsonRpc.negotiateVersion(
+                                    message.at("/params/protocolVersion").asText()))))
+                .withHeader(SESSION_HEADER, McpServerSessions.newSessionId())
+                .build();
+        case "server/discover" ->
+            McpResponse.negotiated(
+                call,
+                toRpcResult.apply(
+                    serverDescription(call)
+                        .set(
+                            "supportedVersions",
+                            Json.tree(McpStatelessProtocol.supportedVersions()))));
+        case "ping" -> McpResponse.negotiated(call, toRpcResult.apply(Json.object()));
+        case "tools/list" -> McpResponse.negotiated(call, toRpcResult.apply(listTools(call)));
+        // Some clients request these lists regardless of the server's capabilities.
+        case "prompts/list", "resources/list" ->
+            McpResponse.negotiated(
+                call,
+                toRpcResult.apply(
+                    Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode())));
+        case "tools/call" -> callTool(call, message.path("params"), toRpcResult);
+        default ->
+            throw new McpRequestException(
+                McpJsonRpc.METHOD_NOT_FOUND, "There is no method " + method + ".");
+      };
+    } catch (McpRequestException | ProblemException | RefusalException e) {
+      return McpResponse.json(200, McpRequestException.of(e).toRpcError(id)).build();
+    }
+  }
+
+  private ObjectNode serverDescription(ApiCall call) {
+    // A job that is moving between nodes must not prevent its client from connecting.
+    Blocking.await(
+        Blocking.<Object>runOnVirtualThread(() -> jobs.openOrCreate(call))
+            .completeOnTimeout(call, PROGRESS_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+    ObjectNode description = Json.object();
+    description.putObject("capabilities").putObject("tools");
+    return description.set("serverInfo", McpJsonRpc.serverInfo().without("title"));
+  }
+
+  /** Omits output schemas, because clients would validate a "not done yet" result against them. */
+  private JsonNode listTools(ApiCall call) {
+    ArrayNode tools = Blocking.await(catalog.tools(call));
+    tools.forEach(it -> ((ObjectNode) it).remove(List.of("execution", "outputSchema")));
+    return McpVersionAdapter.adaptList(
+        call.header(VERSION_HEADER).orElse(McpJsonRpc.VERSIONS.getLast()),
+        Json.object().set("tools", tools));
+  }
+
+  private ApiResponse callTool(ApiCall call, JsonNode params, UnaryOperator<JsonNode> toRpcResult) {
+    JsonNode token = params.at("/_meta/progressToken");
+    Duration hold =
+        JobService.durationParameter(call, "hold", MAX_HOLD)
+            .orElse(token.isMissingNode() ? HOLD : HOLD_WITH_PROGRESS);
+    long deadline = System.nanoTime() + hold.toNanos();
+    String name =
+        Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
+    JsonNode arguments =
+        params.path("arguments").isObject() ? params.path("arguments") : Json.object();
+    RunStarter.StartRequest startRequest =
+        Blocking.await(
+                McpCallHandler.planTool(
+                    catalog, call, JobService.runId(call).id(), name, arguments))
+            .startRequest();
+    boolean isDirectToolCall =
+        startRequest.namespace().equals(MessageOrigin.DIRECT)
+            && startRequest.name().equals("call-tool");
+    JobRequest request =
+        new JobRequest.Tool(
+            name,
+            params.path("name").asText(),
+            arguments,
+            isDirectToolCall ? Optional.empty() : Optional.of(startRequest.toChildWorkflowJson()),
+            Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
+                .map(HexDigests::sha256));
+    PendingJobToolCall pending =
+        new PendingJobToolCall(
+            jobs, call, request, McpTasks.isRaw(startRequest.labels()), deadline);
+    Optional<JsonNode> earlyResult =
+        pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL);
+    if (earlyResult.isPresent()) {
+      return McpResponse.negotiated(call, toRpcResult.apply(earlyResult.get()));
+    }
+    AtomicInteger polls = new AtomicInteger();
+    return StreamingResponses.sse(
+        () ->
+            pending.isFinished()
+                ? Optional.empty()
+                : Optional.of(
+                    (polls.getAndIncrement() == 0
+                            ? Optional.<JsonNode>empty()
+                            : pending.await(PROGRESS_INTERVAL))
+                        .map(toRpcResult)
+                        .map(StreamingResponses::sseData)
+                        .orElseGet(
+                            () ->
+                                token.isMissingNode()
+                                    ? ": still here\n\n"
+                                    : StreamingResponses.sseData(
+                                        McpJsonRpc.notification(
+                                            "notifications/progress",
+                                            Json.object()
+                                                .put("progress", polls.get())
+                                                .put("message", pending.statusMessage())
+                                                .set("progressToken", token))))));
+  }
+}

@@ -1,0 +1,124 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunView;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Asks the calling client's user to decide the approval that a call is waiting for. It does so only
+ * if that user is an eligible approver, which excludes the requester. The run validates the
+ * decision like any other.
+ */
+final class McpApprovalElicitor {
+  private final ModuleClients modules;
+  private final ApprovalDecisionService decisions;
+
+  McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisions) {
+    this.modules = modules;
+    this.decisions = decisions;
+  }
+
+  /** Returns the ID of the approval that the run is waiting for, if any. */
+  static Optional<String> pendingApprovalId(RunView run) {
+    return run.waitingFor().stream()
+        .filter(it -> it.kind().equals("approval"))
+        .flatMap(it -> it.id().stream())
+        .findFirst();
+  }
+
+  /** Returns whether a client with these capabilities can show its user a form. */
+  static boolean supportsFormElicitation(JsonNode capabilities) {
+    JsonNode elicitation = capabilities.path("elicitation");
+    return elicitation.isObject() && (elicitation.isEmpty() || elicitation.has("form"));
+  }
+
+  /** Returns the approval that the run is waiting for, if this caller may decide it. */
+  CompletionStage<Optional<ApprovalView>> findDecidableApproval(
+      ApiCall call, JsonNode capabilities, RunView run) {
+    Optional<String> id = pendingApprovalId(run);
+    if (id.isEmpty() || !supportsFormElicitation(capabilities)) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return modules
+        .runs()
+        .askApproval(
+            new RunId(call.tenant(), run.id()),
+            replyTo -> new RunCommand.GetApproval(id.get(), replyTo))
+        .thenApply(it -> Optional.of(it).filter(approval -> mayDecide(approval, call.caller())))
+        .exceptionallyCompose(
+            failure ->
+                ProblemException.hasStatus(404, failure)
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean mayDecide(ApprovalView approval, Principal principal) {
+    return approval.status().equals("open")
+        && principal.rights().allowsInAnyNamespace("approval:decide")
+        && (principal.localAdmin()
+            || (!principal.id().equals(approval.requestedBy())
+                && approval.termsOrDefault().neverBy().stream().noneMatch(principal::matches)
+                && approval.approvers().stream().anyMatch(principal::matches)));
+  }
+
+  /** Builds the parameters of {@code elicitation/create}. */
+  static ObjectNode elicitationParams(ApprovalView approval) {
+    ObjectNode form = Json.object();
+    String summary =
+        approval
+            .tool()
+            .map(
+                tool ->
+                    "The tool %s will be called with %s."
+                        .formatted(tool, approval.arguments().orElseGet(Json::object)))
+            .orElse(approval.title());
+    form.put("message", summary + " Approve it? (" + approval.id() + ")");
+    ObjectNode schema = form.putObject("requestedSchema").put("type", "object");
+    ObjectNode properties = schema.putObject("properties");
+    properties
+        .putObject("decision")
+        .put("type", "string")
+        .put("title", "Decision")
+        .putArray("enum")
+        .add("approve")
+        .add("reject");
+    properties.putObject("reason").put("type", "string").put("title", "Reason");
+    var required = schema.putArray("required").add("decision");
+    if (approval.termsOrDefault().reasonRequired()) {
+      required.add("reason");
+    }
+    return form;
+  }
+
+  /** Submits the user's response to the form. A declined or cancelled form is not a decision. */
+  CompletionStage<Boolean> submitDecision(ApiCall call, ApprovalView approval, JsonNode response) {
+    if (!response.path("action").asText().equals("accept")) {
+      return CompletableFuture.completedStage(false);
+    }
+    JsonNode content = response.path("content");
+    return decisions
+        .decide(
+            new RunId(call.tenant(), approval.run()),
+            approval.id(),
+            new ApprovalDecisionService.Decision(
+                content.path("decision").asText(),
+                call.caller(),
+                Optional.of(content.path("reason").asText()).filter(it -> !it.isBlank()),
+                Optional.empty(),
+                approval.argumentsHash(),
+                Optional.of("mcp")))
+        .thenApply(_ -> true);
+  }
+}

@@ -1,0 +1,70 @@
+package io.signalbox.http.mcp;
+
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.mcp.McpDirectRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Assembles the MCP server from its parts.
+ *
+ * @param host the address that the gateway listens on
+ * @param timeout how long a session may take to respond
+ * @param callTimeout how long to wait for a call before reporting it as still running
+ * @param federated sends requests to the federated servers that provide prompts and resources
+ */
+public record McpEndpoints(
+    ActorSystem<?> system,
+    String host,
+    McpHttpSettings settings,
+    Duration timeout,
+    Duration callTimeout,
+    Duration heartbeat,
+    ActorRef<McpDirectRequest> federated) {
+
+  /** Returns the endpoints of {@code /mcp}, its metadata, and the MCP endpoint of jobs. */
+  public List<HttpEndpoint> endpoints(
+      ModuleClients modules,
+      RunStarter starter,
+      ApprovalDecisionService decisions,
+      LongLivedConnectionLimiter streamLimiter) {
+    McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
+    McpCatalog catalog = new McpCatalog(modules);
+    McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
+    McpTasks tasks = new McpTasks(modules, approvals);
+    McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
+    McpCallHandler calls =
+        new McpCallHandler(
+            system, settings, callTimeout, modules, starter, sessions, catalog, approvals, tasks);
+    McpStatelessHandler stateless =
+        new McpStatelessHandler(
+            sessions, methods, calls, catalog, new McpStatelessTasks(modules, tasks, approvals));
+    return Stream.concat(
+            new McpRoutes(
+                    host,
+                    settings,
+                    sessions,
+                    methods,
+                    calls,
+                    tasks,
+                    streamLimiter,
+                    stateless,
+                    catalog)
+                .endpoints().stream(),
+            new JobToolEndpoint(
+                    new McpOriginPolicy(host, settings),
+                    catalog,
+                    new JobService(modules, starter),
+                    streamLimiter)
+                .endpoints().stream())
+        .toList();
+  }
+}

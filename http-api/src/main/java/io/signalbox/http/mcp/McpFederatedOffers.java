@@ -1,0 +1,177 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpServerStatus.Change;
+import io.signalbox.protocol.mcp.McpToolNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Maps the tools, prompts and resources of federated servers to their names at the gateway. Tools
+ * and prompts get the server's prefix. If a server has a prefix, its resource URIs get the server's
+ * name in their scheme. All methods are pure.
+ *
+ * @param callable whether the caller may call the gateway tool of this name; a caller that may not
+ *     read a server's resources or get its prompts does not see them
+ */
+public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate<String> callable) {
+  private static final Pattern TEMPLATE_VARIABLE = Pattern.compile("\\{[^}]*}");
+
+  public McpFederatedOffers {
+    serverStatuses = List.copyOf(serverStatuses);
+  }
+
+  private List<McpServerStatus> serversAllowing(String operation) {
+    return serverStatuses.stream()
+        .filter(it -> callable.test(it.server().name() + "." + operation))
+        .toList();
+  }
+
+  /** Returns the servers of which the caller can see at least one item. */
+  public List<McpServerStatus> visibleServers() {
+    return serverStatuses.stream()
+        .filter(
+            it ->
+                callable.test(it.server().name() + ".read-resource")
+                    || callable.test(it.server().name() + ".get-prompt")
+                    || it.accepted().orElseGet(Json::object).properties().stream()
+                        .filter(item -> item.getKey().startsWith("tools/"))
+                        .map(
+                            item ->
+                                McpToolNames.of(it.server(), item.getValue().path("name").asText()))
+                        .anyMatch(callable))
+        .toList();
+  }
+
+  /** An item of a federated server, with the name or URI that the server uses for it. */
+  public record Found(McpServerStatus serverStatus, String serverSideName) {}
+
+  /** Returns the accepted definition behind a gateway tool, under its name at the gateway. */
+  public Optional<ObjectNode> tool(JsonNode config, String name) {
+    String server = config.path("server").asText();
+    return serverStatuses.stream()
+        .filter(it -> it.server().name().equals(server))
+        .flatMap(it -> accepted(it, "tools/" + config.path("tool").asText()).stream())
+        .findFirst()
+        .map(item -> item.deepCopy().put("name", name));
+  }
+
+  /** Returns all accepted and unchanged prompts that the caller may get. */
+  public ArrayNode prompts() {
+    ArrayNode items = Json.object().putArray("prompts");
+    for (McpServerStatus it : serversAllowing("get-prompt")) {
+      Set<String> changed = changedItems(it);
+      it.accepted()
+          .orElseGet(Json::object)
+          .properties()
+          .forEach(
+              item -> {
+                if (item.getKey().startsWith("prompts/")
+                    && !changed.contains(item.getKey())
+                    && item.getValue() instanceof ObjectNode prompt) {
+                  String name = it.server().prefix() + prompt.path("name").asText();
+                  items.add(prompt.deepCopy().put("name", name));
+                }
+              });
+    }
+    return items;
+  }
+
+  public Optional<Found> prompt(String name) {
+    return serversAllowing("get-prompt").stream()
+        .filter(it -> name.startsWith(it.server().prefix()))
+        .map(it -> new Found(it, name.substring(it.server().prefix().length())))
+        .filter(it -> accepted(it.serverStatus(), "prompts/" + it.serverSideName()).isPresent())
+        .findFirst();
+  }
+
+  /**
+   * Lists {@code resources} with the field {@code uri}, or {@code resourceTemplates} with the field
+   * {@code uriTemplate}.
+   */
+  public ArrayNode resources(String kind, String uriField) {
+    ArrayNode items = Json.object().putArray(kind);
+    for (McpServerStatus it : serversAllowing("read-resource")) {
+      for (JsonNode item : it.offered().orElseGet(Json::object).path(kind)) {
+        if (item instanceof ObjectNode resource) {
+          String uri = gatewayUri(it, resource.path(uriField).asText());
+          items.add(resource.deepCopy().put(uriField, uri));
+        }
+      }
+    }
+    return items;
+  }
+
+  /** Finds the server that has this resource, and the resource's URI on that server. */
+  public Optional<Found> resource(String uri) {
+    List<McpServerStatus> readable = serversAllowing("read-resource");
+    for (McpServerStatus it : readable) {
+      String scheme = it.server().name() + "+";
+      if (!it.server().prefix().isEmpty() && uri.startsWith(scheme)) {
+        return Optional.of(new Found(it, uri.substring(scheme.length())));
+      }
+    }
+    List<McpServerStatus> unprefixed =
+        readable.stream().filter(it -> it.server().prefix().isEmpty()).toList();
+    return unprefixed.stream()
+        .filter(it -> lists(it, uri))
+        .findFirst()
+        .or(() -> unprefixed.stream().filter(McpFederatedOffers::hasResources).findFirst())
+        .map(it -> new Found(it, uri));
+  }
+
+  /** Returns the URI under which the gateway exposes a server's resource. */
+  public static String gatewayUri(McpServerStatus serverStatus, String uri) {
+    return serverStatus.server().prefix().isEmpty()
+        ? uri
+        : serverStatus.server().name() + "+" + uri;
+  }
+
+  private static boolean hasResources(McpServerStatus it) {
+    return it.offered().orElseGet(Json::object).has("resources");
+  }
+
+  private static boolean lists(McpServerStatus serverStatus, String uri) {
+    JsonNode offered = serverStatus.offered().orElseGet(Json::object);
+    return offered
+            .path("resources")
+            .valueStream()
+            .anyMatch(it -> it.path("uri").asText().equals(uri))
+        || offered
+            .path("resourceTemplates")
+            .valueStream()
+            .anyMatch(it -> matchesTemplate(it.path("uriTemplate").asText(), uri));
+  }
+
+  /** Returns whether the URI could be an expansion of the template. */
+  private static boolean matchesTemplate(String template, String uri) {
+    String regex =
+        TEMPLATE_VARIABLE
+            .splitAsStream(template + " ")
+            .map(String::strip)
+            .map(Pattern::quote)
+            .collect(Collectors.joining(".*"));
+    return uri.matches(regex);
+  }
+
+  private static Optional<ObjectNode> accepted(McpServerStatus serverStatus, String item) {
+    return serverStatus
+        .accepted()
+        .map(it -> it.get(item))
+        .filter(ObjectNode.class::isInstance)
+        .map(ObjectNode.class::cast)
+        .filter(_ -> !changedItems(serverStatus).contains(item));
+  }
+
+  private static Set<String> changedItems(McpServerStatus serverStatus) {
+    return serverStatus.changes().stream().map(Change::item).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,103 @@
+package io.signalbox.http.mcp;
+
+import static java.util.Locale.ROOT;
+
+import io.signalbox.http.core.ApiResponse;
+import java.net.URI;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * Checks the Host and Origin headers of MCP requests to prevent DNS rebinding attacks from web
+ * pages, and derives the public URLs of {@code /mcp}.
+ *
+ * @param host the address that the gateway listens on
+ */
+public record McpOriginPolicy(String host, McpHttpSettings settings) {
+  private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
+
+  /** Returns the reason for rejecting the request, if there is one. */
+  public Optional<String> refusal(HttpRequest request) {
+    String requestedHost = hostName(header(request, "Host").orElse(""));
+    if (!isAllowedHost(requestedHost)) {
+      return Optional.of(
+          "The host name '"
+              + requestedHost
+              + "' is not allowed. Add it to signalbox.http.mcp.hosts.");
+    }
+    return header(request, "Origin")
+        .filter(origin -> !isAllowedOrigin(origin, requestedHost))
+        .map(
+            origin ->
+                "The origin " + origin + " is not allowed. Add it to signalbox.http.mcp.origins.");
+  }
+
+  private boolean isAllowedHost(String requestedHost) {
+    if (LOOPBACK_NAMES.contains(host) || host.equals("::1")) {
+      return LOOPBACK_NAMES.contains(requestedHost) || settings.hosts().contains(requestedHost);
+    }
+    // On a non-loopback address, the host name is checked only if allowed names are configured.
+    return settings.hosts().isEmpty()
+        || requestedHost.equals(host)
+        || settings.hosts().contains(requestedHost);
+  }
+
+  private boolean isAllowedOrigin(String origin, String requestedHost) {
+    if (settings.origins().contains(origin)) {
+      return true;
+    }
+    try {
+      URI uri = URI.create(origin);
+      return uri.getRawAuthority() != null && hostName(uri.getRawAuthority()).equals(requestedHost);
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  /** Returns the URL of {@code /mcp} as the client sees it. */
+  public String resourceUrl(HttpRequest request) {
+    return settings
+        .resource()
+        .orElseGet(
+            () ->
+                header(request, "X-Forwarded-Proto").filter("https"::equals).orElse("http")
+                    + "://"
+                    + header(request, "Host").orElse(host)
+                    + "/mcp");
+  }
+
+  /** Returns the URL of the metadata that names the authorization servers. */
+  public String metadataUrl(HttpRequest request) {
+    URI resource = URI.create(resourceUrl(request));
+    return resource.getScheme()
+        + "://"
+        + resource.getRawAuthority()
+        + "/.well-known/oauth-protected-resource"
+        + resource.getRawPath();
+  }
+
+  /**
+   * Adds the metadata URL to a 401 response, so that the client can obtain a credential (RFC 9728).
+   */
+  public ApiResponse.JsonResponse withResourceMetadata(
+      HttpRequest request, ApiResponse.JsonResponse response) {
+    String scheme = response.headers().getOrDefault("WWW-Authenticate", "");
+    return response.status() == 401
+            && request.getUri().path().equals("/mcp")
+            && scheme.startsWith("Bearer")
+        ? response.withHeader(
+            "WWW-Authenticate", scheme + ", resource_metadata=\"" + metadataUrl(request) + "\"")
+        : response;
+  }
+
+  private static Optional<String> header(HttpRequest request, String name) {
+    return request.getHeader(name).map(HttpHeader::value);
+  }
+
+  /** Returns the authority in lower case without its port. */
+  private static String hostName(String authority) {
+    return authority.replaceFirst(":\\d*$", "").toLowerCase(ROOT);
+  }
+}

@@ -1,0 +1,61 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.mcp.McpPins;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tracks calls that were answered before they finished because a person had to decide. A client
+ * without task support can only repeat the call, and then receives the result of the first call
+ * once.
+ */
+record McpPendingResults(ModuleClients modules) {
+  /** Finds the run whose result is pending for this caller and call. */
+  CompletionStage<Optional<String>> find(ApiCall call, JsonNode params) {
+    return modules
+        .access()
+        .ask(
+            Reply.PendingResult.class,
+            replyTo ->
+                new AccessCommand.FindPendingResult(call.tenant(), key(call, params), replyTo))
+        .thenApply(Reply.PendingResult::run);
+  }
+
+  /** Records that the caller was asked to come back for the run's result. */
+  CompletionStage<?> markPending(ApiCall call, JsonNode params, String run) {
+    return modules
+        .access()
+        .ask(
+            Reply.PendingResult.class,
+            replyTo ->
+                new AccessCommand.RecordPendingResult(
+                    call.tenant(), key(call, params), run, replyTo));
+  }
+
+  /** Marks the result as delivered, and returns whether it was still pending. */
+  CompletionStage<Boolean> markDelivered(ApiCall call, String run) {
+    return modules
+        .access()
+        .ask(
+            Reply.PendingResult.class,
+            replyTo -> new AccessCommand.DeliverPendingResult(call.tenant(), run, replyTo))
+        .thenApply(it -> it.run().isPresent());
+  }
+
+  private static String key(ApiCall call, JsonNode params) {
+    ObjectNode identity = Json.object().put("by", call.caller().id());
+    identity.put("for", call.caller().onBehalfOf().map(Caller.Behalf::id).orElse(""));
+    identity.put("tool", params.path("name").asText());
+    JsonNode arguments = params.path("arguments");
+    identity.set("arguments", arguments.isObject() ? arguments : Json.object());
+    return McpPins.digest(identity);
+  }
+}

@@ -1,0 +1,71 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.ErrorCode;
+import java.util.concurrent.CompletionException;
+
+/** A failure that is returned to an MCP client as a JSON-RPC error. */
+final class McpRequestException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int code;
+  private final String uri;
+  private final String errorCodeId;
+
+  McpRequestException(int code, String detail) {
+    this(code, detail, "", McpJsonRpc.generalCode(code).id());
+  }
+
+  private McpRequestException(int code, String detail, String uri, String errorCodeId) {
+    super(detail, null, false, false);
+    this.code = code;
+    this.uri = uri;
+    this.errorCodeId = errorCodeId;
+  }
+
+  static McpRequestException resourceNotFound(String uri) {
+    return new McpRequestException(
+        McpJsonRpc.RESOURCE_NOT_FOUND,
+        "There is no resource " + uri,
+        uri,
+        ErrorCode.NOT_FOUND.id());
+  }
+
+  ObjectNode toRpcError(JsonNode id) {
+    ObjectNode message = McpJsonRpc.error(id, code, String.valueOf(getMessage()));
+    ObjectNode data = message.withObject("/error/data").put("code", errorCodeId);
+    if (!uri.isEmpty()) {
+      data.put("uri", uri);
+    }
+    return message;
+  }
+
+  /** Returns whether the failure was caused by the request instead of by an internal error. */
+  static boolean isRequestError(Throwable failure) {
+    return unwrap(failure) instanceof McpRequestException;
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  static McpRequestException of(Throwable failure) {
+    Throwable cause = unwrap(failure);
+    if (cause instanceof McpRequestException requestError) {
+      return requestError;
+    }
+    ProblemException problem = ProblemMapper.toProblem(cause);
+    return new McpRequestException(
+        problem.status() == 404 || problem.status() == 422
+            ? McpJsonRpc.INVALID_PARAMS
+            : McpJsonRpc.INTERNAL_ERROR,
+        problem.detail(),
+        "",
+        problem.errorCodeId());
+  }
+}

@@ -1,0 +1,225 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.protocol.mcp.McpSessionCommand;
+import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
+import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.CompletionStrategy;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Sends commands to MCP sessions anywhere in the cluster, and turns their streams into HTTP
+ * responses.
+ */
+final class McpServerSessions {
+  private static final Pattern ID = Pattern.compile("mcp-[0-9a-f]{32}");
+  private static final int BUFFER_SIZE = 1000;
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Duration STREAM_AFTER = Duration.ofSeconds(5);
+  private static final Frame TICK = new Frame.Event("", Optional.empty());
+  private static final ByteString HEARTBEAT = ByteString.fromString(": still here\n\n");
+
+  private final ActorSystem<?> system;
+  private final McpHttpSettings settings;
+  private final Duration timeout;
+  private final Duration heartbeat;
+
+  /** Builds a session command for a reply address. */
+  @FunctionalInterface
+  interface CommandBuilder {
+    McpSessionCommand build(ActorRef<Reply> replyTo);
+  }
+
+  /** Handles a session's reply. */
+  @FunctionalInterface
+  interface ReplyHandler {
+    CompletionStage<ApiResponse> handle(Reply reply);
+  }
+
+  /** A response stream and the actor that receives its messages. */
+  record ResponseStream(ActorRef<Frame> sink, Source<Frame, NotUsed> source) {}
+
+  McpServerSessions(
+      ActorSystem<?> system, McpHttpSettings settings, Duration timeout, Duration heartbeat) {
+    this.system = system;
+    this.settings = settings;
+    this.timeout = timeout;
+    this.heartbeat = heartbeat;
+    McpSessionActor.initSharding(system, settings);
+  }
+
+  /** Sends a command to the session. A malformed session ID is reported as gone. */
+  CompletionStage<Reply> ask(ApiCall call, String session, CommandBuilder command) {
+    return ID.matcher(session).matches()
+        ? entity(call.tenant(), session).ask(command::build, timeout)
+        : CompletableFuture.completedStage(new Reply.Gone());
+  }
+
+  EntityRef<McpSessionCommand> entity(String tenant, String session) {
+    return ClusterSharding.get(system).entityRefFor(McpSessionCommand.KEY, tenant + "|" + session);
+  }
+
+  CompletionStage<ApiResponse> listen(ApiCall call, String session, Optional<String> after) {
+    ResponseStream stream = newStream();
+    return ask(
+            call,
+            session,
+            replyTo -> new McpSessionCommand.Listen(call.caller(), after, stream.sink(), replyTo))
+        .thenCompose(
+            reply ->
+                reply instanceof Reply.There
+                    ? CompletableFuture.completedStage(resumableResponse(stream))
+                    : sessionNotFound(stream));
+  }
+
+  CompletionStage<ApiResponse> sessionNotFound(ResponseStream stream) {
+    discard(stream);
+    return McpResponse.error(
+        404,
+        MissingNode.getInstance(),
+        McpJsonRpc.INVALID_REQUEST,
+        "The session does not exist. Initialize a new one.");
+  }
+
+  ResponseStream newStream() {
+    Pair<org.apache.pekko.actor.ActorRef, Source<Object, NotUsed>> materialized =
+        Source.actorRef(
+                message ->
+                    message instanceof Frame.End
+                        ? Optional.of(CompletionStrategy.draining())
+                        : Optional.empty(),
+                _ -> Optional.<Throwable>empty(),
+                BUFFER_SIZE,
+                OverflowStrategy.fail())
+            .preMaterialize(system);
+    return new ResponseStream(
+        Adapter.toTyped(materialized.first()), materialized.second().map(Frame.class::cast));
+  }
+
+  /** Generates a random session ID. */
+  static String newSessionId() {
+    byte[] random = new byte[16];
+    RANDOM.nextBytes(random);
+    return "mcp-" + HexFormat.of().formatHex(random);
+  }
+
+  /**
+   * Responds to a request of the stateless revision. The response is plain JSON if it arrives soon
+   * and alone. Otherwise it is a stream without event IDs, because such a stream cannot be resumed.
+   */
+  CompletionStage<ApiResponse> statelessResponse(ResponseStream stream) {
+    Source<Frame, NotUsed> ticking =
+        stream
+            .source()
+            .merge(
+                Source.<Frame>single(TICK).initialDelay(STREAM_AFTER).concat(Source.maybe()), true)
+            .mapMaterializedValue(_ -> NotUsed.getInstance());
+    return ticking
+        .prefixAndTail(1)
+        .runWith(org.apache.pekko.stream.javadsl.Sink.head(), system)
+        .thenApply(
+            parts -> {
+              Optional<JsonNode> singleResponse =
+                  parts.first().stream()
+                      .flatMap(
+                          it ->
+                              it instanceof Frame.Event e
+                                  ? e.data().stream()
+                                  : java.util.stream.Stream.<JsonNode>empty())
+                      .filter(it -> !it.has("method"))
+                      .findFirst();
+              if (singleResponse.isPresent()) {
+                parts.second().runWith(org.apache.pekko.stream.javadsl.Sink.cancelled(), system);
+                return McpResponse.json(
+                        McpStatelessProtocol.httpStatus(singleResponse.get()), singleResponse.get())
+                    .build();
+              }
+              return streamResponse(Source.from(parts.first()).concat(parts.second()));
+            });
+  }
+
+  /** Sends one message and keeps the stream open until the client disconnects. */
+  ApiResponse openEndedResponse(JsonNode first) {
+    return streamResponse(
+        Source.<Frame>single(new Frame.Event("", Optional.of(first))).concat(Source.maybe()));
+  }
+
+  private ApiResponse streamResponse(Source<Frame, NotUsed> frames) {
+    Source<ByteString, NotUsed> bytes =
+        frames
+            .map(
+                frame ->
+                    frame instanceof Frame.Event event && event.data().isPresent()
+                        ? ByteString.fromString("data: ")
+                            .concat(
+                                ByteString.fromArrayUnsafe(
+                                    ResponseRenderer.toJsonBytes(event.data().get())))
+                            .concat(ByteString.fromString("\n\n"))
+                        : HEARTBEAT)
+            .keepAlive(heartbeat, () -> HEARTBEAT);
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
+            .withEntity(
+                HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), bytes)));
+  }
+
+  /** Cancels a stream that will not be read. */
+  void discard(ResponseStream stream) {
+    stream.source().runWith(org.apache.pekko.stream.javadsl.Sink.cancelled(), system);
+  }
+
+  ApiResponse resumableResponse(ResponseStream stream) {
+    long retry = settings.retry().toMillis();
+    Source<ByteString, NotUsed> bytes =
+        stream
+            .source()
+            .map(
+                frame -> frame instanceof Frame.Event event ? encodeEvent(event, retry) : HEARTBEAT)
+            .keepAlive(heartbeat, () -> HEARTBEAT);
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withEntity(
+                HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), bytes)));
+  }
+
+  private static ByteString encodeEvent(Frame.Event event, long retry) {
+    String head = "id: " + event.id() + "\n";
+    return ByteString.fromString(
+        event
+            .data()
+            .map(
+                it ->
+                    "event: message\n"
+                        + head
+                        + "data: "
+                        + new String(ResponseRenderer.toJsonBytes(it), StandardCharsets.UTF_8)
+                        + "\n\n")
+            .orElseGet(() -> head + "retry: " + retry + "\ndata: \n\n"));
+  }
+}

@@ -1,0 +1,125 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A job's tool request, held open until the call ends or the client would time out. Only one thread
+ * may use an instance at a time.
+ */
+final class PendingJobToolCall {
+  private final JobService jobs;
+  private final ApiCall call;
+  private final JobRequest request;
+  private final boolean raw;
+  private final long deadline;
+  private Optional<RunReply.IsCall> callState = Optional.empty();
+  private String statusMessage = "It is still running.";
+  private boolean finished;
+
+  /**
+   * Creates a pending call. {@code raw} means that the result is already in MCP format. {@code
+   * deadline} is a {@link System#nanoTime} value.
+   */
+  PendingJobToolCall(
+      JobService jobs, ApiCall call, JobRequest request, boolean raw, long deadline) {
+    this.jobs = jobs;
+    this.call = call;
+    this.request = request;
+    this.raw = raw;
+    this.deadline = deadline;
+  }
+
+  boolean isFinished() {
+    return finished;
+  }
+
+  String statusMessage() {
+    return statusMessage;
+  }
+
+  /** Waits up to the given time and returns the response, or empty if the request is still held. */
+  Optional<JsonNode> await(Duration timeout) {
+    long pollDeadline = Math.min(deadline, System.nanoTime() + timeout.toNanos());
+    do {
+      poll(Duration.ofNanos(Math.max(1_000_000, pollDeadline - System.nanoTime())));
+    } while (outcome().isEmpty() && System.nanoTime() < pollDeadline);
+    finished = outcome().isPresent() || pollDeadline == deadline;
+    return finished
+        ? Optional.of(outcome().map(this::toResult).orElseGet(this::pendingResult))
+        : Optional.empty();
+  }
+
+  private Optional<Outcome> outcome() {
+    return callState.flatMap(RunReply.IsCall::outcome);
+  }
+
+  private void poll(Duration remaining) {
+    try {
+      RunReply.IsCall current =
+          callState
+              .map(
+                  previous ->
+                      jobs.modules()
+                          .runs()
+                          .askCall(
+                              JobService.runId(call),
+                              remaining,
+                              replyTo ->
+                                  new RunCommand.Follow(
+                                      previous.call(), 0, previous.waitsFor().isPresent(), replyTo))
+                          .orElse(previous))
+              .orElseGet(() -> jobs.submit(call, request, remaining));
+      callState = Optional.of(current);
+      current
+          .waitsFor()
+          .ifPresent(
+              it ->
+                  statusMessage =
+                      "It is waiting for %s %s.".formatted(it.kind(), it.id().orElse("")));
+    } catch (ProblemException | RefusalException e) {
+      if (ProblemMapper.toProblem(e).status() != 503) {
+        throw e;
+      }
+      statusMessage = "It is waiting: " + e.getMessage();
+      Blocking.pause(Duration.ofMillis(200));
+    }
+  }
+
+  private JsonNode pendingResult() {
+    ObjectNode result =
+        McpResults.failure(JobRequest.NOT_YET + " " + statusMessage).put("isError", false);
+    result
+        .putObject("_meta")
+        .set(
+            "io.signalbox/pending",
+            callState.flatMap(RunReply.IsCall::waitsFor).map(Json::tree).orElseGet(Json::object));
+    return result;
+  }
+
+  private JsonNode toResult(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Succeeded it ->
+          raw && it.result().has("content") ? it.result() : McpResults.toToolResult(it.result());
+      case Outcome.Failed it ->
+          McpResults.failureWithCode("Error: " + it.detail(), it.errorCode().id());
+      case Outcome.Unknown it ->
+          McpResults.failureWithCode(
+              "It may have taken effect: " + it.detail(), it.errorCode().id());
+      case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
+    };
+  }
+}

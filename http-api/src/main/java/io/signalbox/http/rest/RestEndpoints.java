@@ -1,0 +1,147 @@
+package io.signalbox.http.rest;
+
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.crew.CrewRoutes;
+import io.signalbox.http.hooks.WebhookRoutes;
+import io.signalbox.http.hooks.WebhookSettings;
+import io.signalbox.http.rest.access.ApiKeyRoutes;
+import io.signalbox.http.rest.access.CurrentCallerRoutes;
+import io.signalbox.http.rest.access.RevocationRoutes;
+import io.signalbox.http.rest.access.RoleRoutes;
+import io.signalbox.http.rest.agent.AgentRoutes;
+import io.signalbox.http.rest.agent.AgentSessionRoutes;
+import io.signalbox.http.rest.agent.KnowledgeRoutes;
+import io.signalbox.http.rest.agent.McpServerRoutes;
+import io.signalbox.http.rest.agent.MemoryRoutes;
+import io.signalbox.http.rest.agent.ToolRoutes;
+import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
+import io.signalbox.http.rest.approval.ApprovalRoutes;
+import io.signalbox.http.rest.approval.ChannelRoutes;
+import io.signalbox.http.rest.approval.SlackDecisionHandler;
+import io.signalbox.http.rest.approval.StandingGrantRoutes;
+import io.signalbox.http.rest.governance.AuditRoutes;
+import io.signalbox.http.rest.governance.BudgetRoutes;
+import io.signalbox.http.rest.governance.FreezeRoutes;
+import io.signalbox.http.rest.governance.GuardrailRoutes;
+import io.signalbox.http.rest.governance.ModelRouteRoutes;
+import io.signalbox.http.rest.governance.PolicyRoutes;
+import io.signalbox.http.rest.governance.TaintRuleRoutes;
+import io.signalbox.http.rest.ops.ChangeRoutes;
+import io.signalbox.http.rest.ops.ClusterRoutes;
+import io.signalbox.http.rest.ops.ConnectorRoutes;
+import io.signalbox.http.rest.ops.SummaryRoutes;
+import io.signalbox.http.rest.run.BlobRoutes;
+import io.signalbox.http.rest.run.ConversationRoutes;
+import io.signalbox.http.rest.run.DiagnosisRoutes;
+import io.signalbox.http.rest.run.RunControlRoutes;
+import io.signalbox.http.rest.run.RunHistoryRoutes;
+import io.signalbox.http.rest.run.RunHistoryStream;
+import io.signalbox.http.rest.run.RunMigrationRoutes;
+import io.signalbox.http.rest.run.RunRoutes;
+import io.signalbox.http.rest.run.SavedSearchRoutes;
+import io.signalbox.http.rest.support.FeedFollower;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.http.rest.support.RequestTimeouts;
+import io.signalbox.http.rest.workflow.DeadLetterRoutes;
+import io.signalbox.http.rest.workflow.DryRunRoutes;
+import io.signalbox.http.rest.workflow.EventRoutes;
+import io.signalbox.http.rest.workflow.ExpressionRoutes;
+import io.signalbox.http.rest.workflow.ScheduleRoutes;
+import io.signalbox.http.rest.workflow.WorkflowRoutes;
+import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.runs.SingleTaskRunner;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.guardrail.DetectorCatalog;
+import io.signalbox.protocol.tool.ToolHealth;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Assembles the routes of the REST API. */
+public record RestEndpoints(
+    ActorSystem<?> system,
+    InstantSource clock,
+    RequestTimeouts timeouts,
+    Map<String, WebhookSettings> hooks,
+    BlobStore blobs,
+    SharedAgentServices sharedServices,
+    AuditArchive audit,
+    ToolHealth.Source toolHealth,
+    DetectorCatalog detectors) {
+
+  public RestEndpoints {
+    hooks = Map.copyOf(hooks);
+  }
+
+  /** Returns all REST endpoints below {@code /v1}. */
+  public List<HttpEndpoint> endpoints(
+      ModuleClients modules,
+      RunStarter starter,
+      ApprovalDecisionService decisions,
+      LongLivedConnectionLimiter streamLimiter) {
+    SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
+    AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
+    SlackDecisionHandler slack = new SlackDecisionHandler(modules, decisions);
+    QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
+    RunHistoryStream stream = new RunHistoryStream(system, modules, timeouts);
+    FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
+    return Stream.of(
+            new CurrentCallerRoutes().endpoints(),
+            new SummaryRoutes(modules, quotas, clock).endpoints(),
+            new DryRunRoutes(modules, clock).endpoints(),
+            new SavedSearchRoutes(modules).endpoints(),
+            new ExpressionRoutes(modules, clock).endpoints(),
+            new ClusterRoutes(system, timeouts.askTimeout()).endpoints(),
+            new ConnectorRoutes(system, timeouts.askTimeout()).endpoints(),
+            new WorkflowRoutes(modules).endpoints(),
+            new RunRoutes(modules, starter, timeouts.maxWait()).endpoints(),
+            new DiagnosisRoutes(modules, clock).endpoints(),
+            new ChangeRoutes(system, modules, streamLimiter, timeouts.heartbeat()).endpoints(),
+            new RunHistoryRoutes(modules, stream, streamLimiter).endpoints(),
+            new BlobRoutes(blobs).endpoints(),
+            new RunControlRoutes(modules, audit).endpoints(),
+            new RunMigrationRoutes(modules, clock).endpoints(),
+            new EventRoutes(modules, clock).endpoints(),
+            new DeadLetterRoutes(modules).endpoints(),
+            new WebhookRoutes(hooks, modules.events(), clock, slack::handle).endpoints(),
+            new ApprovalRoutes(modules, decisions, clock).endpoints(),
+            new StandingGrantRoutes(modules, clock).endpoints(),
+            new ChannelRoutes(modules).endpoints(),
+            new ApprovalLinkRoutes(modules, decisions).endpoints(),
+            new ScheduleRoutes(modules).endpoints(),
+            new ToolRoutes(modules, taskRunner, toolHealth).endpoints(),
+            new GuardrailRoutes(modules, detectors).endpoints(),
+            new AgentRoutes(modules, sessions, taskRunner).endpoints(),
+            new AgentSessionRoutes(
+                    new NamedResourceHandler(modules, "agent"),
+                    sessions,
+                    sharedServices.journals(),
+                    follower)
+                .endpoints(),
+            new CrewRoutes(modules).endpoints(),
+            new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
+            new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
+            new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
+            new ApiKeyRoutes(modules).endpoints(),
+            new RevocationRoutes(modules).endpoints(),
+            new McpServerRoutes(modules).endpoints(),
+            new RoleRoutes(modules).endpoints(),
+            new PolicyRoutes(modules, clock).endpoints(),
+            new TaintRuleRoutes(modules).endpoints(),
+            new ModelRouteRoutes(modules).endpoints(),
+            new AuditRoutes(audit, clock).endpoints(),
+            new BudgetRoutes(modules, quotas).endpoints(),
+            new FreezeRoutes(modules, clock).endpoints())
+        .flatMap(List::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,43 @@
+package io.signalbox.http.rest.access;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Principal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The route that returns the caller's identity and permissions. */
+public final class CurrentCallerRoutes {
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/me", this::me).anyAuthenticated());
+  }
+
+  private CompletionStage<ApiResponse> me(ApiCall call) {
+    Principal principal = call.caller();
+    ObjectNode body = Json.object();
+    body.put("principal", principal.id())
+        .put("name", principal.id().substring(principal.id().indexOf(':') + 1))
+        .put("tenant", principal.tenant());
+    ArrayNode roles = body.putArray("roles");
+    principal.roles().stream().sorted().forEach(roles::add);
+    ArrayNode permissions = body.putArray("permissions");
+    principal.rights().simplified().stream()
+        .sorted(Comparator.comparing(Grant::namespace).thenComparing(Grant::permission))
+        .forEach(
+            it ->
+                permissions
+                    .addObject()
+                    .put("namespace", it.namespace())
+                    .put("permission", it.permission()));
+    body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
+    return completedStage(ApiResponse.ok(body));
+  }
+}

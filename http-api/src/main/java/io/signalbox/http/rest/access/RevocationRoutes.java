@@ -1,0 +1,71 @@
+package io.signalbox.http.rest.access;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes that revoke OIDC tokens before they expire, either one token or all tokens of a
+ * principal.
+ */
+public final class RevocationRoutes {
+  private final ModuleClients modules;
+
+  public RevocationRoutes(ModuleClients modules) {
+    this.modules = modules;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/revocations", this::list).admin(),
+        HttpEndpoint.post("/v1/revocations", this::revoke).admin());
+  }
+
+  private CompletionStage<ApiResponse> revoke(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    Optional<String> token = fields.text("token");
+    Optional<String> principal =
+        fields.matching("principal", ApiKeyRoutes.PRINCIPAL, ApiKeyRoutes.PRINCIPAL_RULE);
+    String reason = fields.text("reason").orElse("");
+    if (token.isPresent() == principal.isPresent()) {
+      fields.addError(
+          "principal", "exactly one of principal (to revoke all its tokens) and token is required");
+    }
+    fields.validate();
+    String revokedBy = call.caller().id();
+    return modules
+        .access()
+        .ask(
+            Reply.Revocations.class,
+            replyTo ->
+                token.isPresent()
+                    ? new AccessCommand.RevokeToken(
+                        call.tenant(), token.get(), revokedBy, reason, replyTo)
+                    : new AccessCommand.RevokeTokensOf(
+                        call.tenant(), principal.orElseThrow(), revokedBy, reason, replyTo))
+        .thenApply(
+            revoked ->
+                ApiResponse.created("/v1/revocations", Json.tree(revoked.items().getFirst())));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    return modules
+        .access()
+        .ask(
+            Reply.Revocations.class,
+            replyTo -> new AccessCommand.ListRevocations(call.tenant(), replyTo))
+        .thenApply(
+            revoked ->
+                QueryParameters.pageResponse(
+                    revoked.items().stream().map(Json::tree).toList(), Optional.empty()));
+  }
+}

@@ -1,0 +1,253 @@
+package io.signalbox.http.rest.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.SingleTaskRunner;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.AgentDefinition.Limits;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The routes for defining agents, inspecting their sessions and sending them messages. */
+public final class AgentRoutes {
+  private static final Pattern MODEL = Pattern.compile("[a-z0-9-]+/.+");
+
+  private static final Pattern OWNER = Pattern.compile("user:\\S{1,128}");
+
+  private static final int MAX_LIST_SIZE = 200;
+
+  private final ModuleClients modules;
+  private final NamedResourceHandler agents;
+  private final AgentSessionClient sessions;
+  private final SingleTaskRunner taskRunner;
+
+  public AgentRoutes(
+      ModuleClients modules, AgentSessionClient sessions, SingleTaskRunner taskRunner) {
+    this.modules = modules;
+    this.agents = new NamedResourceHandler(modules, "agent");
+    this.sessions = sessions;
+    this.taskRunner = taskRunner;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/agents", agents::list),
+        HttpEndpoint.get("/v1/agents/{name}", agents::get),
+        HttpEndpoint.put("/v1/agents/{name}", this::put),
+        HttpEndpoint.delete("/v1/agents/{name}", agents::delete),
+        HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions),
+        HttpEndpoint.get("/v1/agents/{name}/sessions/{session}", this::getSession),
+        HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
+            .requiresPermission("agent:{name}:message"));
+  }
+
+  private CompletionStage<ApiResponse> put(ApiCall call) {
+    String name = ResourceNames.requireValid("agent", call.path("name"));
+    AgentDefinition agent = parseAgent(name, JsonFieldReader.of(call.json()));
+    // Without this check, any caller that may write agents could read every memory scope through
+    // one.
+    Stream.concat(
+            agent.abilities().memory().stream()
+                .filter(MemoryScope::isValidName)
+                .flatMap(it -> Stream.of(it + ":read", it + ":write")),
+            agent.abilities().knowledge().stream().map(it -> MemoryScope.KNOWLEDGE + it + ":read"))
+        .map(it -> "memory:" + it)
+        .filter(it -> !call.caller().rights().allowsInAllNamespaces(it))
+        .findFirst()
+        .ifPresent(
+            it -> {
+              throw ProblemException.notPermitted(it);
+            });
+    NamedResourceHandler guardrails = new NamedResourceHandler(modules, "guardrail");
+    return CompletableFuture.allOf(
+            agent.abilities().guardrails().stream()
+                .map(it -> guardrails.find(call, it).toCompletableFuture())
+                .toArray(CompletableFuture[]::new))
+        .thenCompose(
+            _ ->
+                modules
+                    .catalog()
+                    .ask(
+                        CatalogReply.Saved.class,
+                        replyTo ->
+                            new CatalogCommand.PutAgent(
+                                call.tenant(), agent, Json.tree(agent), replyTo)))
+        .thenApply(agents::storedResponse);
+  }
+
+  private static AgentDefinition parseAgent(String name, JsonFieldReader fields) {
+    NamedResourceHandler.validateCommonFields(fields, name);
+    String model = fields.requiredText("model");
+    fields.matching(
+        "model", MODEL, "must be of the form provider/model, such as openai/gpt-5-mini");
+    Limits limits = fields.object("limits").isPresent() ? parseLimits(fields) : Limits.STANDARD;
+    AgentDefinition agent =
+        new AgentDefinition(
+            name,
+            fields.text("role").orElse(""),
+            fields.text("goal").orElse(""),
+            fields.text("instructions").orElse(""),
+            model,
+            fields.texts("tools"),
+            fields.object("outputSchema"),
+            limits,
+            fields.any("script"),
+            fields.matching("owner", OWNER, "must be user:ID"),
+            parseAbilities(fields));
+    fields.validate();
+    return agent;
+  }
+
+  private static Limits parseLimits(JsonFieldReader fields) {
+    JsonFieldReader limitFields = fields.nestedObject("limits");
+    return new Limits(
+        limitFields.integer("modelCalls", Limits.STANDARD.modelCalls(), 1, 100),
+        limitFields.integer("maxOutputTokens", Limits.STANDARD.maxOutputTokens(), 1, 1_000_000),
+        optionalInteger(limitFields, "hops", 0, 100),
+        optionalInteger(limitFields, "tokens", 1, Integer.MAX_VALUE),
+        limitFields.number("money", 0, 1e9),
+        optionalInteger(limitFields, "repairs", 0, 10));
+  }
+
+  private static Optional<Integer> optionalInteger(
+      JsonFieldReader limits, String name, int min, int max) {
+    return limits.any(name).map(_ -> limits.integer(name, min, min, max));
+  }
+
+  private static AgentCapabilities parseAbilities(JsonFieldReader fields) {
+    Predicate<String> name = ResourceNames.PATTERN.asMatchPredicate();
+    Predicate<String> pattern = it -> name.test(it.replace('*', 'x'));
+    List<String> memory =
+        validatedList(
+            fields,
+            "memory",
+            it ->
+                MemoryScope.RELATIVE_KINDS.contains(it)
+                    || (MemoryScope.isValidName(it)
+                        && !it.startsWith(MemoryScope.KNOWLEDGE)
+                        && !it.startsWith("person:")),
+            "scopes, each one of "
+                + MemoryScope.RELATIVE_KINDS
+                + " or KIND:NAME, excluding scopes of a person");
+    Optional<String> record = fields.text("record");
+    record
+        .filter(it -> !memory.contains(it))
+        .ifPresent(_ -> fields.addError("record", "must be one of the scopes in memory"));
+    return new AgentCapabilities(
+        validatedList(
+            fields, "fallbacks", MODEL.asMatchPredicate(), "names of the form provider/model"),
+        validatedList(fields, "handoffs", name, "names"),
+        validatedList(fields, "messages", pattern, "names or patterns"),
+        validatedList(fields, "topics", pattern, "names or patterns"),
+        memory,
+        record,
+        validatedList(fields, "knowledge", name, "names"),
+        validatedList(fields, "guardrails", name, "names"),
+        fields
+            .object("window")
+            .map(_ -> fields.nestedObject("window"))
+            .map(
+                it ->
+                    new AgentCapabilities.Window(
+                        it.integer(
+                            "exchanges", AgentCapabilities.Window.DEFAULT.exchanges(), 1, 100),
+                        it.flag("summarise", false),
+                        it.flag("pin", false))),
+        fields.any("whenBusy").map(_ -> fields.choice("whenBusy", AgentCapabilities.WHEN_BUSY)),
+        fields.flag("planning", false),
+        fields.flag("stream", false),
+        fields.flag("stopLoops", false));
+  }
+
+  private static List<String> validatedList(
+      JsonFieldReader fields, String name, Predicate<String> isValid, String expectation) {
+    List<String> values = fields.texts(name);
+    if (values.size() > MAX_LIST_SIZE || !values.stream().allMatch(isValid)) {
+      fields.addError(name, "must have at most " + MAX_LIST_SIZE + " " + expectation);
+    }
+    return values;
+  }
+
+  private CompletionStage<ApiResponse> listSessions(ApiCall call) {
+    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    String sessionSuffix = NamespaceScopeGuard.sessionName(call, agent, "");
+    int limit = QueryParameters.limit(call);
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Sessions.class,
+            replyTo ->
+                new ViewQuery.ListSessions(
+                    call.tenant(),
+                    agent,
+                    sessionSuffix,
+                    limit,
+                    QueryParameters.cursor(call),
+                    replyTo))
+        .thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<ApiResponse> getSession(ApiCall call) {
+    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    String session = ResourceNames.validOrNotFound("session", call.path("session"));
+    return sessions
+        .get(
+            new SessionId(
+                call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session)))
+        .thenApply(
+            view -> {
+              if (view.transcript().isEmpty() && view.status().equals("idle")) {
+                throw ProblemException.notFound("This session has no messages.")
+                    .withCode(ErrorCode.SESSION_NOT_FOUND);
+              }
+              return ApiResponse.ok(view);
+            });
+  }
+
+  private CompletionStage<ApiResponse> sendMessage(ApiCall call) {
+    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    String session = ResourceNames.requireValid("session", call.path("session"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String content = fields.requiredText("content");
+    Optional<JsonNode> data = fields.any("data");
+    fields.validate();
+    ObjectNode input = Json.object().put("agent", agent).put("message", content);
+    input.put("session", NamespaceScopeGuard.sessionName(call, agent, session));
+    input.set("data", data.orElseGet(Json::object));
+    return agents
+        .find(call, agent)
+        .thenCompose(
+            _ -> taskRunner.run(call, "ask-agent", input, run -> replyResponse(run, session)));
+  }
+
+  private static ApiResponse replyResponse(RunView run, String session) {
+    ObjectNode body = Json.object();
+    body.set("reply", run.output().orElseGet(Json::object));
+    return ApiResponse.ok(body.put("session", session).put("run", run.id()));
+  }
+}

@@ -1,0 +1,205 @@
+package io.signalbox.http.rest.agent;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.FeedFollower;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The routes for following, exporting, forking and rewinding an agent session, and for managing its
+ * mailbox.
+ */
+public record AgentSessionRoutes(
+    NamedResourceHandler agents,
+    AgentSessionClient sessions,
+    SessionJournalReader journals,
+    FeedFollower follower) {
+  private static final String SESSION_PATH = "/v1/agents/{name}/sessions/{session}";
+  private static final String MESSAGE_PERMISSION = "agent:{name}:message";
+  private static final List<String> MAILBOX_ACTIONS =
+      Stream.of(Mailbox.Act.values()).map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
+
+  /**
+   * The maximum length of an edited message, in characters. It is limited because the message is
+   * sent between nodes.
+   */
+  private static final int MAX_EDIT_LENGTH = 30_000;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get(
+            SESSION_PATH + "/events",
+            call ->
+                requireAgent(call)
+                    .thenCompose(id -> follower.respond(call, cursor -> pollEvents(id, cursor)))),
+        HttpEndpoint.get(SESSION_PATH + "/export", HttpEndpoint.blocking(this::export)),
+        HttpEndpoint.post(SESSION_PATH + "/fork", call -> forkOrRewind(call, true))
+            .requiresPermission(MESSAGE_PERMISSION),
+        HttpEndpoint.post(SESSION_PATH + "/rewind", call -> forkOrRewind(call, false))
+            .requiresPermission(MESSAGE_PERMISSION),
+        HttpEndpoint.get(SESSION_PATH + "/mailbox", call -> mailbox(sessionId(call))),
+        HttpEndpoint.post(SESSION_PATH + "/mailbox", this::steer)
+            .requiresPermission("agent:{name}:steer")
+            .admin()
+            .urgent(),
+        HttpEndpoint.get(
+                "/v1/mailboxes",
+                HttpEndpoint.blocking(
+                    call ->
+                        QueryParameters.pageResponse(
+                            journals.findHalted(call.tenant()).stream()
+                                .filter(it -> !it.session().contains("~"))
+                                .map(Json::tree)
+                                .toList(),
+                            Optional.empty())))
+            .requiresPermission("agent:read"));
+  }
+
+  private static SessionId sessionId(ApiCall call) {
+    return sessionId(call, ResourceNames.validOrNotFound("session", call.path("session")));
+  }
+
+  private static SessionId sessionId(ApiCall call, String session) {
+    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    return new SessionId(
+        call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session));
+  }
+
+  /**
+   * Requires only the agent to exist, because a session can be followed and paused before its first
+   * message.
+   */
+  private CompletionStage<SessionId> requireAgent(ApiCall call) {
+    SessionId id = sessionId(call);
+    return agents.find(call, id.agent()).thenApply(_ -> id);
+  }
+
+  private FeedFollower.PollResult pollEvents(SessionId id, String cursor) {
+    AgentSessionEventCursor events = new AgentSessionEventCursor(cursor);
+    SessionCommand.Live live = Blocking.await(sessions.ask(id, SessionCommand.Listen::new));
+    if (events.rows() < live.rows()) {
+      journals.readAfter(id, events.rows()).forEach(events::applyTurn);
+    }
+    if (events.rows() == live.rows()) {
+      events.applyPartialAnswer(live.thoughts(), live.words());
+    }
+    return events.result();
+  }
+
+  private ApiResponse export(ApiCall call) {
+    long after = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
+    List<SessionEventBatch> turns = journals.readAfter(sessionId(call), after);
+    if (turns.isEmpty() && after == 0) {
+      throw ProblemException.notFound("This session has no messages.")
+          .withCode(ErrorCode.SESSION_NOT_FOUND);
+    }
+    return QueryParameters.pageResponse(
+        turns.stream()
+            .flatMap(
+                turn ->
+                    turn.facts().stream()
+                        .map(it -> toExportJson(it).put("at", turn.at().toString())))
+            .toList(),
+        turns.isEmpty() ? Optional.empty() : Optional.of(Long.toString(after + turns.size())));
+  }
+
+  /** Omits tool connection details and guardrail rules, which require their own permissions. */
+  private static ObjectNode toExportJson(SessionEvent event) {
+    ObjectNode it = (ObjectNode) Json.tree(event);
+    if (event instanceof SessionEvent.MessageReceived message) {
+      it.set("tools", Json.tree(message.tools().stream().map(ToolDefinition::name).toList()));
+    }
+    return it.remove(List.of("guards", "origin"));
+  }
+
+  private CompletionStage<ApiResponse> forkOrRewind(ApiCall call, boolean fork) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String name = fork ? fields.requiredText("session") : call.path("session");
+    String through = fork ? fields.text("through").orElse("") : fields.requiredText("through");
+    fields.validate();
+    SessionId to = sessionId(call, ResourceNames.requireValid("session", name));
+    MessageContext.MessageRef from = new MessageContext.MessageRef(sessionId(call), through);
+    if (fork && to.equals(from.session())) {
+      throw ProblemException.conflict("A fork must have a different name from its source session.");
+    }
+    return sendCommand(
+            to, replyTo -> new SessionCommand.Continue(from, call.caller().id(), replyTo))
+        .thenApply(_ -> ApiResponse.ok(Map.of("session", name)));
+  }
+
+  private CompletionStage<ApiResponse> mailbox(SessionId id) {
+    return sessions.ask(id, SessionCommand.GetMailbox::new).thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<ApiResponse> steer(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    fields.requiredText("action");
+    var action =
+        Mailbox.Act.valueOf(fields.choice("action", MAILBOX_ACTIONS).toUpperCase(Locale.ROOT));
+    var steered =
+        new SessionEvent.Steered(
+            action == Mailbox.Act.PAUSE || action == Mailbox.Act.RESUME
+                ? ""
+                : fields.requiredText("key"),
+            action,
+            call.caller().id(),
+            action == Mailbox.Act.EDIT
+                ? Optional.of(fields.requiredText("message"))
+                : Optional.empty());
+    steered
+        .message()
+        .filter(it -> it.length() > MAX_EDIT_LENGTH)
+        .ifPresent(
+            _ ->
+                fields.addError("message", "must have at most " + MAX_EDIT_LENGTH + " characters"));
+    fields.validate();
+    // An operator addresses the session with exactly this name, never their own private session.
+    return requireAgent(call)
+        .thenApply(it -> new SessionId(it.tenant(), it.agent(), call.path("session")))
+        .thenCompose(
+            id ->
+                sendCommand(id, to -> new SessionCommand.Steer(steered, to))
+                    .thenCompose(_ -> mailbox(id)));
+  }
+
+  private CompletionStage<Void> sendCommand(
+      SessionId id, Function<ActorRef<SessionCommand.Heeded>, SessionCommand> command) {
+    return sessions
+        .ask(id, command)
+        .thenAccept(
+            it ->
+                it.refused()
+                    .ifPresent(
+                        refusal -> {
+                          throw ProblemMapper.toProblem(refusal);
+                        }));
+  }
+}

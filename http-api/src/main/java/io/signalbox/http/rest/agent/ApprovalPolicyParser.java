@@ -1,0 +1,50 @@
+package io.signalbox.http.rest.agent;
+
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Parses the approval policy of a tool. */
+final class ApprovalPolicyParser {
+  private static final Pattern APPROVER = Pattern.compile("(role|user):\\S{1,128}");
+
+  private ApprovalPolicyParser() {}
+
+  /** Parses the optional field {@code approval}. */
+  static Optional<ApprovalPolicy> parse(JsonFieldReader fields, List<String> approvers) {
+    if (fields.object("approval").isEmpty()) {
+      return Optional.empty();
+    }
+    if (approvers.isEmpty()) {
+      fields.addError("approval", "requires at least one entry in approvers");
+    }
+    JsonFieldReader approvalFields = fields.nestedObject("approval");
+    Optional<Duration> expires = approvalFields.duration("expires");
+    if (expires.map(it -> !it.isPositive()).orElse(false)) {
+      approvalFields.addError("expires", "must be a positive duration");
+    }
+    List<ApprovalPolicy.Step> steps = new ArrayList<>();
+    for (JsonFieldReader step : approvalFields.list("escalate")) {
+      step.requiredText("after");
+      Duration after = step.duration("after").orElse(Duration.ZERO);
+      List<String> to = step.texts("to");
+      if (to.isEmpty() || !to.stream().allMatch(it -> APPROVER.matcher(it).matches())) {
+        step.addError("to", "must name role:NAME or user:ID");
+      }
+      steps.add(new ApprovalPolicy.Step(after, to, step.texts("notify")));
+    }
+    return Optional.of(
+        new ApprovalPolicy(
+            approvalFields.integer("quorum", 1, 1, 100),
+            approvalFields.flag("reasonRequired", false),
+            approvalFields.flag("excludeOwner", false),
+            approvalFields.flag("delegable", true),
+            expires,
+            steps,
+            approvalFields.texts("notify")));
+  }
+}

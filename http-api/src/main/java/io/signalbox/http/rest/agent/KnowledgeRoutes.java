@@ -1,0 +1,110 @@
+package io.signalbox.http.rest.agent;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.memory.KnowledgeService;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The routes for knowledge bases, which are collections of documents. They are searched through the
+ * memory routes.
+ */
+public record KnowledgeRoutes(KnowledgeService knowledge) {
+  private static final String KNOWLEDGE_PATH = "/v1/knowledge/{name}";
+  private static final String WRITE_PERMISSION = "memory:knowledge:{name}:write";
+  private static final int MAX_SOURCES = 100;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get(
+                KNOWLEDGE_PATH,
+                HttpEndpoint.blocking(
+                    call -> ApiResponse.ok(knowledge.get(call.tenant(), knowledgeName(call)))))
+            .requiresPermission("memory:knowledge:{name}:read"),
+        HttpEndpoint.put(KNOWLEDGE_PATH, HttpEndpoint.blocking(this::put))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                KNOWLEDGE_PATH,
+                HttpEndpoint.blocking(
+                    call -> {
+                      knowledge.delete(call.tenant(), knowledgeName(call));
+                      return ApiResponse.noContent();
+                    }))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.put(
+                KNOWLEDGE_PATH + "/documents/{document}",
+                HttpEndpoint.blocking(
+                    call ->
+                        ApiResponse.ok(
+                            knowledge.upload(
+                                call.tenant(),
+                                knowledgeName(call),
+                                documentName(call),
+                                call.body().toArrayUnsafe()))))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                KNOWLEDGE_PATH + "/documents/{document}",
+                HttpEndpoint.blocking(
+                    call -> {
+                      knowledge.remove(call.tenant(), knowledgeName(call), documentName(call));
+                      return ApiResponse.noContent();
+                    }))
+            .requiresPermission(WRITE_PERMISSION));
+  }
+
+  private static String knowledgeName(ApiCall call) {
+    return ResourceNames.requireValid("knowledge", call.path("name"));
+  }
+
+  private static String documentName(ApiCall call) {
+    String name = call.path("document");
+    if (!name.matches("[^/\\p{Cntrl}]{1,255}")) {
+      throw ProblemException.invalid("A document name must be a file name, such as handbook.pdf.");
+    }
+    return name;
+  }
+
+  private ApiResponse put(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    fields.ignore("name");
+    var sources =
+        new KnowledgeService.Sources(
+            fields.texts("folders"),
+            fields.texts("urls"),
+            fields.duration("every").orElse(Duration.ofMinutes(10)));
+    if (sources.folders().size() > MAX_SOURCES
+        || sources.folders().stream().anyMatch(it -> it.length() > 500)) {
+      fields.addError(
+          "folders",
+          "must have at most " + MAX_SOURCES + " folders of at most 500 characters each");
+    }
+    if (sources.urls().size() > MAX_SOURCES
+        || !sources.urls().stream().allMatch(KnowledgeRoutes::isHttpUrl)) {
+      fields.addError(
+          "urls", "must have at most " + MAX_SOURCES + " http or https URLs without credentials");
+    }
+    if (sources.every().toSeconds() < 1 || sources.every().toDays() > 366) {
+      fields.addError("every", "must be from a second to a year");
+    }
+    fields.validate();
+    return ApiResponse.ok(knowledge.put(call.tenant(), knowledgeName(call), sources));
+  }
+
+  private static boolean isHttpUrl(String text) {
+    try {
+      URI it = new URI(text);
+      return text.matches("https?://[!-~]{1,2000}")
+          && it.getHost() != null
+          && it.getUserInfo() == null;
+    } catch (URISyntaxException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.signalbox.http.rest.agent;
+
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.protocol.tool.ToolTaint;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Parses a tool's taint settings, which state how far its results are trusted and how sensitive its
+ * arguments are.
+ */
+final class ToolTaintParser {
+  private static final List<String> RESULTS = List.of("untrusted", "trusted");
+  private static final List<String> ACTIONS = List.of("ask", "block", "allow", "ignore");
+  private static final List<String> ROLES =
+      List.of("destination", "object", "power", "address", "detail", "payload");
+
+  private ToolTaintParser() {}
+
+  static Optional<ToolTaint> parse(JsonFieldReader tool) {
+    if (tool.object("taint").isEmpty()) {
+      return Optional.empty();
+    }
+    JsonFieldReader taint = tool.nestedObject("taint");
+    String results = taint.choice("results", RESULTS);
+    List<String> fields = taint.texts("trustedFields");
+    boolean sensitive = flag(taint, "sensitive");
+    boolean outside = flag(taint, "outside");
+    Map<String, String> arguments = taint.textMap("arguments");
+    arguments.forEach(
+        (name, role) -> {
+          if (!ROLES.contains(role)) {
+            taint.addError("arguments", name + " must be one of " + ROLES);
+          }
+        });
+    Optional<String> action = taint.text("onTainted");
+    taint.choice("onTainted", ACTIONS);
+    return Optional.of(
+        new ToolTaint(results.equals("trusted"), fields, sensitive, outside, arguments, action));
+  }
+
+  private static boolean flag(JsonFieldReader fields, String name) {
+    var node = fields.any(name).filter(it -> !it.isNull());
+    node.filter(it -> !it.isBoolean())
+        .ifPresent(_ -> fields.addError(name, "must be true or false"));
+    return node.map(it -> it.asBoolean(false)).orElse(false);
+  }
+}

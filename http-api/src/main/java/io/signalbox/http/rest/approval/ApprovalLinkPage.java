@@ -1,0 +1,137 @@
+package io.signalbox.http.rest.approval;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
+import io.signalbox.protocol.run.ApprovalView;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Renders the HTML pages behind approval links. The pages have no scripts and no external
+ * resources, and all text is escaped.
+ */
+final class ApprovalLinkPage {
+  private static final List<HttpHeader> SECURITY_HEADERS =
+      List.of(
+          RawHeader.create(
+              "Content-Security-Policy",
+              "default-src 'none'; style-src 'unsafe-inline'; form-action 'self';"
+                  + " frame-ancestors 'none'; base-uri 'none'"),
+          RawHeader.create("Referrer-Policy", "no-referrer"),
+          RawHeader.create("X-Robots-Tag", "noindex"));
+
+  private static final String STYLE =
+      "body{font:16px/1.5 system-ui,sans-serif;max-width:46rem;margin:2rem auto;padding:0 1rem}"
+          + "dt{font-weight:600;margin-top:.6rem}dd{margin:0}"
+          + "pre{background:#f4f4f5;padding:1rem;overflow:auto;border-radius:.4rem}"
+          + "textarea{width:100%}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
+          + ".no{color:#b00020}";
+
+  private ApprovalLinkPage() {}
+
+  /** Renders the approval request and the form for deciding it. */
+  static ApiResponse form(ApprovalView view, Reply.Valid link, Optional<String> validationError) {
+    StringBuilder body = new StringBuilder();
+    body.append("<h1>").append(escapeHtml(view.title())).append("</h1>");
+    validationError.ifPresent(
+        it -> body.append("<p class=\"no\" role=\"alert\">").append(escapeHtml(it)).append("</p>"));
+    body.append("<dl>");
+    view.tool().ifPresent(it -> appendEntry(body, "Tool", it));
+    view.risk().ifPresent(it -> appendEntry(body, "Risk", it));
+    appendEntry(body, "Requested by", view.requestedBy());
+    String agent = view.details().path("agent").asText("");
+    if (!agent.isEmpty()) {
+      appendEntry(body, "Agent", agent);
+    }
+    appendEntry(body, "Run", view.run());
+    appendEntry(body, "Deadline", view.expires().map(Object::toString).orElse("none"));
+    if (view.quorum() > 1) {
+      appendEntry(body, "Approvals", view.approvals() + " of " + view.quorum());
+    }
+    view.termsOrDefault()
+        .why()
+        .ifPresent(
+            reasons ->
+                reasons
+                    .properties()
+                    .forEach(it -> appendEntry(body, it.getKey(), it.getValue().asText())));
+    appendEntry(body, "You decide as", link.principal());
+    body.append("</dl>");
+    body.append("<h2>").append(view.arguments().isPresent() ? "Arguments" : "Details");
+    body.append("</h2><pre>")
+        .append(escapeHtml(prettyJson(view.arguments().orElse(view.details()))));
+    body.append("</pre><form method=\"post\"><p><label for=\"reason\">Reason");
+    body.append(view.termsOrDefault().reasonRequired() ? " (needed)" : "");
+    body.append(
+        "</label><br><textarea id=\"reason\" name=\"reason\" rows=\"3\" maxlength=\"2000\"");
+    body.append(view.termsOrDefault().reasonRequired() ? " required" : "");
+    body.append("></textarea></p><p>");
+    body.append("<button name=\"decision\" value=\"approve\">Approve</button>");
+    body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>");
+    return page(validationError.isPresent() ? 422 : 200, view.title(), body.toString());
+  }
+
+  /** Renders the confirmation of a decision. */
+  static ApiResponse confirmation(String decision, String note) {
+    String title = decision.equals("approve") ? "Approved" : "Rejected";
+    return page(
+        200,
+        title,
+        "<h1>"
+            + title
+            + "</h1><p>Thank you. "
+            + escapeHtml(note)
+            + " You can close this page.</p>");
+  }
+
+  /** Renders the reason why no decision can be made. */
+  static ApiResponse errorPage(int status, String title, String text) {
+    return page(status, title, "<h1>" + escapeHtml(title) + "</h1><p>" + escapeHtml(text) + "</p>");
+  }
+
+  private static ApiResponse page(int status, String title, String body) {
+    String html =
+        "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
+            + "<meta name=\"viewport\" content=\"width=device-width\"><title>"
+            + escapeHtml(title)
+            + "</title><style>"
+            + STYLE
+            + "</style></head><body>"
+            + body
+            + "</body></html>";
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withStatus(status)
+            .withEntity(ContentTypes.TEXT_HTML_UTF8, html)
+            .addHeaders(SECURITY_HEADERS));
+  }
+
+  private static void appendEntry(StringBuilder body, String name, String value) {
+    body.append("<dt>").append(escapeHtml(name)).append("</dt><dd>").append(escapeHtml(value));
+    body.append("</dd>");
+  }
+
+  private static String prettyJson(JsonNode value) {
+    try {
+      return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String escapeHtml(String text) {
+    return text.replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("\"", "&quot;")
+        .replace("'", "&#39;");
+  }
+}

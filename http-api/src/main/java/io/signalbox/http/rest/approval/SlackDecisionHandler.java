@@ -1,0 +1,123 @@
+package io.signalbox.http.rest.approval;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.approval.NotificationChannel.Kind;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Handles approval decisions made with a Slack button, after the delivery's signature has been
+ * verified. The Slack user acts only as the principal to which the channel maps them.
+ */
+public final class SlackDecisionHandler {
+  private static final String PREFIX = "signalbox.";
+
+  private final ModuleClients modules;
+  private final ApprovalDecisionService decisions;
+
+  public SlackDecisionHandler(ModuleClients modules, ApprovalDecisionService decisions) {
+    this.modules = modules;
+    this.decisions = decisions;
+  }
+
+  /** Handles a Signalbox button, and returns empty for any other delivery. */
+  public Optional<CompletionStage<ApiResponse>> handle(String tenant, JsonNode payload) {
+    JsonNode action = payload.path("actions").path(0);
+    String id = action.path("action_id").asText("");
+    if (!payload.path("type").asText("").equals("block_actions") || !id.startsWith(PREFIX)) {
+      return Optional.empty();
+    }
+    JsonNode value = parseButtonValue(action.path("value").asText(""));
+    String approval = value.path("approval").asText("");
+    String name = value.path("channel").asText("");
+    String decision = id.substring(PREFIX.length());
+    Optional<String> hash = Optional.of(value.path("hash").asText("")).filter(it -> !it.isEmpty());
+    return Optional.of(
+        modules
+            .catalog()
+            .ask(
+                CatalogReply.Found.class,
+                replyTo -> new CatalogCommand.Get(tenant, "channel", name, replyTo))
+            .thenCompose(
+                found -> {
+                  Principal principal;
+                  try {
+                    principal = resolvePrincipal(tenant, toChannel(found), payload);
+                  } catch (ProblemException problem) {
+                    String user = payload.path("user").path("id").asText("unknown");
+                    decisions.recordUnmappedUser(
+                        tenant, "slack:" + user, approval, problem.detail());
+                    throw problem;
+                  }
+                  return decisions.decide(
+                      ApprovalIds.runOf(tenant, approval),
+                      approval,
+                      new ApprovalDecisionService.Decision(
+                          decision,
+                          principal,
+                          reason(payload),
+                          Optional.empty(),
+                          hash,
+                          Optional.of("slack:" + name)));
+                })
+            .thenApply(view -> ApiResponse.ok(Json.object().put("status", view.status()))));
+  }
+
+  private static Principal resolvePrincipal(
+      String tenant, NotificationChannel channel, JsonNode payload) {
+    String user = payload.path("user").path("id").asText("");
+    String team = payload.path("team").path("id").asText("");
+    String expectedTeam = channel.config().path("team").asText("");
+    if (channel.kind() != Kind.SLACK || (!expectedTeam.isEmpty() && !expectedTeam.equals(team))) {
+      throw notPermitted("The button belongs to another workspace.");
+    }
+    return channel
+        .person(user)
+        .map(it -> new Principal(tenant, it.principal(), Set.copyOf(it.roles()), false))
+        .orElseThrow(
+            () ->
+                notPermitted(
+                    "The Slack user "
+                        + user
+                        + " is not mapped to a principal in channel "
+                        + channel.name()
+                        + "."));
+  }
+
+  private static ProblemException notPermitted(String detail) {
+    return ProblemException.of(403, "not-allowed", "Not permitted", detail);
+  }
+
+  /** Returns the content of the message's reason field. */
+  private static Optional<String> reason(JsonNode payload) {
+    return Optional.of(payload.at("/state/values/signalbox.reason/reason/value").asText("").strip())
+        .filter(it -> !it.isEmpty());
+  }
+
+  private static NotificationChannel toChannel(CatalogReply.Found found) {
+    try {
+      return Json.MAPPER.treeToValue(found.resource().body(), NotificationChannel.class);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("A stored channel cannot be read.", e);
+    }
+  }
+
+  private static JsonNode parseButtonValue(String value) {
+    try {
+      return Json.MAPPER.readTree(value);
+    } catch (JsonProcessingException _) {
+      throw ProblemException.malformed("The button's value was not created by this gateway.");
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.signalbox.http.rest.governance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.ErasureRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The routes of the audit trail: search, verification, export, reports, checkpoints, signing keys,
+ * erasure and legal holds.
+ */
+public final class AuditRoutes {
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration DEFAULT_REPORT_PERIOD = Duration.ofDays(30);
+  private static final ContentType NDJSON =
+      ContentTypes.create(MediaTypes.applicationBinary("x-ndjson", true));
+
+  private final AuditArchive archive;
+  private final InstantSource clock;
+
+  public AuditRoutes(AuditArchive archive, InstantSource clock) {
+    this.archive = archive;
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/audit", this::search).admin(),
+        HttpEndpoint.get("/v1/audit/verify", call -> ok(archive.verify(call.tenant()))).admin(),
+        HttpEndpoint.get("/v1/audit/export", this::export).admin(),
+        HttpEndpoint.get("/v1/audit/report", this::report).admin(),
+        HttpEndpoint.get("/v1/audit/checkpoint", this::checkpoint).admin(),
+        HttpEndpoint.get("/v1/audit/keys", _ -> ok(archive.keys())).admin(),
+        HttpEndpoint.post("/v1/audit/keys", this::rotateKey).admin(),
+        HttpEndpoint.post("/v1/audit/erasures", this::erase).admin(),
+        HttpEndpoint.get("/v1/audit/holds", call -> ok(archive.holds(call.tenant()))).admin(),
+        HttpEndpoint.put("/v1/audit/holds/{name}", this::placeHold).admin(),
+        HttpEndpoint.delete("/v1/audit/holds/{name}", this::releaseHold).admin());
+  }
+
+  private static CompletionStage<ApiResponse> ok(CompletionStage<JsonNode> result) {
+    return result.thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<ApiResponse> search(ApiCall call) {
+    return archive
+        .search(parseSearch(call))
+        .<ApiResponse>thenApply(ApiResponse::ok)
+        .exceptionally(
+            failure -> {
+              Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+              if (cause instanceof IllegalArgumentException) {
+                throw ProblemException.invalid(
+                        "The query parameter cursor does not belong to this list.")
+                    .withCode(ErrorCode.INVALID_CURSOR);
+              }
+              throw new java.util.concurrent.CompletionException(cause);
+            });
+  }
+
+  private static AuditArchive.Search parseSearch(ApiCall call) {
+    return new AuditArchive.Search(
+        call.tenant(),
+        call.caller().operator(),
+        call.query("actor"),
+        call.query("action"),
+        call.query("target"),
+        call.query("run"),
+        QueryParameters.choice(call, "result", List.of("done", "refused", "failed")),
+        QueryParameters.time(call, "from"),
+        QueryParameters.time(call, "to"),
+        QueryParameters.cursor(call),
+        QueryParameters.limit(call));
+  }
+
+  private CompletionStage<ApiResponse> export(ApiCall call) {
+    boolean cef =
+        QueryParameters.choice(call, "format", List.of("jsonl", "cef"))
+            .filter("cef"::equals)
+            .isPresent();
+    AuditArchive.Search search = parseSearch(call);
+    return stream(
+        cef ? ContentTypes.TEXT_PLAIN_UTF8 : NDJSON, out -> archive.export(search, cef, out));
+  }
+
+  private CompletionStage<ApiResponse> report(ApiCall call) {
+    Instant to = QueryParameters.time(call, "to").orElseGet(clock::instant);
+    Instant from =
+        QueryParameters.time(call, "from").orElseGet(() -> to.minus(DEFAULT_REPORT_PERIOD));
+    if (!from.isBefore(to)) {
+      throw ProblemException.invalid("The query parameter from must be before to.");
+    }
+    return ok(archive.report(call.tenant(), from, to));
+  }
+
+  /** A checkpoint covers all tenants, so only an operator may read it. */
+  private CompletionStage<ApiResponse> checkpoint(ApiCall call) {
+    requireOperator(call);
+    Optional<String> include = QueryParameters.choice(call, "with", List.of("heads", "rows"));
+    return include.isEmpty()
+        ? ok(archive.checkpoint())
+        : stream(NDJSON, out -> archive.exportEvidence(include.get().equals("rows"), out));
+  }
+
+  private CompletionStage<ApiResponse> rotateKey(ApiCall call) {
+    requireOperator(call);
+    return archive.rotateKey().thenApply(key -> ApiResponse.created("/v1/audit/keys", key));
+  }
+
+  private static void requireOperator(ApiCall call) {
+    if (!call.caller().operator()) {
+      throw ProblemException.notOperator();
+    }
+  }
+
+  /** Erases the selected data. The request fails as a whole only if none of it could be erased. */
+  private CompletionStage<ApiResponse> erase(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    List<String> runs = fields.texts("runs");
+    Map<String, String> labels = fields.textMap("labels");
+    Optional<String> value = fields.text("value");
+    Optional<SessionId> session =
+        fields.object("session").isEmpty()
+            ? Optional.empty()
+            : Optional.of(session(call.tenant(), fields.nestedObject("session")));
+    if (runs.isEmpty() && labels.isEmpty() && value.isEmpty() && session.isEmpty()) {
+      fields.addError("runs", "at least one of runs, labels, value and session is required");
+    }
+    String reason = fields.requiredText("reason");
+    fields.validate();
+    return archive
+        .erase(
+            new ErasureRequest(
+                call.tenant(), runs, labels, value, session, reason, call.caller().id()))
+        .thenApply(
+            result -> {
+              if (result.path("erased").isEmpty() && !result.path("refused").isEmpty()) {
+                throw ProblemException.conflict(result.at("/refused/0/why").asText());
+              }
+              return ApiResponse.ok(result);
+            });
+  }
+
+  private static SessionId session(String tenant, JsonFieldReader fields) {
+    return new SessionId(tenant, fields.requiredText("agent"), fields.requiredText("name"));
+  }
+
+  private CompletionStage<ApiResponse> placeHold(ApiCall call) {
+    String name = ResourceNames.requireValid("hold", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    Optional<String> namespace = fields.text("namespace");
+    Optional<String> run = fields.text("run");
+    String reason = fields.requiredText("reason");
+    fields.validate();
+    return ok(archive.placeHold(call.tenant(), name, namespace, run, reason, call.caller().id()));
+  }
+
+  private CompletionStage<ApiResponse> releaseHold(ApiCall call) {
+    String name = call.path("name");
+    return archive
+        .releaseHold(call.tenant(), name)
+        .thenApply(
+            existed -> {
+              if (!existed) {
+                throw ProblemException.notFound("There is no legal hold " + name + ".");
+              }
+              return ApiResponse.noContent();
+            });
+  }
+
+  /** Writes to an output stream. */
+  @FunctionalInterface
+  private interface StreamWriter {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Streams the output while it is written. A client that stops reading stops the writer. */
+  private static CompletionStage<ApiResponse> stream(ContentType type, StreamWriter writer) {
+    Source<ByteString, NotUsed> bytes =
+        StreamConverters.asOutputStream(WRITE_TIMEOUT)
+            .mapMaterializedValue(
+                out -> {
+                  Thread.ofVirtual().name("audit-export").start(() -> write(out, writer));
+                  return NotUsed.getInstance();
+                });
+    return CompletableFuture.completedStage(
+        new ApiResponse.RawResponse(
+            HttpResponse.create().withEntity(HttpEntities.createChunked(type, bytes))));
+  }
+
+  private static void write(OutputStream out, StreamWriter writer) {
+    try (OutputStream buffered = new java.io.BufferedOutputStream(out, 64 * 1024)) {
+      writer.writeTo(buffered);
+    } catch (IOException e) {
+      throw new UncheckedIOException("An export of the audit trail ended early.", e);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.signalbox.http.rest.governance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.freeze.Freeze;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The routes of the kill switch, which create, list and lift freezes. */
+public final class FreezeRoutes {
+  private static final String KIND = "freeze";
+  private static final List<String> NAMED_SCOPES =
+      List.of(Freeze.AGENT, Freeze.TOOL, Freeze.NAMESPACE);
+
+  private final ModuleClients modules;
+  private final NamedResourceHandler freezes;
+  private final InstantSource clock;
+
+  public FreezeRoutes(ModuleClients modules, InstantSource clock) {
+    this.modules = modules;
+    this.freezes = new NamedResourceHandler(modules, KIND);
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/freezes", this::freeze).admin().urgent(),
+        HttpEndpoint.get("/v1/freezes", this::list).admin(),
+        HttpEndpoint.get("/v1/freezes/{id}", this::get).admin(),
+        HttpEndpoint.delete("/v1/freezes/{id}", this::unfreeze).admin());
+  }
+
+  private CompletionStage<ApiResponse> freeze(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String[] scope = parseScope(fields);
+    String reason = fields.requiredText("reason");
+    if (reason.length() > 1000) {
+      fields.addError("reason", "must have at most 1000 characters");
+    }
+    fields.validate();
+    // A repeated request gets the same freeze ID.
+    String id = call.seed().map(RunIds::derive).orElseGet(() -> RunIds.generate(clock.millis()));
+    Freeze freeze = new Freeze(id, scope[0], scope[1], reason, call.caller().id(), clock.instant());
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Saved.class,
+            replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, Json.tree(freeze), replyTo))
+        .thenApply(stored -> ApiResponse.created("/v1/freezes/" + id, toJson(stored.resource())));
+  }
+
+  /**
+   * Parses a scope of the form {@code agent:NAME}, {@code {"agent": "NAME"}} or {@code everything}.
+   */
+  private static String[] parseScope(JsonFieldReader fields) {
+    Optional<JsonNode> node = fields.any("scope");
+    if (node.filter(JsonNode::isTextual).isPresent()) {
+      String text = node.get().textValue();
+      int colon = text.indexOf(':');
+      return colon < 0 ? parseGlobalScope(fields, text) : parseNamedScope(fields, text, colon);
+    }
+    if (node.filter(it -> it.isObject() && it.size() == 1).isPresent()) {
+      var entry = node.get().properties().iterator().next();
+      return entry.getValue().isBoolean()
+          ? parseGlobalScope(fields, entry.getKey())
+          : validateScope(fields, entry.getKey(), entry.getValue().asText());
+    }
+    return invalidScope(fields);
+  }
+
+  private static String[] parseNamedScope(JsonFieldReader fields, String text, int colon) {
+    return validateScope(fields, text.substring(0, colon), text.substring(colon + 1));
+  }
+
+  private static String[] parseGlobalScope(JsonFieldReader fields, String text) {
+    return text.equals(Freeze.EVERYTHING) || text.equals("all") || text.equals("*")
+        ? new String[] {Freeze.EVERYTHING, ""}
+        : invalidScope(fields);
+  }
+
+  private static String[] validateScope(JsonFieldReader fields, String kind, String name) {
+    return NAMED_SCOPES.contains(kind) && ResourceNames.PATTERN.matcher(name).matches()
+        ? new String[] {kind, name}
+        : invalidScope(fields);
+  }
+
+  private static String[] invalidScope(JsonFieldReader fields) {
+    fields.addError("scope", "must be agent:NAME, tool:NAME, namespace:NAME or everything");
+    return new String[] {"", ""};
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo ->
+                new CatalogCommand.List(
+                    call.tenant(), KIND, limit, QueryParameters.cursor(call), replyTo))
+        .thenApply(
+            page ->
+                QueryParameters.pageResponse(
+                    page.items().stream().map(FreezeRoutes::toJson).toList(), page.nextCursor()));
+  }
+
+  private CompletionStage<ApiResponse> get(ApiCall call) {
+    return freezes
+        .find(call, ResourceNames.validOrNotFound(KIND, call.path("id")))
+        .thenApply(it -> ApiResponse.ok(toJson(it)));
+  }
+
+  private CompletionStage<ApiResponse> unfreeze(ApiCall call) {
+    String id = ResourceNames.requireValid(KIND, call.path("id"));
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Deleted.class,
+            replyTo -> new CatalogCommand.Delete(call.tenant(), KIND, id, replyTo))
+        .thenApply(_ -> ApiResponse.noContent());
+  }
+
+  private static ObjectNode toJson(CatalogResource resource) {
+    Freeze it = Json.MAPPER.convertValue(resource.body(), Freeze.class);
+    return Json.object()
+        .put("id", it.id())
+        .put("scope", it.scope())
+        .put("reason", it.reason())
+        .put("by", it.by())
+        .put("at", it.at().toString());
+  }
+}

@@ -1,0 +1,63 @@
+package io.signalbox.http.rest.governance;
+
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.policy.Policy.Effect;
+import io.signalbox.protocol.policy.Policy.Rule;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Parses a policy from a request. Its conditions are compiled later. */
+final class PolicyRequestParser {
+  private static final List<String> MODES = List.of("enforce", "shadow");
+  private static final List<String> EFFECTS = List.of("deny", "allow", "ask");
+  private static final Pattern APPROVER = Pattern.compile("(role|user):.{1,200}");
+  private static final int MAX_RULES = 200;
+
+  private PolicyRequestParser() {}
+
+  static Policy parse(String name, JsonFieldReader fields) {
+    String description = fields.text("description").orElse("");
+    String mode = fields.choice("mode", MODES);
+    List<Rule> rules = new ArrayList<>();
+    Set<String> ids = new HashSet<>();
+    for (JsonFieldReader entry : fields.objects("rules")) {
+      Rule rule = parseRule(entry, rules.size());
+      if (!ids.add(rule.id())) {
+        entry.addError("id", "is already the id of another rule");
+      }
+      rules.add(rule);
+    }
+    if (rules.isEmpty() || rules.size() > MAX_RULES) {
+      fields.addError("rules", "must hold 1 to " + MAX_RULES + " rules");
+    }
+    return new Policy(name, description, mode, rules);
+  }
+
+  private static Rule parseRule(JsonFieldReader fields, int index) {
+    String id =
+        fields
+            .matching("id", ResourceNames.PATTERN, ResourceNames.RULE)
+            .orElse("rule-" + (index + 1));
+    fields.requiredText("effect");
+    Effect effect = Effect.parse(fields.choice("effect", EFFECTS));
+    List<String> tools = fields.texts("tools");
+    if (tools.isEmpty()) {
+      fields.addError("tools", "must name tools, such as [\"jira.*\"]");
+    }
+    Optional<String> when = fields.text("when");
+    List<String> approvers = fields.texts("approvers");
+    if (approvers.stream().anyMatch(it -> !APPROVER.matcher(it).matches())) {
+      fields.addError("approvers", "must contain only role:NAME or user:ID");
+    }
+    if (effect == Effect.ASK && approvers.isEmpty()) {
+      fields.addError("approvers", "must name at least one approver");
+    }
+    return new Rule(id, effect, tools, when, approvers, fields.text("reason"));
+  }
+}

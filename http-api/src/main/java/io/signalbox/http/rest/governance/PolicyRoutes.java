@@ -1,0 +1,151 @@
+package io.signalbox.http.rest.governance;
+
+import static io.signalbox.http.rest.access.ApiKeyRoutes.PRINCIPAL;
+import static io.signalbox.http.rest.access.ApiKeyRoutes.PRINCIPAL_RULE;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.policy.PolicyReplayRequest;
+import io.signalbox.protocol.policy.PolicySimulation;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes for policies, which are rules for tool calls, and for simulating and replaying their
+ * decisions.
+ */
+public final class PolicyRoutes {
+  private static final Duration DEFAULT_REPLAY_PERIOD = Duration.ofDays(7);
+  private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(60);
+
+  private final ModuleClients modules;
+  private final InstantSource clock;
+  private final NamedResourceHandler policies;
+
+  public PolicyRoutes(ModuleClients modules, InstantSource clock) {
+    this.modules = modules;
+    this.clock = clock;
+    this.policies = new NamedResourceHandler(modules, "policy");
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/policies", policies::list).admin(),
+        HttpEndpoint.post("/v1/policies/simulate", this::simulate).admin(),
+        HttpEndpoint.post("/v1/policies/replay", this::replay).admin(),
+        HttpEndpoint.get("/v1/policies/{name}", policies::get).admin(),
+        HttpEndpoint.get("/v1/policies/{name}/versions", policies::versions).admin(),
+        HttpEndpoint.put("/v1/policies/{name}", this::put).admin(),
+        HttpEndpoint.delete("/v1/policies/{name}", policies::delete).admin());
+  }
+
+  private CompletionStage<ApiResponse> put(ApiCall call) {
+    String name = ResourceNames.requireValid("policy", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    NamedResourceHandler.validateCommonFields(fields, name);
+    Policy policy = PolicyRequestParser.parse(name, fields);
+    fields.validate();
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Saved.class,
+            to -> new CatalogCommand.PutPolicy(call.tenant(), policy, Json.tree(policy), to))
+        .thenApply(policies::storedResponse);
+  }
+
+  private CompletionStage<ApiResponse> simulate(ApiCall call) {
+    PolicySimulation simulation = parseSimulation(JsonFieldReader.of(call.json()));
+    return modules
+        .access()
+        .ask(
+            AccessCommand.Reply.Document.class,
+            to -> new AccessCommand.Simulate(call.tenant(), simulation, to))
+        .thenApply(result -> ApiResponse.ok(result.document()));
+  }
+
+  private CompletionStage<ApiResponse> replay(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    Instant to = fields.time("to").orElseGet(clock::instant);
+    Instant from = fields.time("from").orElseGet(() -> to.minus(DEFAULT_REPLAY_PERIOD));
+    if (!from.isBefore(to)) {
+      fields.addError("from", "must be before to");
+    }
+    boolean present = fields.object("workflow").isPresent();
+    JsonFieldReader workflow =
+        present ? fields.nestedObject("workflow") : JsonFieldReader.of(Json.object());
+    PolicyReplayRequest replay =
+        new PolicyReplayRequest(
+            parseCandidates(fields),
+            from,
+            to,
+            workflow.text("namespace"),
+            workflow.text("name"),
+            fields.integer("runs", 100, 1, 1000));
+    fields.validate();
+    return modules
+        .access()
+        .ask(
+            AccessCommand.Reply.Document.class,
+            REPLAY_TIMEOUT,
+            replyTo -> new AccessCommand.ReplayPolicies(call.tenant(), replay, replyTo))
+        .thenApply(result -> ApiResponse.ok(result.document()));
+  }
+
+  private static List<Policy> parseCandidates(JsonFieldReader fields) {
+    List<Policy> candidates = new ArrayList<>();
+    for (JsonFieldReader entry : fields.objects("policies")) {
+      candidates.add(PolicyRequestParser.parse(entry.requiredText("name"), entry));
+    }
+    return candidates;
+  }
+
+  private static PolicySimulation parseSimulation(JsonFieldReader fields) {
+    String tool = fields.requiredText("tool");
+    var arguments = fields.object("arguments").orElseGet(Json::object);
+    boolean isObject = fields.any("principal").filter(it -> it.isObject()).isPresent();
+    JsonFieldReader principalFields = isObject ? fields.nestedObject("principal") : fields;
+    String field = isObject ? "id" : "principal";
+    String principal = principalFields.requiredText(field);
+    principalFields.matching(field, PRINCIPAL, PRINCIPAL_RULE);
+    var roles = new HashSet<>(principalFields.texts("roles"));
+    Optional<String> onBehalfOf = principalFields.matching("onBehalfOf", PRINCIPAL, PRINCIPAL_RULE);
+    boolean present = fields.object("context").isPresent();
+    JsonFieldReader context =
+        present ? fields.nestedObject("context") : JsonFieldReader.of(Json.object());
+    Optional<String> agent = context.text("agent").or(() -> fields.text("agent"));
+    String namespace = context.text("namespace").orElse("default");
+    String workflow = context.text("workflow").orElse("simulation");
+    var labels = context.textMap("labels");
+    var at = context.time("time");
+    List<Policy> candidates = parseCandidates(fields);
+    fields.validate();
+    return new PolicySimulation(
+        principal,
+        roles,
+        onBehalfOf,
+        agent,
+        tool,
+        arguments,
+        namespace,
+        workflow,
+        labels,
+        at,
+        candidates);
+  }
+}

@@ -1,0 +1,135 @@
+package io.signalbox.http.rest.ops;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.Change;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reports the IDs and current status of the resources that change for the caller, as a stream or as
+ * the changes since a position. A slow reader slows the polling and receives each resource once, in
+ * its state at that time.
+ */
+public final class ChangeRoutes {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final ByteString STREAM_PREAMBLE = ByteString.fromString("retry: 1000\n\n");
+  private static final ByteString HEARTBEAT = ByteString.fromString(": still here\n\n");
+
+  private final ActorSystem<?> system;
+  private final ModuleClients modules;
+  private final LongLivedConnectionLimiter streamLimiter;
+  private final Duration heartbeat;
+
+  public ChangeRoutes(
+      ActorSystem<?> system,
+      ModuleClients modules,
+      LongLivedConnectionLimiter streamLimiter,
+      Duration heartbeat) {
+    this.system = system;
+    this.modules = modules;
+    this.streamLimiter = streamLimiter;
+    this.heartbeat = heartbeat;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/changes", this::changes).anyAuthenticated());
+  }
+
+  private CompletionStage<? extends ApiResponse> changes(ApiCall call) {
+    Optional<String> after = call.header("Last-Event-ID").or(() -> call.query("after"));
+    CompletionStage<ViewQuery.Reply.Changed> first = since(call, after);
+    return call.header("Accept").orElse("").contains("text/event-stream")
+        ? streamLimiter.withStream(call.tenant(), () -> first.thenApply(it -> stream(call, it)))
+        : first.thenApply(
+            it -> {
+              ObjectNode page = Json.object();
+              page.set("items", Json.tree(visible(call, it).stream().map(this::toJson).toList()));
+              return ApiResponse.ok(page.put("position", it.position()));
+            });
+  }
+
+  private CompletionStage<ViewQuery.Reply.Changed> since(ApiCall call, Optional<String> after) {
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Changed.class,
+            replyTo -> new ViewQuery.ListChanges(call.tenant(), after, replyTo));
+  }
+
+  private ApiResponse stream(ApiCall call, ViewQuery.Reply.Changed first) {
+    Source<ByteString, NotUsed> subsequent =
+        Source.unfoldAsync(
+                first.position(),
+                position ->
+                    Patterns.after(POLL_INTERVAL, system, () -> since(call, Optional.of(position)))
+                        .thenApply(
+                            it ->
+                                Optional.of(
+                                    Pair.create(it.position(), toEvents(call, position, it)))))
+            .mapConcat(it -> it);
+    Source<ByteString, NotUsed> events =
+        Source.from(toEvents(call, first.position(), first))
+            .concat(subsequent)
+            .prepend(Source.single(STREAM_PREAMBLE))
+            .keepAlive(heartbeat, () -> HEARTBEAT);
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withEntity(
+                HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), events)));
+  }
+
+  /**
+   * Only the last event carries the new position, so a client that disconnects before it receives
+   * the others again.
+   */
+  private List<ByteString> toEvents(
+      ApiCall call, String previousPosition, ViewQuery.Reply.Changed changed) {
+    List<Change> items = visible(call, changed);
+    return java.util.stream.IntStream.range(0, items.size())
+        .mapToObj(
+            i ->
+                ByteString.fromString(
+                    "id: "
+                        + (i == items.size() - 1 ? changed.position() : previousPosition)
+                        + "\nevent: "
+                        + items.get(i).kind()
+                        + "\ndata: "
+                        + toJson(items.get(i))
+                        + "\n\n"))
+        .toList();
+  }
+
+  private ObjectNode toJson(Change it) {
+    return Json.object().put("kind", it.kind()).put("id", it.id()).put("status", it.status());
+  }
+
+  private static List<Change> visible(ApiCall call, ViewQuery.Reply.Changed changed) {
+    Permissions rights = call.caller().rights();
+    return changed.items().stream()
+        .filter(
+            it ->
+                it.namespace()
+                    .map(namespace -> rights.allowsIn(namespace, it.kind() + ":read"))
+                    .orElseGet(() -> rights.allowsInAnyNamespace(it.kind() + ":read")))
+        .toList();
+  }
+}

@@ -1,0 +1,85 @@
+package io.signalbox.http.rest.ops;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connector.ConnectorCommand;
+import io.signalbox.protocol.connector.ConnectorView;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+
+/** Lists the connections of the tenant's connectors on all nodes. */
+public final class ConnectorRoutes {
+  private static final Comparator<ConnectorView> ORDER =
+      Comparator.comparing((ConnectorView it) -> it.id().name())
+          .thenComparing(ConnectorView::since, Comparator.reverseOrder());
+
+  private final ActorSystem<?> system;
+  private final Duration timeout;
+
+  public ConnectorRoutes(ActorSystem<?> system, Duration timeout) {
+    this.system = system;
+    this.timeout = timeout.dividedBy(2);
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/connectors", this::list));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    var key = ConnectorCommand.allOf(call.tenant());
+    CompletionStage<Receptionist.Listing> listing =
+        AskPattern.ask(
+            system.receptionist(),
+            replyTo -> Receptionist.find(key, replyTo),
+            timeout,
+            system.scheduler());
+    return listing
+        .thenCompose(
+            found -> collect(found.getServiceInstances(key).stream().map(this::describe).toList()))
+        .thenApply(ConnectorRoutes::toResponse);
+  }
+
+  /** A connection that ends during the query is omitted. */
+  private CompletableFuture<Optional<ConnectorView>> describe(
+      ActorRef<ConnectorCommand> connection) {
+    CompletionStage<ConnectorView> view =
+        AskPattern.ask(connection, ConnectorCommand.Describe::new, timeout, system.scheduler());
+    return view.thenApply(Optional::of).exceptionally(_ -> Optional.empty()).toCompletableFuture();
+  }
+
+  private static CompletionStage<List<ConnectorView>> collect(
+      List<CompletableFuture<Optional<ConnectorView>>> pending) {
+    return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> pending.stream().flatMap(it -> it.join().stream()).toList());
+  }
+
+  private static ApiResponse toResponse(List<ConnectorView> views) {
+    var body = Json.object();
+    var items = body.putArray("items");
+    views.stream()
+        .sorted(ORDER)
+        .forEach(
+            it -> {
+              var entry = items.addObject().put("name", it.id().name()).put("status", it.status());
+              entry
+                  .put("node", it.node())
+                  .put("address", it.address())
+                  .put("version", it.version());
+              entry.put("since", it.since().toString());
+              entry.set("tools", Json.tree(it.tools()));
+              entry.put("places", it.places()).put("underWay", it.underWay());
+              entry.put("calls", it.calls()).put("certificateUntil", it.until().toString());
+            });
+    return ApiResponse.ok(body);
+  }
+}

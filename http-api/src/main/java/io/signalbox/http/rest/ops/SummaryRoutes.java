@@ -1,0 +1,183 @@
+package io.signalbox.http.rest.ops;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.governance.BudgetRoutes;
+import io.signalbox.http.rest.support.BudgetJson;
+import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.Spent;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The route for the dashboard summary, limited to what the caller may see. */
+public final class SummaryRoutes {
+  private static final int MAX_BUDGETS = 500;
+
+  private final ModuleClients modules;
+  private final QuotaQueryClient quotas;
+  private final InstantSource clock;
+
+  public SummaryRoutes(ModuleClients modules, QuotaQueryClient quotas, InstantSource clock) {
+    this.modules = modules;
+    this.quotas = quotas;
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/summary", this::summary).anyAuthenticated());
+  }
+
+  private CompletionStage<ApiResponse> summary(ApiCall call) {
+    Instant now = clock.instant();
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Summary.class,
+            replyTo -> new ViewQuery.Summarize(call.caller(), now, replyTo))
+        .thenCompose(
+            it -> {
+              ObjectNode body = counts(it, call.caller().rights()).put("at", now.toString());
+              List<Spent> spent =
+                  call.caller().rights().allowsInAnyNamespace("agent:read")
+                      ? it.spent()
+                      : List.of();
+              return budgetsByAgent(call, spent, now)
+                  .thenApply(
+                      budgetJson ->
+                          ApiResponse.ok(
+                              body.set("spentToday", spendingToJson(spent, budgetJson))));
+            });
+  }
+
+  private static ObjectNode counts(ViewQuery.Reply.Summary it, Permissions rights) {
+    ObjectNode counts = Json.object().put("approvals", it.approvals());
+    for (String category :
+        List.of("unknownOutcomes", "faulted", "running", "waiting", "suspended")) {
+      counts.put(
+          category,
+          it.runs().getOrDefault(category, Map.of()).entrySet().stream()
+              .filter(byNamespace -> rights.allowsIn(byNamespace.getKey(), "run:read"))
+              .mapToLong(Map.Entry::getValue)
+              .sum());
+    }
+    return counts;
+  }
+
+  private static com.fasterxml.jackson.databind.node.ArrayNode spendingToJson(
+      List<Spent> spent, Map<String, ObjectNode> budgets) {
+    var list = Json.MAPPER.createArrayNode();
+    for (Spent it : spent) {
+      ObjectNode item =
+          list.addObject()
+              .put("agent", it.agent())
+              .put("calls", it.usage().calls())
+              .put("tokens", it.usage().inputTokens() + it.usage().outputTokens())
+              .put("money", BudgetJson.dollars(it.usage().costMicros()));
+      Optional.ofNullable(budgets.get(it.agent()))
+          .ifPresent(budgetJson -> item.set("budget", budgetJson));
+    }
+    return list;
+  }
+
+  /** Returns the most specific budget of each agent, with its usage. */
+  private CompletionStage<Map<String, ObjectNode>> budgetsByAgent(
+      ApiCall call, List<Spent> spent, Instant now) {
+    if (spent.isEmpty() || !call.caller().rights().allowsInAllNamespaces("admin:budget:read")) {
+      return completedStage(Map.of());
+    }
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo ->
+                new CatalogCommand.List(
+                    call.tenant(), "budget", MAX_BUDGETS, Optional.empty(), replyTo))
+        .thenCompose(
+            page -> {
+              List<Budget> all = page.items().stream().map(BudgetRoutes::toBudget).toList();
+              Map<String, Budget> closest = new HashMap<>();
+              spent.forEach(
+                  it ->
+                      mostSpecificBudget(it.agent(), all)
+                          .ifPresent(match -> closest.put(it.agent(), match)));
+              return budgetUsage(call.tenant(), closest, now);
+            });
+  }
+
+  private CompletionStage<Map<String, ObjectNode>> budgetUsage(
+      String tenant, Map<String, Budget> closest, Instant now) {
+    CompletionStage<Map<String, ObjectNode>> all = completedStage(new HashMap<>());
+    for (Budget budget : closest.values().stream().distinct().toList()) {
+      CompletionStage<QuotaReply.Gauges> gauges =
+          quotas.ask(
+              tenant,
+              QuotaReply.Gauges.class,
+              replyTo -> new QuotaCommand.Show(budget.name(), replyTo));
+      all =
+          all.thenCombine(
+              gauges,
+              (map, usage) -> {
+                closest.forEach(
+                    (agent, agentBudget) -> {
+                      if (agentBudget.equals(budget)) {
+                        map.put(agent, budgetUsage(budget, agent, usage, now));
+                      }
+                    });
+                return map;
+              });
+    }
+    return all;
+  }
+
+  private static ObjectNode budgetUsage(
+      Budget budget, String agent, QuotaReply.Gauges usage, Instant now) {
+    String value = Budget.EACH.equals(budget.scope().get(Budget.AGENT)) ? agent : "";
+    QuotaAmounts used =
+        usage.gauges().stream()
+            .filter(it -> it.value().equals(value) && isCurrentPeriod(budget, it, now))
+            .map(it -> it.used().plus(it.reserved()))
+            .reduce(QuotaAmounts.NONE, QuotaAmounts::plus);
+    ObjectNode budgetJson = Json.object().put("name", budget.name());
+    budget.period().ifPresent(it -> budgetJson.put("period", it.toString()));
+    budgetJson.set("limits", BudgetJson.limitsToJson(budget));
+    return budgetJson.set("used", BudgetJson.amountsToJson(used));
+  }
+
+  private static boolean isCurrentPeriod(Budget budget, QuotaReply.Gauge gauge, Instant now) {
+    return budget
+        .period()
+        .map(it -> gauge.since().filter(since -> since.plus(it).isAfter(now)).isPresent())
+        .orElse(true);
+  }
+
+  /** Prefers the agent's own budget, then a per-agent budget, then the tenant's. */
+  private static Optional<Budget> mostSpecificBudget(String agent, List<Budget> budgets) {
+    return budgets.stream()
+        .filter(
+            it -> it.covers(Map.of(Budget.AGENT, agent)) && !BudgetJson.limitsToJson(it).isEmpty())
+        .min(
+            Comparator.<Budget>comparingInt(
+                    it -> agent.equals(it.scope().get(Budget.AGENT)) ? 0 : 2 - it.scope().size())
+                .thenComparing(Budget::name));
+  }
+}

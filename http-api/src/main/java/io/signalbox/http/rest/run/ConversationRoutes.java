@@ -1,0 +1,103 @@
+package io.signalbox.http.rest.run;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.FeedFollower;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The routes through which people read, follow and write to the conversations of a run. */
+public record ConversationRoutes(
+    ModuleClients modules, ConversationStore conversations, FeedFollower follower) {
+  private static final String CONVERSATION_PATH = "/v1/runs/{id}/conversations/{conversation}";
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get(
+            CONVERSATION_PATH,
+            call ->
+                follower.respond(
+                    call,
+                    cursor -> poll(conversationId(call), cursor, QueryParameters.limit(call)))),
+        HttpEndpoint.post(CONVERSATION_PATH, HttpEndpoint.blocking(this::post))
+            .requiresPermission("run:say"));
+  }
+
+  private static ConversationId conversationId(ApiCall call) {
+    return new ConversationId(
+        RunIds.fromPathOrNotFound(call),
+        ResourceNames.validOrNotFound("conversation", call.path("conversation")));
+  }
+
+  private boolean hasRunEnded(ConversationId id) {
+    return Blocking.await(modules.runs().get(id.run())).status().ended();
+  }
+
+  private FeedFollower.PollResult poll(ConversationId id, String cursor, int limit) {
+    if (!cursor.matches("\\d{1,15}")) {
+      throw ProblemException.invalid("The cursor must be a position in the conversation.")
+          .withCode(ErrorCode.INVALID_CURSOR);
+    }
+    boolean ended =
+        hasRunEnded(
+            id); // This is checked first, so that every entry written before the end is found
+    // below.
+    List<FeedFollower.Event> events =
+        conversations.readAfter(id, Long.parseLong(cursor), limit).stream()
+            .map(ConversationRoutes::toEvent)
+            .toList();
+    return new FeedFollower.PollResult(
+        events, events.isEmpty() ? cursor : events.getLast().id(), ended && events.isEmpty());
+  }
+
+  private static FeedFollower.Event toEvent(ConversationStore.Entry entry) {
+    ObjectNode it =
+        Json.object()
+            .put("position", entry.position())
+            .put("at", entry.at().toString())
+            .setAll(
+                ((ObjectNode) Json.tree(entry.remark()))
+                    .retain("key", "kind", "by", "to", "text", "data"));
+    entry.remark().session().ifPresent(session -> it.put("session", session.session()));
+    return new FeedFollower.Event(Long.toString(entry.position()), "remark", it);
+  }
+
+  private ApiResponse post(ApiCall call) {
+    ConversationId id = conversationId(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String text = fields.requiredText("text");
+    Optional<String> to = fields.matching("to", ResourceNames.PATTERN, ResourceNames.RULE);
+    fields.validate();
+    if (hasRunEnded(id)) {
+      throw ProblemException.conflict("The run has ended and accepts no more messages.")
+          .withCode(ErrorCode.RUN_STATE_CONFLICT);
+    }
+    if (conversations.lastPosition(id) == 0) {
+      throw ProblemException.notFound("The run has no conversation with this name.");
+    }
+    Remark remark =
+        Remark.say(
+            call.seed().orElseGet(() -> UUID.randomUUID().toString()),
+            call.caller().id(),
+            to,
+            text,
+            text);
+    return new ApiResponse.JsonResponse(
+        201, Json.object().put("position", conversations.append(id, remark, "").position()));
+  }
+}

@@ -1,0 +1,118 @@
+package io.signalbox.http.rest.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunCommand.Verb;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes that suspend, resume, cancel, retry and delete a run, and resolve its unknown
+ * outcomes.
+ */
+public final class RunControlRoutes {
+  private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
+
+  private final ModuleClients modules;
+  private final AuditArchive audit;
+
+  public RunControlRoutes(ModuleClients modules, AuditArchive audit) {
+    this.modules = modules;
+    this.audit = audit;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/runs/{id}/suspend", call -> controlWithReason(call, Verb.SUSPEND))
+            .urgent(),
+        HttpEndpoint.post("/v1/runs/{id}/resume", call -> controlWithReason(call, Verb.RESUME)),
+        HttpEndpoint.post("/v1/runs/{id}/cancel", call -> controlWithReason(call, Verb.CANCEL))
+            .urgent(),
+        HttpEndpoint.post("/v1/runs/{id}/retry", this::retry),
+        HttpEndpoint.post("/v1/runs/{id}/resolve", this::resolve),
+        HttpEndpoint.delete("/v1/runs/{id}", this::delete).admin());
+  }
+
+  private CompletionStage<ApiResponse> controlWithReason(ApiCall call, Verb verb) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> reason = fields.text("reason");
+    fields.validate();
+    return control(call, verb, reason, Optional.empty());
+  }
+
+  private CompletionStage<ApiResponse> retry(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> task = fields.text("task");
+    fields.validate();
+    return control(call, Verb.RETRY, Optional.empty(), task);
+  }
+
+  private CompletionStage<ApiResponse> control(
+      ApiCall call, Verb verb, Optional<String> reason, Optional<String> task) {
+    RunId run = RunIds.fromPathOrInvalid(call);
+    return modules
+        .runs()
+        .ask(
+            run, replyTo -> new RunCommand.Control(verb, call.caller().id(), reason, task, replyTo))
+        .thenApply(ApiResponse::accepted);
+  }
+
+  /** Deletes an ended run. A tombstone records who deleted it, and its ID cannot be reused. */
+  private CompletionStage<ApiResponse> delete(ApiCall call) {
+    RunId run = RunIds.fromPathOrInvalid(call);
+    Optional<String> reason = call.query("reason");
+    return audit
+        .findHold(run.tenant(), run.id())
+        .thenCompose(
+            hold -> {
+              hold.ifPresent(
+                  name -> {
+                    throw ProblemException.conflict(
+                            "This run cannot be deleted because it is under the legal hold "
+                                + name
+                                + ".")
+                        .withCode(ErrorCode.LEGAL_HOLD);
+                  });
+              return modules
+                  .runs()
+                  .askDone(
+                      run,
+                      replyTo ->
+                          new RunCommand.Control(
+                              Verb.DELETE, call.caller().id(), reason, Optional.empty(), replyTo));
+            })
+        .thenApply(_ -> ApiResponse.noContent());
+  }
+
+  private CompletionStage<ApiResponse> resolve(ApiCall call) {
+    RunId run = RunIds.fromPathOrInvalid(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String task = fields.requiredText("task");
+    Optional<String> callId = fields.text("call");
+    fields.requiredText("outcome");
+    String outcome = fields.choice("outcome", OUTCOMES);
+    Optional<JsonNode> result = fields.any("result");
+    String reason = fields.requiredText("reason");
+    fields.validate();
+    return modules
+        .runs()
+        .ask(
+            run,
+            result,
+            (storedResult, replyTo) ->
+                new RunCommand.Resolve(
+                    task, callId, outcome, storedResult, reason, call.caller().id(), replyTo))
+        .thenApply(ApiResponse::accepted);
+  }
+}

@@ -1,0 +1,97 @@
+package io.signalbox.http.rest.run;
+
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+
+/** Serves a run's history in pages, or as a live stream that ends with the run. */
+public final class RunHistoryRoutes {
+  private final ModuleClients modules;
+  private final RunHistoryStream stream;
+  private final LongLivedConnectionLimiter streamLimiter;
+
+  public RunHistoryRoutes(
+      ModuleClients modules, RunHistoryStream stream, LongLivedConnectionLimiter streamLimiter) {
+    this.modules = modules;
+    this.stream = stream;
+    this.streamLimiter = streamLimiter;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/runs/{id}/history", this::history));
+  }
+
+  private CompletionStage<? extends ApiResponse> history(ApiCall call) {
+    RunId run = RunIds.fromPathOrNotFound(call);
+    boolean streamed = call.header("Accept").orElse("").contains("text/event-stream");
+    long after =
+        streamed
+            ? resumePosition(call)
+            : QueryParameters.number(call, "after", cursor(call), 0, Long.MAX_VALUE);
+    int limit = QueryParameters.limit(call);
+    // The run's entity is the authority on whether the run exists.
+    return streamed
+        ? streamLimiter.withStream(
+            call.tenant(), () -> modules.runs().get(run).thenApply(_ -> stream(run, after)))
+        : modules.runs().get(run).thenCompose(_ -> page(run, after, limit));
+  }
+
+  private static long cursor(ApiCall call) {
+    return QueryParameters.number(call, "cursor", 0, 0, Long.MAX_VALUE);
+  }
+
+  private static long resumePosition(ApiCall call) {
+    return call.header("Last-Event-ID")
+        .map(
+            id -> {
+              try {
+                return Math.max(0, Long.parseLong(id.strip()));
+              } catch (NumberFormatException _) {
+                throw ProblemException.invalid(
+                        "Last-Event-ID must be the ID of an event in this stream.")
+                    .withCode(ErrorCode.INVALID_CURSOR);
+              }
+            })
+        .orElseGet(() -> QueryParameters.number(call, "after", 0, 0, Long.MAX_VALUE));
+  }
+
+  private CompletionStage<ApiResponse> page(RunId run, long after, int limit) {
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Events.class,
+            replyTo -> new ViewQuery.History(run, after, limit, replyTo))
+        .thenApply(
+            events -> {
+              boolean more = events.more() && !events.items().isEmpty();
+              Optional<String> next =
+                  more
+                      ? Optional.of(Long.toString(events.items().getLast().seq()))
+                      : Optional.empty();
+              return QueryParameters.pageResponse(
+                  events.items().stream().map(Json::tree).toList(), next);
+            });
+  }
+
+  private ApiResponse stream(RunId run, long after) {
+    var entity =
+        HttpEntities.createChunked(
+            MediaTypes.TEXT_EVENT_STREAM.toContentType(), stream.source(run, after));
+    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(entity));
+  }
+}

@@ -1,0 +1,127 @@
+package io.signalbox.http.rest.run;
+
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.http.rest.support.RequestTimeouts;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Gatherers;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Streams a run's history as Server-Sent Events, from a sequence number until the run ends. It
+ * polls the journal, less often while the run is quiet, and a slow reader slows the polling.
+ */
+public final class RunHistoryStream {
+  private static final int BATCH_SIZE = 2_000;
+
+  /** The number of events that are sent in one chunk. */
+  private static final int EVENTS_PER_CHUNK = 200;
+
+  private static final int MAX_FAILURES = 12;
+  private static final ByteString STREAM_PREAMBLE = ByteString.fromString("retry: 1000\n\n");
+  private static final ByteString HEARTBEAT = ByteString.fromString(": still here\n\n");
+
+  private final ActorSystem<?> system;
+  private final ModuleClients modules;
+  private final RequestTimeouts timeouts;
+
+  /** The progress of the stream. */
+  private record StreamPosition(long after, Duration delay, boolean ended, int failures) {}
+
+  public RunHistoryStream(ActorSystem<?> system, ModuleClients modules, RequestTimeouts timeouts) {
+    this.system = system;
+    this.modules = modules;
+    this.timeouts = timeouts;
+  }
+
+  Source<ByteString, NotUsed> source(RunId run, long after) {
+    StreamPosition start = new StreamPosition(after, timeouts.pollInterval(), false, 0);
+    return Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
+            start, position -> next(run, position))
+        .<List<HistoryEvent>>mapConcat(
+            batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
+        .<ByteString>map(
+            chunk ->
+                chunk.stream()
+                    .map(RunHistoryStream::encode)
+                    .reduce(ByteString.emptyByteString(), ByteString::concat)
+                    .compact())
+        .prepend(Source.single(STREAM_PREAMBLE))
+        .keepAlive(timeouts.heartbeat(), () -> HEARTBEAT);
+  }
+
+  private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> next(
+      RunId run, StreamPosition position) {
+    if (position.ended()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Events.class,
+            replyTo -> new ViewQuery.History(run, position.after(), BATCH_SIZE, replyTo))
+        .thenCompose(events -> loadBlobs(run, events))
+        .thenCompose(events -> advance(position, events))
+        .exceptionallyCompose(failure -> retry(position, failure));
+  }
+
+  private CompletionStage<ViewQuery.Reply.Events> loadBlobs(
+      RunId run, ViewQuery.Reply.Events events) {
+    return modules.blobInliner().inline(run.tenant(), events);
+  }
+
+  private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> advance(
+      StreamPosition position, ViewQuery.Reply.Events events) {
+    List<HistoryEvent> items = events.items();
+    if (items.isEmpty() && !events.ended()) {
+      return emptyAfter(
+          position.delay(),
+          new StreamPosition(position.after(), backOff(position.delay()), false, 0));
+    }
+    long reached = items.isEmpty() ? position.after() : items.getLast().seq();
+    StreamPosition next = new StreamPosition(reached, timeouts.pollInterval(), events.ended(), 0);
+    return CompletableFuture.completedStage(Optional.of(Pair.create(next, items)));
+  }
+
+  /** Keeps the stream open through a limited number of consecutive journal failures. */
+  private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> retry(
+      StreamPosition position, Throwable failure) {
+    if (position.failures() >= MAX_FAILURES) {
+      return CompletableFuture.failedStage(failure);
+    }
+    Duration delay = timeouts.maxPollInterval();
+    return emptyAfter(
+        delay, new StreamPosition(position.after(), delay, false, position.failures() + 1));
+  }
+
+  private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> emptyAfter(
+      Duration delay, StreamPosition position) {
+    Optional<Pair<StreamPosition, List<HistoryEvent>>> emptyBatch =
+        Optional.of(Pair.create(position, List.of()));
+    return Patterns.after(delay, system, () -> CompletableFuture.completedStage(emptyBatch));
+  }
+
+  private Duration backOff(Duration delay) {
+    Duration grown = delay.multipliedBy(3).dividedBy(2);
+    return grown.compareTo(timeouts.maxPollInterval()) > 0 ? timeouts.maxPollInterval() : grown;
+  }
+
+  private static ByteString encode(HistoryEvent event) {
+    String head = "id: " + event.seq() + "\nevent: " + event.type() + "\ndata: ";
+    String data = new String(ResponseRenderer.toJsonBytes(event), StandardCharsets.UTF_8);
+    return ByteString.fromString(head + data + "\n\n");
+  }
+}

@@ -1,0 +1,149 @@
+package io.signalbox.http.rest.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunView;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes that migrate a run to another version of its workflow, and fork a run from any point
+ * in its history.
+ */
+public final class RunMigrationRoutes {
+  private final ModuleClients modules;
+  private final InstantSource clock;
+
+  public RunMigrationRoutes(ModuleClients modules, InstantSource clock) {
+    this.modules = modules;
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/runs/{id}/migrate", this::migrate),
+        HttpEndpoint.post("/v1/runs/{id}/fork", this::fork));
+  }
+
+  private record PinnedVersion(WorkflowRef ref, String digest) {}
+
+  private CompletionStage<ApiResponse> migrate(ApiCall call) {
+    RunId run = RunIds.fromPathOrInvalid(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String version = fields.requiredText("workflowVersion");
+    Optional<JsonNode> dryRun = fields.any("dryRun");
+    if (dryRun.isPresent() && !dryRun.get().isBoolean()) {
+      fields.addError("dryRun", "must be true or false");
+    }
+    fields.validate();
+    return modules
+        .runs()
+        .get(run)
+        .thenCompose(view -> resolveVersion(call, view, version))
+        .thenCompose(
+            to ->
+                modules
+                    .runs()
+                    .ask(
+                        run,
+                        replyTo ->
+                            new RunCommand.Migrate(
+                                to.ref(),
+                                to.digest(),
+                                dryRun.map(JsonNode::booleanValue).orElse(false),
+                                call.caller().id(),
+                                replyTo)))
+        .thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<PinnedVersion> resolveVersion(
+      ApiCall call, RunView view, String version) {
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Found.class,
+            to ->
+                new CatalogCommand.GetWorkflow(
+                    call.tenant(),
+                    view.workflow().namespace(),
+                    view.workflow().name(),
+                    Optional.of(version),
+                    to))
+        .thenApply(
+            found ->
+                new PinnedVersion(
+                    new WorkflowRef(
+                        found.resource().namespace(),
+                        found.resource().name(),
+                        found.resource().version()),
+                    found.resource().digest()));
+  }
+
+  private CompletionStage<ApiResponse> fork(ApiCall call) {
+    RunId from = RunIds.fromPathOrInvalid(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    int atSeq = fields.integer("atSeq", 0, 1, Integer.MAX_VALUE);
+    Optional<JsonNode> input = fields.any("input");
+    Optional<JsonNode> context = fields.any("context");
+    Optional<String> version = fields.text("workflowVersion");
+    if (call.json().path("atSeq").isMissingNode()) {
+      fields.addError("atSeq", "is required");
+    }
+    fields.validate();
+    // With an Idempotency-Key the ID is derived from the key, so a retry after a crash cannot
+    // create a second fork.
+    Optional<String> derived = call.seed().map(RunIds::derive);
+    RunId fork = new RunId(call.tenant(), derived.orElseGet(() -> RunIds.generate(clock.millis())));
+    return modules
+        .runs()
+        .get(from)
+        .thenCompose(
+            view ->
+                version
+                    .map(requested -> resolveVersion(call, view, requested).thenApply(Optional::of))
+                    .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())))
+        .thenCompose(
+            to ->
+                modules
+                    .runs()
+                    .ask(
+                        fork,
+                        replyTo ->
+                            new RunCommand.Fork(
+                                new ForkRun(
+                                    from.id(),
+                                    atSeq,
+                                    to.map(PinnedVersion::digest),
+                                    input,
+                                    context,
+                                    call.caller().id(),
+                                    Optional.of(call.caller().caller())),
+                                replyTo)))
+        .exceptionallyCompose(failure -> existingFork(failure, derived.isPresent(), fork))
+        .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
+  }
+
+  /** Returns the existing fork if the same request created it but its response was not stored. */
+  private CompletionStage<RunView> existingFork(Throwable failure, boolean derived, RunId fork) {
+    ProblemException problem = ProblemMapper.toProblem(failure);
+    return derived && problem.status() == 409
+        ? modules.runs().get(fork).exceptionallyCompose(_ -> CompletableFuture.failedStage(problem))
+        : CompletableFuture.failedStage(problem);
+  }
+}

@@ -1,0 +1,159 @@
+package io.signalbox.http.rest.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.ViewQuery;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The routes for starting, reading and listing runs. */
+public final class RunRoutes {
+  private static final List<String> STATUSES =
+      Arrays.stream(RunStatus.values()).map(RunStatus::text).toList();
+  private static final int MAX_LABELS = 64;
+  private static final int MAX_LABEL_LENGTH = 256;
+
+  private final ModuleClients modules;
+  private final RunStarter starter;
+  private final Duration waitLimit;
+
+  public RunRoutes(ModuleClients modules, RunStarter starter, Duration waitLimit) {
+    this.modules = modules;
+    this.starter = starter;
+    this.waitLimit = waitLimit;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/runs", this::start).requiresPermission("run:start"),
+        HttpEndpoint.get("/v1/runs", this::list),
+        HttpEndpoint.get("/v1/runs/{id}", this::get),
+        HttpEndpoint.get("/v1/runs/{id}/trace", this::trace));
+  }
+
+  private CompletionStage<ApiResponse> start(ApiCall call) {
+    Optional<Duration> wait = QueryParameters.duration(call, "wait", waitLimit);
+    RunStarter.StartRequest startRequest = parseStartRequest(call.json());
+    NamespaceScopeGuard.requireCanStart(
+        call, startRequest.namespace(), Optional.of(startRequest.name()));
+    return starter
+        .start(call, startRequest, wait.filter(Duration::isPositive))
+        .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
+  }
+
+  private static RunStarter.StartRequest parseStartRequest(JsonNode body) {
+    JsonFieldReader fields = JsonFieldReader.of(body);
+    JsonFieldReader workflow = fields.nestedObject("workflow");
+    String namespace = workflow.requiredText("namespace");
+    String name = workflow.requiredText("name");
+    Optional<String> version = workflow.text("version");
+    Optional<JsonNode> input = fields.any("input");
+    Optional<String> id = fields.matching("id", ResourceNames.PATTERN, ResourceNames.RULE);
+    Map<String, String> labels = fields.textMap("labels");
+    if (labels.size() > MAX_LABELS) {
+      fields.addError("labels", "may hold at most " + MAX_LABELS + " labels");
+    }
+    labels.forEach(
+        (key, value) -> {
+          if (key.isBlank()
+              || key.length() > MAX_LABEL_LENGTH
+              || value.length() > MAX_LABEL_LENGTH) {
+            fields.addError(
+                "labels",
+                "must have keys of 1 to 256 characters and values of at most 256 characters");
+          }
+        });
+    fields.validate();
+    return new RunStarter.StartRequest(
+        namespace, name, version, input.orElseGet(Json::object), labels, id, false);
+  }
+
+  private CompletionStage<ApiResponse> get(ApiCall call) {
+    return modules.runs().get(RunIds.fromPathOrNotFound(call)).thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
+    Optional<String> hidden = QueryParameters.choice(call, "hidden", List.of("true", "false"));
+    Optional<String> waitingFor =
+        QueryParameters.choice(call, "waitingFor", List.of("approval", "outcome"));
+    Optional<Instant> from = QueryParameters.time(call, "from");
+    Optional<Instant> to = QueryParameters.time(call, "to");
+    Optional<String> label =
+        call.query("label").map(it -> it.contains("=") ? it : it.replaceFirst(":", "="));
+    if (label.isPresent() && label.get().indexOf('=') < 1) {
+      throw ProblemException.invalid("The query parameter label must be of the form key=value.");
+    }
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Runs.class,
+            replyTo ->
+                new ViewQuery.ListRuns(
+                    call.tenant(),
+                    status,
+                    call.query("namespace"),
+                    call.query("workflow"),
+                    label,
+                    call.query("q"),
+                    from,
+                    to,
+                    waitingFor,
+                    hidden.equals(Optional.of("true")),
+                    limit,
+                    QueryParameters.cursor(call),
+                    replyTo))
+        .thenApply(
+            page ->
+                QueryParameters.pageResponse(
+                    NamespaceFilter.byNamespace(call, page.items(), ViewQuery.RunRow::namespace)
+                        .stream()
+                        .map(RunRoutes::toListItem)
+                        .toList(),
+                    page.nextCursor()));
+  }
+
+  /** A list item has those fields of a run that the list view stores. */
+  private static JsonNode toListItem(ViewQuery.RunRow row) {
+    ObjectNode item = Json.object().put("id", row.id());
+    item.putObject("workflow")
+        .put("namespace", row.namespace())
+        .put("name", row.workflow())
+        .put("version", row.version());
+    item.put("status", row.status());
+    item.set("labels", Json.tree(row.labels()));
+    item.put("startedAt", row.startedAt().toString());
+    row.endedAt().ifPresent(at -> item.put("endedAt", at.toString()));
+    item.set("waitingFor", Json.tree(row.waitingFor()));
+    return item;
+  }
+
+  private CompletionStage<ApiResponse> trace(ApiCall call) {
+    RunId run = RunIds.fromPathOrNotFound(call);
+    return modules
+        .views()
+        .ask(ViewQuery.Reply.Spans.class, to -> new ViewQuery.Trace(run, to))
+        .thenApply(spans -> ApiResponse.ok(spans.root()));
+  }
+}

@@ -1,0 +1,72 @@
+package io.signalbox.http.rest.run;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.Reply.Searches;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** The routes for each caller's private saved searches for runs. */
+public final class SavedSearchRoutes {
+  private static final List<String> PARAMETERS =
+      List.of(
+          "status", "namespace", "workflow", "label", "q", "from", "to", "waitingFor", "hidden");
+  private static final Pattern TITLE = Pattern.compile("\\P{Cntrl}{1,100}");
+  private static final Pattern VALUE = Pattern.compile("\\P{Cntrl}{1,600}");
+
+  private final ModuleClients modules;
+
+  public SavedSearchRoutes(ModuleClients modules) {
+    this.modules = modules;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/searches", this::list).requiresPermission("run:read"),
+        HttpEndpoint.put("/v1/searches/{name}", this::save).requiresPermission("run:read"),
+        HttpEndpoint.delete("/v1/searches/{name}", this::delete).requiresPermission("run:read"));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    return modules
+        .views()
+        .ask(Searches.class, replyTo -> new ViewQuery.ListSearches(call.caller(), replyTo))
+        .thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<ApiResponse> save(ApiCall call) {
+    String id = ResourceNames.requireValid("search", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String title =
+        fields.matching("title", TITLE, "must be one line of at most 100 characters").orElse(id);
+    JsonFieldReader queryFields = fields.nestedObject("query");
+    Map<String, String> query = new HashMap<>();
+    for (String name : PARAMETERS) {
+      queryFields
+          .matching(name, VALUE, "must be one line of at most 600 characters")
+          .ifPresent(it -> query.put(name, it));
+    }
+    fields.validate();
+    var search = new ViewQuery.Search(id, title, query);
+    return modules
+        .views()
+        .ask(Searches.class, replyTo -> new ViewQuery.SaveSearch(call.caller(), search, replyTo))
+        .thenApply(_ -> ApiResponse.ok(search));
+  }
+
+  private CompletionStage<ApiResponse> delete(ApiCall call) {
+    String id = ResourceNames.requireValid("search", call.path("name"));
+    return modules
+        .views()
+        .ask(Searches.class, replyTo -> new ViewQuery.DeleteSearch(call.caller(), id, replyTo))
+        .thenApply(_ -> ApiResponse.noContent());
+  }
+}

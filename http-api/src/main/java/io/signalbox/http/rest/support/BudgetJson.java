@@ -1,0 +1,194 @@
+package io.signalbox.http.rest.support;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.Budget.Rate;
+import io.signalbox.protocol.quota.OnLimit;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaReply;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Converts budgets to and from the JSON of requests and responses. */
+public final class BudgetJson {
+  private static final BigDecimal MILLION = BigDecimal.valueOf(1_000_000);
+  private static final long MAX_AMOUNT = 1_000_000_000_000_000L;
+
+  private BudgetJson() {}
+
+  public static Budget parse(String name, JsonFieldReader fields) {
+    fields.ignore("usage");
+    Map<String, String> scope = parseScope(fields);
+    boolean hasLimits = fields.any("limits").isPresent();
+    JsonFieldReader limits =
+        hasLimits ? fields.nestedObject("limits") : JsonFieldReader.of(Json.object());
+    Optional<Long> calls = wholeNumber(limits, "calls");
+    Optional<Long> tokens = wholeNumber(limits, "tokens");
+    Optional<Long> money = parseMoneyMicros(limits);
+    Optional<Duration> time = positiveDuration(limits, "time");
+    Optional<Duration> period = positiveDuration(fields, "period");
+    Optional<Rate> rate = fields.object("rate").map(_ -> parseRate(fields.nestedObject("rate")));
+    Optional<Integer> concurrency =
+        fields.any("concurrency").map(_ -> fields.integer("concurrency", 1, 1, 1_000_000));
+    OnLimit onLimit = OnLimit.parse(fields.choice("onLimit", List.of("fail", "wait")));
+    if (calls.isEmpty()
+        && tokens.isEmpty()
+        && money.isEmpty()
+        && time.isEmpty()
+        && rate.isEmpty()
+        && concurrency.isEmpty()) {
+      fields.addError(
+          "limits",
+          "must set calls, tokens, money or time, unless the budget has rate or concurrency");
+    }
+    if (scope.containsValue(Budget.EACH) && period.isEmpty() && hasLimits) {
+      fields.addError("period", "is required if each value of the scope has its own budget");
+    }
+    fields.validate();
+    return new Budget(name, scope, calls, tokens, money, time, period, rate, concurrency, onLimit);
+  }
+
+  /**
+   * Parses a scope, which is {@code agent:NAME}, {@code tenant}, or an object with several
+   * dimensions that must all match.
+   */
+  private static Map<String, String> parseScope(JsonFieldReader fields) {
+    Map<String, String> scope = new HashMap<>();
+    Optional<JsonNode> node = fields.any("scope");
+    if (node.filter(JsonNode::isTextual).isPresent()) {
+      String text = node.get().textValue();
+      int colon = text.indexOf(':');
+      if (colon > 0) {
+        scope.put(text.substring(0, colon), text.substring(colon + 1));
+      } else if (!text.equals("tenant")) {
+        fields.addError(
+            "scope",
+            "must be tenant or DIMENSION:NAME, where DIMENSION is one of " + Budget.DIMENSIONS);
+      }
+    } else if (node.isPresent()) {
+      scope.putAll(fields.textMap("scope"));
+    }
+    scope.forEach(
+        (dimension, value) -> {
+          if (!Budget.DIMENSIONS.contains(dimension)) {
+            fields.addError(
+                "scope", "must use the dimensions " + Budget.DIMENSIONS + ", not " + dimension);
+          } else if (value.isBlank() || value.length() > 256) {
+            fields.addError("scope", "must give a value of 1 to 256 characters for " + dimension);
+          }
+        });
+    return scope;
+  }
+
+  private static Rate parseRate(JsonFieldReader rate) {
+    int calls = rate.integer("calls", 0, 1, 1_000_000);
+    if (calls == 0) {
+      rate.addError("calls", "is required");
+    }
+    Duration per = positiveDuration(rate, "per").orElse(Duration.ofSeconds(1));
+    int burst = rate.integer("burst", Math.max(1, calls), 1, 1_000_000);
+    return new Rate(Math.max(1, calls), per, burst);
+  }
+
+  private static Optional<Duration> positiveDuration(JsonFieldReader fields, String name) {
+    Optional<Duration> duration = fields.duration(name);
+    if (duration.filter(it -> it.toMillis() < 1 || it.toDays() > 3660).isPresent()) {
+      fields.addError(name, "must be from a millisecond to ten years");
+      return Optional.empty();
+    }
+    return duration;
+  }
+
+  private static Optional<Long> wholeNumber(JsonFieldReader fields, String name) {
+    Optional<JsonNode> node = fields.any(name).filter(it -> !it.isNull());
+    if (node.filter(
+            it ->
+                !it.isIntegralNumber()
+                    || !it.canConvertToLong()
+                    || !isInRange((double) it.longValue()))
+        .isPresent()) {
+      fields.addError(name, "must be a whole number from 0 to " + MAX_AMOUNT);
+      return Optional.empty();
+    }
+    return node.map(JsonNode::longValue);
+  }
+
+  private static Optional<Long> parseMoneyMicros(JsonFieldReader fields) {
+    Optional<JsonNode> node = fields.any("money").filter(it -> !it.isNull());
+    if (node.filter(it -> !it.isNumber() || !isInRange(it.asDouble() * 1e6)).isPresent()) {
+      fields.addError("money", "must be an amount in dollars from 0 to " + MAX_AMOUNT / 1_000_000);
+      return Optional.empty();
+    }
+    return node.map(
+        it -> it.decimalValue().multiply(MILLION).setScale(0, RoundingMode.HALF_UP).longValue());
+  }
+
+  private static boolean isInRange(double value) {
+    return value >= 0 && value <= MAX_AMOUNT;
+  }
+
+  public static ObjectNode toJson(Budget budget) {
+    ObjectNode text = Json.object().put("name", budget.name());
+    text.set("scope", Json.tree(budget.scope()));
+    ObjectNode limits = limitsToJson(budget);
+    if (!limits.isEmpty()) {
+      text.set("limits", limits);
+    }
+    budget.period().ifPresent(it -> text.put("period", it.toString()));
+    budget
+        .rate()
+        .ifPresent(
+            it ->
+                text.putObject("rate")
+                    .put("calls", it.calls())
+                    .put("per", it.per().toString())
+                    .put("burst", it.burst()));
+    budget.concurrency().ifPresent(it -> text.put("concurrency", it));
+    return text.put("onLimit", budget.onLimit().text());
+  }
+
+  public static ObjectNode limitsToJson(Budget budget) {
+    ObjectNode limits = Json.object();
+    budget.calls().ifPresent(it -> limits.put("calls", it));
+    budget.tokens().ifPresent(it -> limits.put("tokens", it));
+    budget.costMicros().ifPresent(it -> limits.put("money", dollars(it)));
+    budget.time().ifPresent(it -> limits.put("time", it.toString()));
+    return limits;
+  }
+
+  /** Adds the budget's usage. */
+  public static ObjectNode withUsage(ObjectNode budget, QuotaReply.Gauges gauges) {
+    var usage = budget.putArray("usage");
+    for (QuotaReply.Gauge gauge : gauges.gauges()) {
+      ObjectNode item = usage.addObject();
+      if (!gauge.value().isEmpty()) {
+        item.put("value", gauge.value());
+      }
+      gauge.since().ifPresent(it -> item.put("since", it.toString()));
+      item.set("used", amountsToJson(gauge.used()));
+      item.set("reserved", amountsToJson(gauge.reserved()));
+      item.put("open", gauge.open());
+    }
+    return budget;
+  }
+
+  public static ObjectNode amountsToJson(QuotaAmounts it) {
+    return Json.object()
+        .put("calls", it.calls())
+        .put("tokens", it.tokens())
+        .put("money", dollars(it.costMicros()))
+        .put("time", Duration.ofMillis(it.millis()).toString());
+  }
+
+  public static BigDecimal dollars(long micros) {
+    return BigDecimal.valueOf(micros).divide(MILLION, 6, RoundingMode.HALF_UP).stripTrailingZeros();
+  }
+}

@@ -1,0 +1,117 @@
+package io.signalbox.http.rest.support;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finds, lists and deletes catalog resources of one kind that are stored by name, such as agents
+ * and tools.
+ */
+public final class NamedResourceHandler {
+  private final ModuleClients modules;
+  private final String kind;
+
+  public NamedResourceHandler(ModuleClients modules, String kind) {
+    this.modules = modules;
+    this.kind = kind;
+  }
+
+  /**
+   * Ignores the fields that only responses have, so that a response can be sent back as a
+   * definition, and checks the name against the path.
+   */
+  public static void validateCommonFields(JsonFieldReader fields, String name) {
+    fields.ignore("version", "digest", "createdAt");
+    if (!fields.text("name").orElse(name).equals(name)) {
+      fields.addError("name", "must be the name in the path, " + name);
+    }
+  }
+
+  public CompletionStage<CatalogResource> find(ApiCall call, String name) {
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Found.class,
+            replyTo -> new CatalogCommand.Get(call.tenant(), kind, name, replyTo))
+        .thenApply(CatalogReply.Found::resource);
+  }
+
+  public CompletionStage<ApiResponse> get(ApiCall call) {
+    return find(call, ResourceNames.validOrNotFound(kind, call.path("name")))
+        .thenApply(resource -> ApiResponse.ok(toJson(resource)));
+  }
+
+  public CompletionStage<ApiResponse> list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo ->
+                new CatalogCommand.List(
+                    call.tenant(), kind, limit, QueryParameters.cursor(call), replyTo))
+        .thenApply(NamedResourceHandler::page);
+  }
+
+  /** Lists all versions of one resource. */
+  public CompletionStage<ApiResponse> versions(ApiCall call) {
+    String name = ResourceNames.validOrNotFound(kind, call.path("name"));
+    int limit = QueryParameters.limit(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo ->
+                new CatalogCommand.ListVersions(
+                    call.tenant(), kind, name, limit, QueryParameters.cursor(call), replyTo))
+        .thenApply(NamedResourceHandler::page);
+  }
+
+  private static ApiResponse page(CatalogReply.Page page) {
+    List<ObjectNode> items = page.items().stream().map(NamedResourceHandler::toJson).toList();
+    return QueryParameters.pageResponse(items, page.nextCursor());
+  }
+
+  public CompletionStage<ApiResponse> delete(ApiCall call) {
+    String name = ResourceNames.requireValid(kind, call.path("name"));
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Deleted.class,
+            replyTo -> new CatalogCommand.Delete(call.tenant(), kind, name, replyTo))
+        .thenApply(_ -> ApiResponse.noContent());
+  }
+
+  public ApiResponse storedResponse(CatalogReply.Saved stored) {
+    ObjectNode body = toJson(stored.resource());
+    return stored.created()
+        ? ApiResponse.created(
+            "/v1/"
+                + (kind.equals("policy") ? "policies" : kind + "s")
+                + "/"
+                + stored.resource().name(),
+            body)
+        : ApiResponse.ok(body);
+  }
+
+  /** Returns the definition together with its version, digest and creation time. */
+  public static ObjectNode toJson(CatalogResource it) {
+    ObjectNode json = Json.object().put("name", it.name());
+    if (it.body() instanceof ObjectNode definition) {
+      json.setAll(definition);
+    }
+    json.put("version", it.version()).put("digest", it.digest());
+    return json.put("createdAt", it.createdAt().toString());
+  }
+}

@@ -1,0 +1,56 @@
+package io.signalbox.http.rest.workflow;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.event.DeadLetter;
+import io.signalbox.protocol.event.EventCommand;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The routes that list undeliverable events and resend them on request. */
+public final class DeadLetterRoutes {
+  private final ModuleClients modules;
+
+  public DeadLetterRoutes(ModuleClients modules) {
+    this.modules = modules;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/dead-letters", this::list),
+        HttpEndpoint.post("/v1/dead-letters/{id}/resend", this::resend));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return modules
+        .events()
+        .ask(
+            EventCommand.Reply.DeadLetters.class,
+            replyTo ->
+                new EventCommand.ListDeadLetters(
+                    call.tenant(), limit, QueryParameters.cursor(call), replyTo))
+        .thenCompose(
+            page ->
+                NamespaceFilter.byRun(modules, call, page.items(), DeadLetter::run)
+                    .thenApply(
+                        items ->
+                            QueryParameters.pageResponse(
+                                items.stream().map(Json::tree).toList(), page.next())));
+  }
+
+  private CompletionStage<ApiResponse> resend(ApiCall call) {
+    String id = call.path("id");
+    return modules
+        .events()
+        .ask(
+            EventCommand.Reply.Resent.class,
+            replyTo -> new EventCommand.Resend(call.tenant(), id, replyTo))
+        .thenApply(_ -> ApiResponse.accepted(Json.object().put("id", id)));
+  }
+}

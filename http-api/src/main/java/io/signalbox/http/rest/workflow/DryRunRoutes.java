@@ -1,0 +1,105 @@
+package io.signalbox.http.rest.workflow;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.TaskStub;
+import io.signalbox.protocol.event.CloudEvent;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** The route for a dry run of a workflow, in which stubs replace all external calls. */
+public final class DryRunRoutes {
+  /** Covers the longest allowed dry run and a few that are queued before it. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Pattern DECISION = Pattern.compile("approve|reject|nobody");
+  private static final int MAX_EVENTS = 100;
+
+  private final ModuleClients modules;
+  private final InstantSource clock;
+
+  public DryRunRoutes(ModuleClients modules, InstantSource clock) {
+    this.modules = modules;
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/workflows/try", this::dryRun).requiresPermission("workflow:write"));
+  }
+
+  private CompletionStage<ApiResponse> dryRun(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String definition = fields.requiredText("definition");
+    JsonNode input = fields.any("input").orElseGet(Json::object);
+    Map<String, TaskStub> stubs = new HashMap<>();
+    for (JsonFieldReader entry : fields.objects("standIns")) {
+      if (stubs.put(entry.requiredText("task"), parseStub(entry)) != null) {
+        entry.addError("task", "already has an entry in standIns");
+      }
+    }
+    fields.validate();
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.DryRunResult.class,
+            TIMEOUT,
+            replyTo ->
+                new CatalogCommand.DryRunWorkflow(
+                    call.caller(), definition, input, stubs, clock.instant(), replyTo))
+        .thenApply(ApiResponse::ok);
+  }
+
+  private TaskStub parseStub(JsonFieldReader entry) {
+    return new TaskStub(
+        entry.any("result"),
+        Optional.of(entry.integer("status", 0, 400, 599)).filter(it -> it > 0),
+        entry
+            .matching("decision", DECISION, "must be approve, reject or nobody")
+            .filter(DECISION.asMatchPredicate())
+            .map(it -> TaskStub.Decision.valueOf(it.toUpperCase(Locale.ROOT))),
+        parseEvents(entry));
+  }
+
+  /** Parses CloudEvents in which only the type is required. */
+  private List<CloudEvent> parseEvents(JsonFieldReader entry) {
+    JsonNode eventsNode = entry.any("events").orElseGet(Json.MAPPER::createArrayNode);
+    if (!eventsNode.isArray()
+        || eventsNode.size() > MAX_EVENTS
+        || !eventsNode.valueStream().allMatch(JsonNode::isObject)) {
+      entry.addError("events", "must be a list of at most " + MAX_EVENTS + " events");
+      return List.of();
+    }
+    List<CloudEvent> events = new ArrayList<>();
+    List<ValidationError> errors = new ArrayList<>();
+    for (JsonNode event : eventsNode) {
+      JsonNode withDefaults =
+          Json.object()
+              .put("specversion", "1.0")
+              .put("source", "stand-in")
+              .put("id", "stand-in-" + events.size())
+              .setAll((ObjectNode) event);
+      events.add(
+          CloudEventParser.parseEvent(withDefaults, "/" + events.size(), clock.instant(), errors));
+    }
+    errors.forEach(it -> entry.addError("events", it.pointer() + ": " + it.message()));
+    return events;
+  }
+}

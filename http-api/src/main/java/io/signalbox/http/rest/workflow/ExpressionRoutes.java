@@ -1,0 +1,65 @@
+package io.signalbox.http.rest.workflow;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The route that lets workflow authors try out an expression. */
+public final class ExpressionRoutes {
+  /** Covers the longest allowed evaluation and the evaluations queued before it. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final ModuleClients modules;
+  private final InstantSource clock;
+
+  public ExpressionRoutes(ModuleClients modules, InstantSource clock) {
+    this.modules = modules;
+    this.clock = clock;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/expressions", this::evaluate).requiresPermission("workflow:read"));
+  }
+
+  private CompletionStage<ApiResponse> evaluate(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String expression = fields.requiredText("expression");
+    JsonNode input = fields.any("input").orElse(NullNode.getInstance());
+    Map<String, JsonNode> variables = new HashMap<>();
+    fields
+        .object("variables")
+        .ifPresent(
+            object -> object.properties().forEach(it -> variables.put(it.getKey(), it.getValue())));
+    fields.validate();
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Evaluated.class,
+            TIMEOUT,
+            replyTo ->
+                new CatalogCommand.EvaluateExpression(
+                    call.tenant(), expression, input, variables, clock.instant(), replyTo))
+        .thenApply(
+            result -> {
+              ObjectNode body = Json.object();
+              result.value().ifPresent(it -> body.set("value", it));
+              result.error().ifPresent(it -> body.put("error", it));
+              return ApiResponse.ok(body);
+            });
+  }
+}

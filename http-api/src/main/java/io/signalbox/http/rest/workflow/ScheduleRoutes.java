@@ -1,0 +1,44 @@
+package io.signalbox.http.rest.workflow;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The route that lists scheduled workflows and when they are next due. */
+public final class ScheduleRoutes {
+  private final ModuleClients modules;
+
+  public ScheduleRoutes(ModuleClients modules) {
+    this.modules = modules;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(HttpEndpoint.get("/v1/schedules", this::list));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Schedules.class,
+            replyTo ->
+                new ViewQuery.ListSchedules(
+                    call.tenant(), limit, QueryParameters.cursor(call), replyTo))
+        .thenApply(
+            page ->
+                QueryParameters.pageResponse(
+                    NamespaceFilter.byNamespace(call, page.items(), it -> it.workflow().namespace())
+                        .stream()
+                        .map(Json::tree)
+                        .toList(),
+                    page.nextCursor()));
+  }
+}

@@ -1,0 +1,209 @@
+package io.signalbox.http.rest.workflow;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+
+/** The routes for deploying, validating, reading and deleting workflow definitions. */
+public final class WorkflowRoutes {
+  private static final Set<String> YAML_TYPES =
+      Set.of("application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml");
+  private static final ContentType.WithFixedCharset YAML =
+      ContentTypes.create(MediaTypes.applicationWithFixedCharset("yaml", HttpCharsets.UTF_8));
+
+  // The first definition on a node waits for the validators to load.
+  private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ModuleClients modules;
+
+  public WorkflowRoutes(ModuleClients modules) {
+    this.modules = modules;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post("/v1/workflows", this::deploy),
+        HttpEndpoint.post("/v1/workflows/check", this::check).requiresPermission("workflow:read"),
+        HttpEndpoint.get("/v1/workflows", this::list),
+        HttpEndpoint.get("/v1/workflows/{namespace}/{name}", this::versions),
+        HttpEndpoint.get("/v1/workflows/{namespace}/{name}/{version}", this::get),
+        HttpEndpoint.delete("/v1/workflows/{namespace}/{name}/{version}", this::delete));
+  }
+
+  private CompletionStage<ApiResponse> deploy(ApiCall call) {
+    String text = definitionText(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Saved.class,
+            DEPLOY_TIMEOUT,
+            replyTo ->
+                new CatalogCommand.DeployWorkflow(
+                    call.tenant(), text, call.caller().rights(), replyTo))
+        .thenApply(WorkflowRoutes::deployedResponse);
+  }
+
+  private CompletionStage<ApiResponse> check(ApiCall call) {
+    String text = definitionText(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Validated.class,
+            DEPLOY_TIMEOUT,
+            replyTo ->
+                new CatalogCommand.ValidateWorkflow(
+                    call.tenant(), text, call.caller().rights(), replyTo))
+        .thenApply(ApiResponse::ok);
+  }
+
+  /** Returns the definition exactly as it was sent. */
+  private static String definitionText(ApiCall call) {
+    String type = call.mediaType();
+    boolean yaml = YAML_TYPES.contains(type) || type.endsWith("+yaml");
+    if (!yaml && !type.isEmpty() && !RequestBodyReader.isJson(type)) {
+      throw ProblemException.unsupported(
+          "Send the definition as application/yaml or application/json, not " + type + ".");
+    }
+    if (call.body().isEmpty()) {
+      throw ProblemException.malformed("The body must contain a workflow definition.");
+    }
+    return yaml || type.isEmpty()
+        ? RequestBodyReader.text(call.body().toArrayUnsafe())
+        : json(call);
+  }
+
+  /** Returns the body as it was sent, after checking that it is JSON. */
+  private static String json(ApiCall call) {
+    call.json();
+    return RequestBodyReader.text(call.body().toArrayUnsafe());
+  }
+
+  private static ApiResponse deployedResponse(CatalogReply.Saved stored) {
+    ObjectNode body = toSummary(stored.resource());
+    body.remove("createdAt");
+    stored.latest().ifPresent(version -> body.put("latest", version));
+    CatalogResource it = stored.resource();
+    String location = "/v1/workflows/" + it.namespace() + "/" + it.name() + "/" + it.version();
+    return stored.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    return page(call, call.query("namespace"), Optional.empty())
+        .thenApply(found -> listResponse(call, found));
+  }
+
+  private CompletionStage<ApiResponse> versions(ApiCall call) {
+    Optional<String> namespace =
+        Optional.of(ResourceNames.validOrNotFound("workflow", call.path("namespace")));
+    Optional<String> name =
+        Optional.of(ResourceNames.validOrNotFound("workflow", call.path("name")));
+    return page(call, namespace, name)
+        .thenApply(
+            page -> {
+              if (page.items().isEmpty() && QueryParameters.cursor(call).isEmpty()) {
+                throw ProblemException.notFound("There is no workflow with this name.")
+                    .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
+              }
+              return listResponse(call, page);
+            });
+  }
+
+  private CompletionStage<CatalogReply.Page> page(
+      ApiCall call, Optional<String> namespace, Optional<String> name) {
+    int limit = QueryParameters.limit(call);
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo ->
+                new CatalogCommand.ListWorkflows(
+                    call.tenant(), namespace, name, limit, QueryParameters.cursor(call), replyTo));
+  }
+
+  private static ApiResponse listResponse(ApiCall call, CatalogReply.Page page) {
+    return QueryParameters.pageResponse(
+        NamespaceFilter.byNamespace(call, page.items(), CatalogResource::namespace).stream()
+            .map(WorkflowRoutes::toSummary)
+            .toList(),
+        page.nextCursor());
+  }
+
+  private CompletionStage<ApiResponse> get(ApiCall call) {
+    Optional<String> format = QueryParameters.choice(call, "format", List.of("json", "yaml"));
+    String namespace = ResourceNames.validOrNotFound("workflow", call.path("namespace"));
+    String name = ResourceNames.validOrNotFound("workflow", call.path("name"));
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Found.class,
+            replyTo ->
+                new CatalogCommand.GetWorkflow(
+                    call.tenant(), namespace, name, Optional.of(call.path("version")), replyTo))
+        .thenApply(CatalogReply.Found::resource)
+        .thenApply(it -> format.equals(Optional.of("yaml")) ? yaml(it) : json(it));
+  }
+
+  private static ApiResponse json(CatalogResource workflow) {
+    ObjectNode body = toSummary(workflow);
+    body.set("definition", workflow.body());
+    return ApiResponse.ok(body);
+  }
+
+  private static ApiResponse yaml(CatalogResource workflow) {
+    boolean sentAsJson = workflow.source().stripLeading().startsWith("{");
+    String text = sentAsJson ? toYaml(workflow) : workflow.source();
+    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text));
+  }
+
+  private static String toYaml(CatalogResource workflow) {
+    try {
+      return new YAMLMapper().writeValueAsString(workflow.body());
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletionStage<ApiResponse> delete(ApiCall call) {
+    String namespace = ResourceNames.requireValid("workflow", call.path("namespace"));
+    String name = ResourceNames.requireValid("workflow", call.path("name"));
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Deleted.class,
+            replyTo ->
+                new CatalogCommand.DeleteWorkflow(
+                    call.tenant(), namespace, name, call.path("version"), replyTo))
+        .thenApply(_ -> ApiResponse.noContent());
+  }
+
+  private static ObjectNode toSummary(CatalogResource it) {
+    ObjectNode summary = Json.object();
+    summary.put("namespace", it.namespace()).put("name", it.name()).put("version", it.version());
+    return summary.put("digest", it.digest()).put("createdAt", it.createdAt().toString());
+  }
+}

@@ -1,0 +1,26 @@
+package io.signalbox.http.runs;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionView;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Sends commands to the entities of agent sessions. */
+public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
+
+  public CompletionStage<SessionView> get(SessionId session) {
+    return ask(session, SessionCommand.Get::new);
+  }
+
+  public <T> CompletionStage<T> ask(
+      SessionId session, Function<ActorRef<T>, SessionCommand> command) {
+    return ClusterSharding.get(system)
+        .entityRefFor(SessionCommand.KEY, session.text())
+        .<T>ask(command::apply, timeout);
+  }
+}

@@ -1,0 +1,101 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunCommand;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Submits approval decisions from any channel to the requesting run, which validates them. Refused
+ * decisions are recorded in the audit trail.
+ */
+public final class ApprovalDecisionService {
+  private final ModuleClients modules;
+  private final AuditTrail auditTrail;
+
+  public ApprovalDecisionService(ModuleClients modules, AuditTrail auditTrail) {
+    this.modules = modules;
+    this.auditTrail = auditTrail;
+  }
+
+  /**
+   * A person's decision.
+   *
+   * @param arguments replacement arguments for the call
+   * @param argumentsHash the hash of the arguments that the person saw
+   * @param via the channel through which the decision arrived, if it was not the API
+   */
+  public record Decision(
+      String verdict,
+      Principal principal,
+      Optional<String> reason,
+      Optional<JsonNode> arguments,
+      Optional<String> argumentsHash,
+      Optional<String> via) {}
+
+  public CompletionStage<ApprovalView> decide(RunId run, String approvalId, Decision decision) {
+    return modules
+        .runs()
+        .askApproval(
+            run,
+            decision.arguments(),
+            (arguments, replyTo) ->
+                new RunCommand.Decide(
+                    approvalId,
+                    decision.verdict(),
+                    decision.principal(),
+                    decision.reason(),
+                    arguments,
+                    decision.argumentsHash(),
+                    decision.via(),
+                    replyTo))
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                recordRefusal(run, approvalId, decision, failure);
+              }
+            });
+  }
+
+  /** Records an attempt by an unknown person to decide through an invalid link. */
+  public void recordInvalidLink(String tenant, String rule, String detail) {
+    auditTrail.record(
+        AuditNote.refused(tenant, "unknown", "approval.decide", "link", rule).with("why", detail));
+  }
+
+  /** Records a verified Slack delivery whose user is not mapped to a principal. */
+  public void recordUnmappedUser(
+      String tenant, String slackUser, String approvalId, String detail) {
+    auditTrail.record(
+        AuditNote.refused(
+                tenant, slackUser, "approval.decide", "approval:" + approvalId, "approval-mapping")
+            .with("why", detail));
+  }
+
+  private void recordRefusal(RunId run, String approvalId, Decision decision, Throwable failure) {
+    ProblemException problem = ProblemMapper.toProblem(failure);
+    if (problem.status() >= 500) {
+      return; // Nothing was decided, and the request can be retried.
+    }
+    JsonNode problemJson = problem.toResponse("").body().orElseThrow();
+    AuditNote note =
+        AuditNote.refused(
+            run.tenant(),
+            decision.principal().id(),
+            "approval.decide",
+            "approval:" + approvalId,
+            problemJson.path("rule").asText("approval-" + problem.status()));
+    auditTrail.record(
+        note.with("why", problem.detail())
+            .with("decision", decision.verdict())
+            .with("via", decision.via().orElse("api"))
+            .with("run", run.id()));
+  }
+}

@@ -1,0 +1,105 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint.Handler;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.support.concurrent.CpuScheduler;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces blob references in responses with their values, up to a byte limit per response in which
+ * every occurrence counts. Values beyond the limit, and values that cannot be loaded, become links.
+ * Large responses are built one at a time, with tenants taking turns.
+ */
+public record BlobInliner(BlobStore blobs, long maxBytes, CpuScheduler executor) {
+  private static final Logger LOG = LoggerFactory.getLogger(BlobInliner.class);
+
+  /** Responses with up to this many bytes of values are built immediately. */
+  private static final long SMALL_RESPONSE_BYTES = 1 << 20;
+
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(20);
+
+  /** Wraps a handler so that its responses contain values instead of blob references. */
+  public Handler wrap(Handler handler) {
+    return call ->
+        handler
+            .handle(call)
+            .thenCompose(
+                response ->
+                    response instanceof ApiResponse.JsonResponse document
+                            && call.principal().isPresent()
+                        ? this.<ApiResponse>inline(call.tenant(), document)
+                        : CompletableFuture.completedStage((ApiResponse) response));
+  }
+
+  /** Returns a copy in which blob references are replaced with values or links. */
+  public <T> CompletionStage<T> inline(String tenant, T value) {
+    Set<BlobReference> references = new HashSet<>();
+    long[] bytes = {0};
+    BlobExternalizer.resolve(
+        value,
+        reference -> {
+          if (bytes[0] + reference.bytes() <= maxBytes) {
+            bytes[0] += reference.bytes();
+            references.add(reference);
+          }
+          return reference.node();
+        });
+    if (bytes[0] <= SMALL_RESPONSE_BYTES) {
+      return references.isEmpty() && BlobExternalizer.findReferences(value).isEmpty()
+          ? CompletableFuture.completedStage(value)
+          : fetch(tenant, references).thenApply(values -> substitute(value, values));
+    }
+    // Dependent stages write the response on that executor before it starts the next one.
+    return CompletableFuture.supplyAsync(
+        () -> substitute(value, fetch(tenant, references).join()),
+        work -> executor.execute(tenant, work));
+  }
+
+  private CompletableFuture<Map<BlobReference, JsonNode>> fetch(
+      String tenant, Set<BlobReference> references) {
+    return blobs
+        .fetch(tenant, references)
+        .toCompletableFuture()
+        .orTimeout(FETCH_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "Large values could not be loaded and are returned as links: {}",
+                  failure.toString());
+              return Map.of();
+            });
+  }
+
+  private <T> T substitute(T value, Map<BlobReference, JsonNode> values) {
+    long[] remaining = {maxBytes};
+    return BlobExternalizer.resolve(
+        value,
+        reference -> {
+          JsonNode content = values.get(reference);
+          if (content == null || reference.bytes() > remaining[0]) {
+            return link(reference);
+          }
+          remaining[0] -= reference.bytes();
+          return content;
+        });
+  }
+
+  private static JsonNode link(BlobReference reference) {
+    return Json.object()
+        .put("$large", "/v1/blobs/" + reference.digest())
+        .put("bytes", reference.bytes());
+  }
+}

@@ -1,0 +1,166 @@
+package io.signalbox.http.runs;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Confines callers with namespace-scoped rights to those namespaces. Resources in other namespaces
+ * are reported as not found. Callers with rights in every namespace pass without a lookup.
+ */
+public final class NamespaceScopeGuard {
+  private static final Pattern APPROVAL_ID = Pattern.compile("(.{1,128})-\\d{1,18}");
+
+  /**
+   * The routes that filter their lists by namespace, or whose handlers check the namespace
+   * themselves.
+   */
+  private static final Set<String> FILTERED_ROUTES =
+      Set.of(
+          "GET /v1/runs",
+          "POST /v1/runs",
+          "GET /v1/workflows",
+          "POST /v1/workflows",
+          "POST /v1/workflows/try",
+          "GET /v1/approvals",
+          "GET /v1/schedules",
+          "GET /v1/dead-letters");
+
+  /**
+   * The routes for resources that all namespaces of a tenant share. The permission in any namespace
+   * suffices.
+   */
+  private static final Set<String> TENANT_WIDE_ROUTES =
+      Set.of(
+          "POST /v1/workflows/check",
+          "POST /v1/expressions",
+          "GET /v1/searches",
+          "PUT /v1/searches/{name}",
+          "DELETE /v1/searches/{name}",
+          "GET /v1/agents/{name}/sessions",
+          "GET /v1/cluster",
+          "GET /v1/tools",
+          "GET /v1/tools/{name}",
+          "POST /v1/tools/{name}/call",
+          "GET /v1/agents",
+          "GET /v1/agents/{name}",
+          "GET /v1/agents/{name}/sessions/{session}",
+          "GET /v1/agents/{name}/sessions/{session}/events",
+          "GET /v1/agents/{name}/sessions/{session}/export",
+          "POST /v1/agents/{name}/sessions/{session}/fork",
+          "POST /v1/agents/{name}/sessions/{session}/rewind",
+          "POST /v1/agents/{name}/sessions/{session}/messages",
+          "GET /v1/grants",
+          "GET /v1/grants/{name}",
+          "GET /v1/blobs/{digest}");
+
+  private final RunEntityClient runs;
+
+  public NamespaceScopeGuard(RunEntityClient runs) {
+    this.runs = runs;
+  }
+
+  /**
+   * Completes if the resource named in the path is in one of the caller's namespaces, and otherwise
+   * fails with 404.
+   */
+  public CompletionStage<Void> check(ApiCall call) {
+    if (call.principal().isEmpty() || call.endpoint().access() == Access.EVERYBODY) {
+      return completedStage(null);
+    }
+    Permissions rights = call.caller().rights();
+    String permission = call.endpoint().permission(call.path());
+    if (rights.allowsInAllNamespaces(permission)) {
+      return completedStage(null);
+    }
+    String pattern = call.endpoint().pattern();
+    if (pattern.startsWith("/v1/runs/{id}")) {
+      return checkRun(call, rights, permission, call.path("id"));
+    }
+    if (pattern.startsWith("/v1/approvals/{id}")) {
+      Matcher id = APPROVAL_ID.matcher(call.path("id"));
+      return id.matches() ? checkRun(call, rights, permission, id.group(1)) : completedStage(null);
+    }
+    if (pattern.startsWith("/v1/workflows/{namespace}")) {
+      if (!rights.allowsIn(call.path("namespace"), permission)) {
+        throw ProblemException.notFound("The workflow does not exist.")
+            .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
+      }
+      return completedStage(null);
+    }
+    if (pattern.startsWith("/v1/memory")
+        || (pattern.startsWith("/v1/crews") && rights.allowsIn(InternalTools.CREWS, permission))) {
+      return completedStage(null); // A memory scope determines its own namespace.
+    }
+    String route = call.endpoint().method() + " " + pattern;
+    // These endpoints show each caller only the resources that it may use.
+    if (permission.startsWith("mcp:")
+        || FILTERED_ROUTES.contains(route)
+        || TENANT_WIDE_ROUTES.contains(route)) {
+      return completedStage(null);
+    }
+    // A resource without a namespace requires the permission in every namespace.
+    throw ProblemException.notPermitted(permission + " in every namespace");
+  }
+
+  private CompletionStage<Void> checkRun(
+      ApiCall call, Permissions rights, String permission, String id) {
+    return runs.get(new RunId(call.tenant(), id))
+        .thenAccept(
+            run -> {
+              if (!rights.allowsIn(run.workflow().namespace(), permission)) {
+                throw ProblemException.notFound("There is no run " + id + ".")
+                    .withCode(ErrorCode.RUN_NOT_FOUND);
+              }
+            });
+  }
+
+  /** Returns whether the caller has the endpoint's permission in every namespace. */
+  static boolean isAllowedEverywhere(ApiCall call) {
+    return call.caller().rights().allowsInAllNamespaces(call.endpoint().permission(call.path()));
+  }
+
+  /** Returns whether the caller has the endpoint's permission in this namespace. */
+  public static boolean canSee(ApiCall call, String namespace) {
+    return call.caller().rights().allowsIn(namespace, call.endpoint().permission(call.path()));
+  }
+
+  /**
+   * Returns the name of the session that the caller addresses. A caller with namespace-scoped
+   * rights to an agent gets private sessions, because shared ones could reveal data from other
+   * namespaces.
+   */
+  public static String sessionName(ApiCall call, String agent, String name) {
+    Permissions rights = call.caller().rights();
+    String messagePermission = "agent:" + agent + ":message";
+    boolean usesSharedSessions =
+        rights.allowsInAllNamespaces(
+            rights.allowsInAnyNamespace(messagePermission) ? messagePermission : "agent:read");
+    return usesSharedSessions ? name : SessionId.privateName(name, call.caller().id());
+  }
+
+  /** Fails with 404 if the caller may not start workflows in this namespace. */
+  public static void requireCanStart(
+      ApiCall call, String namespace, Optional<String> workflowName) {
+    if (!call.caller().rights().allowsIn(namespace, "run:start")) {
+      throw ProblemException.notFound(
+              "There is no workflow "
+                  + namespace
+                  + workflowName.map(it -> "/" + it).orElse("")
+                  + ".")
+          .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
+    }
+  }
+}

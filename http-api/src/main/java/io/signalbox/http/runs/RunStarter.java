@@ -1,0 +1,154 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Starts runs. It finds the workflow, pins its digest and sends the start command to the run's
+ * entity.
+ */
+public final class RunStarter {
+  private final ModuleClients modules;
+  private final InstantSource clock;
+  private final LongLivedConnectionLimiter streamLimiter;
+
+  public RunStarter(
+      ModuleClients modules, InstantSource clock, LongLivedConnectionLimiter streamLimiter) {
+    this.modules = modules;
+    this.clock = clock;
+    this.streamLimiter = streamLimiter;
+  }
+
+  /** The run to start. Without a version, the newest version is used. */
+  public record StartRequest(
+      String namespace,
+      String name,
+      Optional<String> version,
+      JsonNode input,
+      Map<String, String> labels,
+      Optional<String> id,
+      boolean hidden) {
+    public StartRequest {
+      labels = Map.copyOf(labels);
+    }
+
+    /** Returns the request in the form that {@code run: workflow} uses. */
+    public JsonNode toChildWorkflowJson() {
+      return Json.object()
+          .put("namespace", namespace)
+          .put("name", name)
+          .put("version", "latest")
+          .set("input", input);
+    }
+
+    /** Creates a request for one of the built-in single-task workflows. */
+    public static StartRequest builtin(String name, JsonNode input) {
+      return new StartRequest(
+          MessageOrigin.DIRECT, name, Optional.empty(), input, Map.of(), Optional.empty(), true);
+    }
+  }
+
+  public CompletionStage<RunView> start(ApiCall call, StartRequest startRequest) {
+    return start(call, startRequest, Optional.empty());
+  }
+
+  /**
+   * Starts a run. With a limit, it returns the run once it has settled, or its current state when
+   * the time is up.
+   */
+  public CompletionStage<RunView> start(
+      ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {
+    return maxWait.isPresent()
+        ? streamLimiter.withConnection(
+            call.tenant(), () -> startWithoutLimiter(call, startRequest, maxWait))
+        : startWithoutLimiter(call, startRequest, maxWait);
+  }
+
+  /** Starts a run for a caller that already counts its connection as long-lived. */
+  public CompletionStage<RunView> startWithoutLimiter(
+      ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Found.class,
+            replyTo ->
+                new CatalogCommand.GetWorkflow(
+                    call.tenant(),
+                    startRequest.namespace(),
+                    startRequest.name(),
+                    startRequest.version(),
+                    replyTo))
+        .thenCompose(found -> startRun(call, startRequest, found, maxWait));
+  }
+
+  private CompletionStage<RunView> startRun(
+      ApiCall call,
+      StartRequest startRequest,
+      CatalogReply.Found found,
+      Optional<Duration> maxWait) {
+    CatalogResource workflow = found.resource();
+    StartRun command =
+        new StartRun(
+            new WorkflowRef(workflow.namespace(), workflow.name(), workflow.version()),
+            workflow.digest(),
+            startRequest.input(),
+            startRequest.labels(),
+            call.caller().id(),
+            startRequest.hidden(),
+            Optional.empty(),
+            Optional.of(call.caller().caller()),
+            found.catalog(),
+            call.request().getAttribute(ApiCall.SPAN));
+    // With an Idempotency-Key the ID is derived from the key, so a retry after a crash cannot start
+    // a second run.
+    Optional<String> idempotencySeed =
+        startRequest.id().isPresent() ? Optional.empty() : call.seed();
+    RunId run =
+        startRequest
+            .id()
+            .or(() -> idempotencySeed.map(RunIds::derive))
+            .map(id -> new RunId(call.tenant(), id))
+            .orElseGet(() -> newRunId(call.tenant(), maxWait.isPresent()));
+    return maxWait
+        .map(it -> modules.runs().awaitSettled(run, command, it))
+        .orElseGet(() -> modules.runs().ask(run, command, RunCommand.Start::new))
+        .exceptionallyCompose(
+            failure -> {
+              ProblemException problem = ProblemMapper.toProblem(failure);
+              return idempotencySeed.isPresent() && problem.status() == 409
+                  ? maxWait
+                      .map(it -> modules.runs().awaitSettled(run, it))
+                      .orElseGet(() -> modules.runs().get(run))
+                  : CompletableFuture.failedStage(problem);
+            });
+  }
+
+  /**
+   * Places an awaited run on this node. Such runs are usually short, and the hop to another node
+   * would be half of their cost.
+   */
+  private RunId newRunId(String tenant, boolean awaited) {
+    return modules
+        .runs()
+        .newRunId(() -> new RunId(tenant, RunIds.generate(clock.millis())), awaited);
+  }
+}

@@ -1,0 +1,101 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.LegacyErrorPhrases;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.WorkflowError;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Executes tool calls and agent messages as hidden runs of built-in single-task workflows. It waits
+ * for the run and returns its result as a direct response.
+ */
+public final class SingleTaskRunner {
+  private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(10);
+
+  private final ModuleClients modules;
+  private final RunStarter starter;
+  private final Duration timeout;
+
+  public SingleTaskRunner(ModuleClients modules, RunStarter starter, Duration timeout) {
+    this.modules = modules;
+    this.starter = starter;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Starts the run and waits for it. {@code onCompleted} builds the response for a completed run.
+   */
+  public CompletionStage<ApiResponse> run(
+      ApiCall call, String workflow, JsonNode input, Function<RunView, ApiResponse> onCompleted) {
+    return starter
+        .start(call, RunStarter.StartRequest.builtin(workflow, input), Optional.of(timeout))
+        .thenCompose(run -> modules.runs().loadBlobs(new RunId(call.tenant(), run.id()), run))
+        .thenApply(
+            run ->
+                switch (run.status()) {
+                  case COMPLETED -> onCompleted.apply(run);
+                  case FAULTED, CANCELLED -> throw toProblem(run);
+                  case PENDING, RUNNING, WAITING, SUSPENDED -> pendingResponse(run);
+                });
+  }
+
+  private static ApiResponse pendingResponse(RunView run) {
+    ObjectNode body = Json.object().put("run", run.id()).put("status", run.status().text());
+    body.set("waitingFor", Json.tree(run.waitingFor()));
+    run.waitingFor().stream()
+        .filter(it -> it.kind().equals("approval"))
+        .flatMap(it -> it.id().stream())
+        .findFirst()
+        .ifPresent(id -> body.put("approvalId", id));
+    return ApiResponse.accepted(body).withHeader("Location", "/v1/runs/" + run.id());
+  }
+
+  public static ProblemException toProblem(RunView run) {
+    ProblemException problem =
+        run.error()
+            .map(error -> problemFor(error).withCode(error.errorCode()))
+            .orElseGet(
+                () ->
+                    ProblemException.conflict("The call was cancelled before it completed.")
+                        .withCode(ErrorCode.RUN_CANCELLED));
+    return problem.withMember("run", TextNode.valueOf(run.id()));
+  }
+
+  /**
+   * Maps a workflow error to a problem. The gateway's own refusals keep their status and name the
+   * rule, and an external failure becomes a 502. The policy engine's refusals are recognized by
+   * their title.
+   */
+  private static ProblemException problemFor(WorkflowError error) {
+    String kind = error.type().substring(error.type().lastIndexOf('/') + 1);
+    String detail = error.title() + error.detail().map(text -> ": " + text).orElse("");
+    if (error.status() == 429) {
+      return ProblemException.of(429, "limited", "Limited", detail)
+          .retryAfter(error.retryAfter().orElse(DEFAULT_RETRY_AFTER));
+    }
+    if (error.status() == 403
+        && (error.rule().isPresent()
+            || LegacyErrorPhrases.isRefusal(error.code(), error.title()))) {
+      return ProblemException.of(403, "not-allowed", "Not permitted", detail)
+          .withMember("rule", TextNode.valueOf(error.rule().orElse("tool-approvers")));
+    }
+    if (kind.equals("validation")) {
+      return error.status() == 404
+          ? ProblemException.notFound(detail)
+          : ProblemException.invalid(detail);
+    }
+    return ProblemException.of(502, "bad-gateway", "The call failed", detail);
+  }
+}

@@ -1,5 +1,0 @@
-/** The requests, responses and problems from which every route is built. */
-@NullMarked
-package io.signalbox.http.wire;
-
-import org.jspecify.annotations.NullMarked;

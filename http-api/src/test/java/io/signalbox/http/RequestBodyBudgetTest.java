@@ -1,0 +1,35 @@
+package io.signalbox.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.signalbox.http.core.ProblemException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class RequestBodyBudgetTest {
+  @Test
+  void whatIsSetAsideComesBackWhenTheWorkIsDone() {
+    RequestBodyBudget budget = new RequestBodyBudget(100);
+    CompletableFuture<String> first = new CompletableFuture<>();
+    var one = budget.withReservation(60, () -> first);
+    assertThatThrownBy(() -> budget.withReservation(60, CompletableFuture::new))
+        .isInstanceOfSatisfying(
+            ProblemException.class, it -> assertThat(it.status()).isEqualTo(503));
+    first.complete("done");
+    assertThat(one.toCompletableFuture()).isCompletedWithValue("done");
+    assertThatThrownBy(
+            () ->
+                budget.withReservation(
+                    100,
+                    () -> {
+                      throw new IllegalStateException("broken");
+                    }))
+        .hasMessage("broken");
+    assertThat(
+            budget
+                .withReservation(100, () -> CompletableFuture.completedStage("all"))
+                .toCompletableFuture())
+        .isCompletedWithValue("all");
+  }
+}

@@ -1,0 +1,90 @@
+package io.signalbox.http.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FairShareQueuesTest {
+  private final FairShareQueues<String> shares = new FairShareQueues<>(2, 100);
+
+  @Test
+  void afterAPauseATenantBeginsAFewAtOnceAndThenWaits() {
+    assertThat(shares.tryAcquire("acme")).isTrue();
+    assertThat(shares.tryAcquire("acme")).isTrue();
+    assertThat(shares.tryAcquire("acme")).isFalse();
+  }
+
+  @Test
+  void whoWaitsIsNotOvertakenByALaterRequestOfItsTenant() {
+    crowd("acme", 1);
+    shares.distribute(0.5);
+    shares.distribute(0.4);
+    assertThat(shares.tryAcquire("acme")).isFalse();
+  }
+
+  @Test
+  void aTenantThatAsksForLittleDoesNotWaitForOneThatFloods() {
+    crowd("flood", 90);
+    crowd("quiet", 1);
+    assertThat(shares.distribute(4)).contains("quiet 0");
+  }
+
+  @Test
+  void tenantsThatWantMoreThanThereIsGetTheSame() {
+    crowd("a", 50);
+    crowd("b", 80);
+    List<String> begun = shares.distribute(40);
+    assertThat(begun).hasSize(40);
+    assertThat(begun.stream().filter(it -> it.startsWith("a"))).hasSize(20);
+  }
+
+  @Test
+  void whatOneTenantDoesNotUseGoesToTheOthers() {
+    crowd("small", 1);
+    crowd("large", 90);
+    // two of them fill the small one's permits up for its next requests
+    assertThat(shares.distribute(33)).hasSize(31).containsOnlyOnce("small 0");
+  }
+
+  @Test
+  void aLineEnds() {
+    crowd("acme", 100);
+    assertThat(shares.enqueue("acme", "one more")).isFalse();
+    assertThat(shares.enqueue("other", "one")).isTrue();
+  }
+
+  @Test
+  void whoHasWaitedTooLongIsTakenOutOfTheLine() {
+    crowd("acme", 3);
+    assertThat(shares.removeExpired(it -> !it.equals("acme 2")))
+        .containsExactly("acme 0", "acme 1");
+    assertThat(shares.releaseAll()).containsExactly("acme 2");
+  }
+
+  @Test
+  void aTenantThatIsSilentNoLongerCounts() {
+    shares.recordAdmission("acme");
+    Collections.nCopies(3, 2).forEach(shares::decay);
+    assertThat(shares.tenants()).isZero();
+  }
+
+  @Test
+  void itIsUnevenWhileOneTenantAsksForMuchAndAnotherForLittle() {
+    crowd("a", 50);
+    assertThat(shares.isDemandUneven()).isFalse();
+    crowd("b", 40);
+    assertThat(shares.isDemandUneven()).isFalse();
+    shares.recordAdmission("quiet");
+    assertThat(shares.isDemandUneven()).isTrue();
+  }
+
+  private void crowd(String tenant, int many) {
+    shares.tryAcquire(tenant);
+    shares.tryAcquire(tenant);
+    IntStream.range(0, many)
+        .forEach(i -> assertThat(shares.enqueue(tenant, tenant + " " + i)).isTrue());
+  }
+}

@@ -1,0 +1,49 @@
+package io.signalbox.http.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HeapPressureMonitorTest {
+  private static final int MUCH = 128 << 20;
+
+  /** Content with what is in use now, and with half of {@code MUCH} besides. */
+  private static HeapPressureMonitor watch() {
+    System.gc();
+    Runtime heap = Runtime.getRuntime();
+    double most = heap.totalMemory() - heap.freeMemory() + MUCH / 2.0;
+    return new HeapPressureMonitor(most / heap.maxMemory());
+  }
+
+  @Test
+  void whatIsStillInUseAfterACollectionCountsAndWhatIsNotDoesNot() {
+    HeapPressureMonitor watch = watch();
+    assertThat(watch.getAsBoolean()).isFalse();
+
+    List<byte[]> kept = new ArrayList<>();
+    for (int i = 0; i < MUCH; i += 1 << 16) {
+      kept.add(new byte[1 << 16]);
+    }
+    System.gc();
+    assertThat(watch.getAsBoolean()).isTrue();
+    assertThat(kept).as("in use until here").isNotEmpty();
+
+    kept.clear();
+    System.gc();
+    assertThat(watch.getAsBoolean()).isFalse();
+  }
+
+  @Test
+  void garbageThatNobodyHasCollectedYetDoesNotCount() {
+    HeapPressureMonitor watch = watch();
+    for (int times = 0; times < 80; times++) {
+      List<byte[]> dropped = new ArrayList<>(); // at no time more than there is room for
+      for (int i = 0; i < MUCH / 4; i += 1 << 16) {
+        dropped.add(new byte[1 << 16]);
+      }
+      assertThat(watch.getAsBoolean()).as("after %d times %d", times, dropped.size()).isFalse();
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.signalbox.http.admission;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.signalbox.http.core.ProblemException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LongLivedConnectionLimiterTest {
+  private final LongLivedConnectionLimiter lasting = new LongLivedConnectionLimiter(1);
+
+  @Test
+  void aTenantThatHoldsItsPartIsTurnedAwayAndOthersAreNot() {
+    assertThat(lasting.withConnection("acme", CompletableFuture::new)).isNotDone();
+    assertThatThrownBy(() -> lasting.withConnection("acme", CompletableFuture::new))
+        .isInstanceOfSatisfying(
+            ProblemException.class,
+            refused -> {
+              assertThat(refused.status()).isEqualTo(503);
+              assertThat(refused.toResponse("").headers()).containsKey("Retry-After");
+            });
+    assertThat(lasting.withConnection("other", () -> completedStage("served"))).isCompleted();
+  }
+
+  @Test
+  void whatHasFailedHoldsNothing() {
+    CompletableFuture<String> wait = new CompletableFuture<>();
+    assertThat(lasting.withConnection("acme", () -> wait)).isNotDone();
+    wait.completeExceptionally(new IllegalStateException("later"));
+    assertThatThrownBy(
+            () ->
+                lasting.withConnection(
+                    "acme",
+                    () -> {
+                      throw new IllegalStateException("at once");
+                    }))
+        .hasMessage("at once");
+    assertThat(lasting.withConnection("acme", () -> completedStage("served"))).isCompleted();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.http.admission;
+
+import org.jspecify.annotations.NullMarked;

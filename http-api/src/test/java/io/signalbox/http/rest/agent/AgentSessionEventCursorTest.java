@@ -1,0 +1,30 @@
+package io.signalbox.http.rest.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A place in a session's stream needs nothing but itself, so any node goes on from it. */
+class AgentSessionEventCursorTest {
+  private static List<String> after(String told, String now) {
+    AgentSessionEventCursor first = new AgentSessionEventCursor("0");
+    first.applyPartialAnswer("", told);
+    AgentSessionEventCursor second = new AgentSessionEventCursor(first.result().cursor());
+    second.applyPartialAnswer("", now);
+    return second.result().events().stream()
+        .map(it -> it.data().path("text").asText(it.type()))
+        .toList();
+  }
+
+  @Test
+  void noWordIsToldTwice() {
+    assertThat(after("Good ", "Good day")).containsExactly("day");
+    assertThat(after("Good ", "Good ")).isEmpty();
+  }
+
+  @Test
+  void whereTheModelBeganAnewWhatWasToldIsTakenBack() {
+    assertThat(after("Good ", "Hello there")).containsExactly("discard", "Hello there");
+  }
+}

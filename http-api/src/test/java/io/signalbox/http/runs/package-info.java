@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.http.runs;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package io.signalbox.protocol;
-
-/** One error in an input: its location as an RFC 6901 JSON pointer, and a message. */
-public record Fault(String pointer, String message) {}

@@ -1,0 +1,77 @@
+package io.signalbox.protocol.agent;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The optional features of an agent. In JSON these are top-level fields of its definition.
+ *
+ * @param fallbacks models to try, in order, when the previous one fails
+ * @param handoffs agents to which it may hand a message off
+ * @param messages patterns of the agents that it may ask or tell
+ * @param topics patterns of the topics that it subscribes to
+ * @param memory memory scopes that it may search and add to
+ * @param record the memory scope that stores its messages and replies
+ * @param knowledge document collections that it may search
+ * @param guardrails guardrails that apply to it regardless of their own targets
+ * @param whenBusy {@code queue}, {@code interrupt} or {@code reject}
+ * @param planning whether it writes a plan before it starts work
+ * @param stream whether its model streams responses
+ * @param stopLoops whether repeated calls that yield nothing new are also refused outside crews
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record AgentCapabilities(
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> fallbacks,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> handoffs,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> messages,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> topics,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> memory,
+    Optional<String> record,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> knowledge,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> guardrails,
+    Optional<Window> window,
+    Optional<String> whenBusy,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean planning,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops) {
+  public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
+  public static final AgentCapabilities NONE =
+      new AgentCapabilities(
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          false,
+          false,
+          false);
+
+  public AgentCapabilities {
+    fallbacks = List.copyOf(fallbacks);
+    handoffs = List.copyOf(handoffs);
+    messages = List.copyOf(messages);
+    topics = List.copyOf(topics);
+    memory = List.copyOf(memory);
+    knowledge = List.copyOf(knowledge);
+    guardrails = List.copyOf(guardrails);
+  }
+
+  /**
+   * The part of a session that the model sees.
+   *
+   * @param exchanges the number of exchanges shown in full
+   * @param summarise whether the model summarises older exchanges; otherwise they are truncated
+   * @param pin whether the agent may pin facts, which always stay in the window
+   */
+  public record Window(int exchanges, boolean summarise, boolean pin) {
+    public static final Window DEFAULT = new Window(20, false, false);
+  }
+}

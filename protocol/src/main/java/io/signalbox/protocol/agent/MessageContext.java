@@ -1,0 +1,49 @@
+package io.signalbox.protocol.agent;
+
+import io.signalbox.protocol.SessionId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The context that a run sends to a session along with the text of a message.
+ *
+ * @param keepIn the memory scope that stores the message and its reply
+ * @param seed the message from which a session in a forked run continues
+ * @param whenBusy overrides the agent's own setting
+ */
+public record MessageContext(
+    Optional<ConversationAccess> floor,
+    Optional<Hop> hop,
+    Optional<String> keepIn,
+    Optional<MessageRef> seed,
+    Optional<String> whenBusy) {
+  public static final MessageContext NONE =
+      new MessageContext(
+          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  /**
+   * The conversation that the agent reads and replies to.
+   *
+   * @param hears the positions of the members' remarks that it sees; all if absent
+   * @param mentions words whose presence in the reply is reported to the run
+   */
+  public record ConversationAccess(
+      String conversation, Optional<List<Long>> hears, List<String> mentions) {
+    public ConversationAccess {
+      hears = hears.map(List::copyOf);
+      mentions = List.copyOf(mentions);
+    }
+  }
+
+  /**
+   * Marks a message that comes from another agent.
+   *
+   * @param kind {@code ask}, {@code tell} or {@code handoff}
+   * @param from the message that the sender was handling
+   * @param after the key of the sender's previous message, which must arrive first
+   */
+  public record Hop(String kind, MessageRef from, Optional<String> after) {}
+
+  /** Identifies a message in a session's journal. */
+  public record MessageRef(SessionId session, String key) {}
+}

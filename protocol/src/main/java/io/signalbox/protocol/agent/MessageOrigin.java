@@ -1,0 +1,24 @@
+package io.signalbox.protocol.agent;
+
+import io.signalbox.protocol.trace.SpanId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Identifies on whose behalf a message is sent. Budgets and freezes of model calls match on it.
+ *
+ * @param namespaces the namespaces of the run and its ancestors
+ * @param startedBy the principal that started the run
+ * @param root the topmost ancestor run, if any
+ * @param trace the span of the message, which is the parent of its model calls; absent in old
+ *     journals
+ */
+public record MessageOrigin(
+    List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
+  /** The namespace of requests that arrive over HTTP and not from a workflow. */
+  public static final String DIRECT = "signalbox";
+
+  public MessageOrigin {
+    namespaces = List.copyOf(namespaces);
+  }
+}

@@ -1,0 +1,195 @@
+package io.signalbox.protocol.agent;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.encryption.ErasableContent;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Optional;
+
+/** An event in an agent session. Released events may only gain optional fields. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "messageReceived", value = SessionEvent.MessageReceived.class),
+  @JsonSubTypes.Type(name = "modelAsked", value = SessionEvent.ModelAsked.class),
+  @JsonSubTypes.Type(name = "modelReplied", value = SessionEvent.ModelReplied.class),
+  @JsonSubTypes.Type(name = "toolSettled", value = SessionEvent.ToolSettled.class),
+  @JsonSubTypes.Type(name = "replied", value = SessionEvent.Replied.class),
+  @JsonSubTypes.Type(name = "concluded", value = SessionEvent.Concluded.class),
+  @JsonSubTypes.Type(name = "undelivered", value = SessionEvent.Undelivered.class),
+  @JsonSubTypes.Type(name = "steered", value = SessionEvent.Steered.class),
+  @JsonSubTypes.Type(name = "continued", value = SessionEvent.Continued.class),
+  @JsonSubTypes.Type(name = "abandoned", value = SessionEvent.Abandoned.class),
+  @JsonSubTypes.Type(name = "sessionErased", value = SessionEvent.SessionErased.class),
+})
+public sealed interface SessionEvent {
+  /**
+   * Returns the key of the message that this event concerns, which is the key of the run's agent
+   * call.
+   */
+  String key();
+
+  /**
+   * Returns the model usage that this event records. A call that was lost with its node counts as
+   * one call without tokens.
+   */
+  default Usage consumedUsage() {
+    if (this instanceof ModelReplied it) {
+      return it.answer().usage();
+    }
+    return this instanceof ModelAsked it && it.again() ? new Usage(1, 0, 0, 0) : Usage.NONE;
+  }
+
+  /**
+   * The agent received a message.
+   *
+   * @param claimed the message if it is stored as a blob; {@code message} is then empty
+   * @param vouched the part of the message that has a trusted author; absent if all of it does
+   * @param guards the guardrails that check the reply, if any
+   * @param origin on whose behalf the message was sent
+   */
+  record MessageReceived(
+      String key,
+      RunId run,
+      int attempt,
+      AgentDefinition agent,
+      List<ToolDefinition> tools,
+      @ErasableContent String message,
+      JsonNode data,
+      Optional<JsonNode> claimed,
+      @ErasableContent.Elements Optional<String> vouched,
+      Optional<AppliedGuardrails> guards,
+      Optional<MessageOrigin> origin,
+      Optional<MessageContext> brief)
+      implements SessionEvent {
+    @JsonCreator
+    public MessageReceived {
+      tools = List.copyOf(tools);
+    }
+
+    /** Creates the event for a fully trusted message. */
+    public MessageReceived(
+        String key,
+        RunId run,
+        int attempt,
+        AgentDefinition agent,
+        List<ToolDefinition> tools,
+        String message,
+        JsonNode data,
+        Optional<JsonNode> claimed) {
+      this(
+          key,
+          run,
+          attempt,
+          agent,
+          tools,
+          message,
+          data,
+          claimed,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Returns a copy with the message inline. The blob must have been loaded. */
+    public MessageReceived withResolvedMessage() {
+      return claimed
+          .map(text -> withMessage(text.isTextual() ? text.textValue() : text.toString()))
+          .orElse(this);
+    }
+
+    /** Returns a copy with another message text. */
+    public MessageReceived withMessage(String newMessage) {
+      return new MessageReceived(
+          key,
+          run,
+          attempt,
+          agent,
+          tools,
+          newMessage,
+          data,
+          Optional.empty(),
+          vouched,
+          guards,
+          origin,
+          brief);
+    }
+  }
+
+  /**
+   * Model call number {@code call}, counted from 1, is about to be made.
+   *
+   * @param purpose {@code plan} or {@code summary} if the call does not produce the reply
+   * @param again whether the call was in flight when its node stopped, and so may be billed twice
+   */
+  record ModelAsked(
+      String key,
+      int call,
+      Optional<String> purpose,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean again)
+      implements SessionEvent {
+    @JsonCreator
+    public ModelAsked {}
+
+    public ModelAsked(String key, int call) {
+      this(key, call, Optional.empty(), false);
+    }
+  }
+
+  /**
+   * The reply is ready. It is written to a conversation or to memory before the run receives it.
+   */
+  record Concluded(String key, JsonNode result) implements SessionEvent {}
+
+  /**
+   * A one-way message could not be handled. It stays in the mailbox because no sender waits for the
+   * error.
+   */
+  record Undelivered(String key, @ErasableContent String why) implements SessionEvent {}
+
+  /**
+   * An operator acted on the mailbox. {@code key} is empty if the action concerns no single
+   * message.
+   */
+  record Steered(
+      String key, Mailbox.Act act, String by, @ErasableContent.Elements Optional<String> message)
+      implements SessionEvent {}
+
+  /**
+   * The session took over the state that a session, possibly itself, had after the message {@code
+   * through}.
+   */
+  record Continued(SessionId from, String through, String by, JsonNode past)
+      implements SessionEvent {
+    @Override
+    public String key() {
+      return "";
+    }
+  }
+
+  record ModelReplied(String key, int call, ModelAnswer answer) implements SessionEvent {}
+
+  record ToolSettled(String key, String callId, Outcome outcome) implements SessionEvent {}
+
+  /** The outcome for the run. It is stored so that it can be sent again. */
+  record Replied(String key, Outcome outcome) implements SessionEvent {}
+
+  record Abandoned(String key) implements SessionEvent {}
+
+  /** The session's content was permanently erased, and the session accepts no more messages. */
+  record SessionErased(String by, String reason) implements SessionEvent {
+    @Override
+    public String key() {
+      return "";
+    }
+  }
+}

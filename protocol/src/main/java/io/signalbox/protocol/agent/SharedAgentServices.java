@@ -1,0 +1,14 @@
+package io.signalbox.protocol.agent;
+
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.MemoryService;
+
+/** The services that hold the data which agents and people share across messages. */
+public record SharedAgentServices(
+    ConversationStore conversations,
+    SessionJournalReader journals,
+    MemoryService memories,
+    KnowledgeService knowledge,
+    A2aPushConfigStore pushes) {}

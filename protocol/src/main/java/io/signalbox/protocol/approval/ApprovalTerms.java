@@ -1,0 +1,39 @@
+package io.signalbox.protocol.approval;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The conditions of an approval request other than its approvers. They are stored with the request,
+ * so a later policy change does not affect it.
+ *
+ * @param rules the rules that required the approval
+ * @param granted the rules whose approval for this call was given earlier
+ * @param reasonRequired whether a decision needs a reason
+ * @param neverBy approvers who are barred from deciding, as {@code user:ID} or {@code role:NAME}
+ * @param delegable whether an approver may delegate the request
+ * @param why the findings of the rules, which are shown to the approvers
+ */
+public record ApprovalTerms(
+    List<String> rules,
+    List<String> granted,
+    boolean reasonRequired,
+    List<String> neverBy,
+    boolean delegable,
+    Optional<JsonNode> why) {
+  /** No conditions beyond the approvers. */
+  public static final ApprovalTerms NONE =
+      new ApprovalTerms(List.of(), List.of(), false, List.of(), true, Optional.empty());
+
+  public ApprovalTerms {
+    rules = List.copyOf(rules);
+    granted = List.copyOf(granted);
+    neverBy = List.copyOf(neverBy);
+  }
+
+  /** Returns a copy without earlier approvals. */
+  public ApprovalTerms withoutGranted() {
+    return new ApprovalTerms(rules, List.of(), reasonRequired, neverBy, delegable, why);
+  }
+}

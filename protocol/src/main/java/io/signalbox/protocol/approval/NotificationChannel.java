@@ -1,0 +1,62 @@
+package io.signalbox.protocol.approval;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A channel that notifies people of approval requests. It refers to secrets by name and never
+ * contains them.
+ *
+ * @param people the recipients and the principals as which they decide
+ * @param config the settings of the channel's kind
+ */
+public record NotificationChannel(String name, Kind kind, List<Person> people, JsonNode config) {
+  public NotificationChannel {
+    people = List.copyOf(people);
+  }
+
+  /**
+   * A recipient of a channel.
+   *
+   * @param address the Slack user id or email address; empty if the channel has only one recipient
+   * @param principal the principal to which decisions are attributed, such as {@code user:olga}
+   * @param roles the roles with which this person decides
+   */
+  public record Person(String address, String principal, List<String> roles) {
+    public Person {
+      roles = List.copyOf(roles);
+    }
+  }
+
+  /** Returns the recipient with this address, if there is one. */
+  public Optional<Person> person(String address) {
+    return people.stream().filter(it -> it.address().equals(address)).findFirst();
+  }
+
+  /** The delivery medium. It is stored and sent in lower case. */
+  public enum Kind {
+    SLACK,
+    TEAMS,
+    EMAIL,
+    WEBHOOK;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns whether all readers see the same link, in which case the channel can represent only
+     * one person.
+     */
+    public boolean sharesItsLink() {
+      return switch (this) {
+        case TEAMS, WEBHOOK -> true;
+        case SLACK, EMAIL -> false;
+      };
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.signalbox.protocol.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+
+/**
+ * One deployed version of a workflow, agent, tool or other resource.
+ *
+ * @param kind {@code workflow}, {@code agent}, {@code tool} or {@code guardrail}
+ * @param namespace a folder within the tenant; empty for agents and tools
+ * @param digest {@code sha256:} followed by the hexadecimal digest of the body
+ * @param source for workflows, the text as it was submitted
+ */
+public record CatalogResource(
+    String kind,
+    String namespace,
+    String name,
+    String version,
+    String digest,
+    JsonNode body,
+    String source,
+    Instant createdAt) {}

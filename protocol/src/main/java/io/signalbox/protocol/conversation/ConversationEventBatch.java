@@ -1,0 +1,38 @@
+package io.signalbox.protocol.conversation;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.encryption.ErasableContent;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * One journal row of a conversation. A row holds one event, so row n has the position {@code
+ * share.position + n}.
+ *
+ * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
+ */
+public record ConversationEventBatch(Instant at, String previous, Share share, List<Event> facts)
+    implements Stored {
+  public ConversationEventBatch {
+    facts = List.copyOf(facts);
+  }
+
+  /** A conversation event. Released events may only gain optional fields. */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(name = "said", value = Said.class),
+    @JsonSubTypes.Type(name = "conversationErased", value = Erased.class)
+  })
+  public sealed interface Event {}
+
+  /**
+   * A remark was added. {@code print} is a digest that is equal for remarks with the same text and
+   * evidence.
+   */
+  public record Said(Remark remark, @ErasableContent String print) implements Event {}
+
+  /** The conversation's content was permanently erased, and it accepts no more remarks. */
+  public record Erased(String by, String reason) implements Event {}
+}

@@ -1,0 +1,36 @@
+package io.signalbox.protocol.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.WorkflowRef;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A workflow definition that passed validation at deployment.
+ *
+ * @param digest {@code sha256:} followed by the hex digest of the definition's canonical JSON
+ * @param source the deployed definition as JSON
+ * @param secrets the secrets available to its expressions, each with the fields that they read; a
+ *     secret without fields is a string
+ * @param steps every step by its JSON pointer, such as {@code /do/0/tryGetPet/try/0/getPet}
+ * @param extensions the extensions in declaration order
+ */
+public record WorkflowDefinition(
+    WorkflowRef ref,
+    String digest,
+    JsonNode source,
+    Optional<JsonNode> inputFrom,
+    Optional<JsonNode> outputAs,
+    Optional<JsonNode> timeout,
+    Map<String, Set<String>> secrets,
+    StepList root,
+    Map<String, WorkflowStep> steps,
+    List<WorkflowExtension> extensions) {
+  public WorkflowDefinition {
+    secrets = Map.copyOf(secrets);
+    steps = Map.copyOf(steps);
+    extensions = List.copyOf(extensions);
+  }
+}

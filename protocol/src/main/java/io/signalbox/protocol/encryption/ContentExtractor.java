@@ -1,0 +1,58 @@
+package io.signalbox.protocol.encryption;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Extracts the content from a row while the row is written. Each value is replaced with its index
+ * in the extracted list.
+ */
+public final class ContentExtractor {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final ByteArrayBuilder bytes = new ByteArrayBuilder();
+  private final JsonGenerator out;
+  private int count;
+
+  private ContentExtractor() throws IOException {
+    out = JSON.createGenerator(bytes);
+    out.writeStartArray();
+  }
+
+  /** A row and its extracted content, which is absent if the row had none. */
+  @SuppressWarnings(
+      "ArrayRecordComponent") // The arrays have one reader, which does not modify them.
+  public record Split(byte[] row, Optional<byte[]> content) {}
+
+  /** Writes the row without its content. */
+  public static Split extract(ObjectMapper mapper, Object row) throws IOException {
+    ContentExtractor extractor = new ContentExtractor();
+    byte[] remainder =
+        mapper.writer().withAttribute(ContentExtractor.class, extractor).writeValueAsBytes(row);
+    if (extractor.count == 0) {
+      return new Split(remainder, Optional.empty());
+    }
+    extractor.out.writeEndArray();
+    extractor.out.close();
+    return new Split(remainder, Optional.of(extractor.bytes.toByteArray()));
+  }
+
+  /** Returns the extractor for the row being written, if there is one. */
+  public static Optional<ContentExtractor> of(SerializerProvider provider) {
+    return provider.getAttribute(ContentExtractor.class) instanceof ContentExtractor extractor
+        ? Optional.of(extractor)
+        : Optional.empty();
+  }
+
+  /** Extracts a value and returns the index to write in its place. */
+  public int add(JsonNode value, SerializerProvider provider) throws IOException {
+    value.serialize(out, provider);
+    return count++;
+  }
+}

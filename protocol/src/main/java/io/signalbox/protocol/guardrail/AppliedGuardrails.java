@@ -1,0 +1,21 @@
+package io.signalbox.protocol.guardrail;
+
+import java.util.List;
+
+/**
+ * The guardrails that accompany a call or message to its executor.
+ *
+ * @param cleared whether a person has approved this exact content, in which case it is not held or
+ *     blocked again
+ */
+public record AppliedGuardrails(Guardrail.Location where, List<Guardrail> rules, boolean cleared) {
+  public AppliedGuardrails {
+    rules = List.copyOf(rules);
+  }
+
+  /** Returns whether any check inspects the stage. */
+  public boolean inspects(GuardrailStage stage) {
+    return rules.stream()
+        .anyMatch(rule -> rule.checks().stream().anyMatch(c -> c.on().contains(stage)));
+  }
+}

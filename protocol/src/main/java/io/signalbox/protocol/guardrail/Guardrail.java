@@ -1,0 +1,73 @@
+package io.signalbox.protocol.guardrail;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Specifies which checks apply to which content, and their actions. In a pattern, {@code *} matches
+ * any text. An empty list of patterns matches everything.
+ *
+ * @param namespaces patterns for the namespace of the run's workflow
+ * @param agents patterns for the agents whose messages, replies and tool calls are checked; a
+ *     workflow's own calls have no agent and match only an empty list
+ * @param tools patterns for the call target
+ * @param reveal the tools that receive the original values instead of pseudonyms
+ * @param approvers the approvers of held content, each {@code role:NAME} or {@code user:ID}
+ * @param onError the action taken when a detector is unavailable
+ */
+public record Guardrail(
+    String name,
+    List<String> namespaces,
+    List<String> agents,
+    List<String> tools,
+    List<GuardrailCheck> checks,
+    Optional<Reveal> reveal,
+    List<String> approvers,
+    GuardrailAction onError) {
+  public Guardrail {
+    namespaces = List.copyOf(namespaces);
+    agents = List.copyOf(agents);
+    tools = List.copyOf(tools);
+    checks = List.copyOf(checks);
+    approvers = List.copyOf(approvers);
+  }
+
+  /** Returns whether this guardrail applies at the location. */
+  public boolean matches(Location where) {
+    return matches(namespaces, where.namespace())
+        && matches(agents, where.agent())
+        && (where.target().isEmpty() || matches(tools, where.target()));
+  }
+
+  private static boolean matches(List<String> patterns, String name) {
+    return patterns.isEmpty()
+        || patterns.stream().anyMatch(it -> GuardrailNamePattern.matches(it, name));
+  }
+
+  /**
+   * Specifies the tools that receive original values instead of pseudonyms.
+   *
+   * @param tools patterns for tool names
+   * @param kinds the kinds of value, such as {@code email}; empty for all kinds
+   */
+  public record Reveal(List<String> tools, List<String> kinds) {
+    public Reveal {
+      tools = List.copyOf(tools);
+      kinds = List.copyOf(kinds);
+    }
+
+    /** Returns whether the tool may receive original values of this kind. */
+    public boolean allows(String tool, String kind) {
+      return tools.stream().anyMatch(it -> GuardrailNamePattern.matches(it, tool))
+          && (kinds.isEmpty() || kinds.contains(kind));
+    }
+  }
+
+  /**
+   * The location at which content is checked.
+   *
+   * @param agent the agent, or empty for a workflow's own calls
+   * @param target the call target, or empty for an agent's messages and replies
+   */
+  public record Location(String namespace, String agent, String target) {}
+}

@@ -1,0 +1,74 @@
+package io.signalbox.protocol.job;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+
+/** A request from an external agent to its job (decision 28). */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "wish")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "model", value = JobRequest.Model.class),
+  @JsonSubTypes.Type(name = "tool", value = JobRequest.Tool.class),
+  @JsonSubTypes.Type(name = "end", value = JobRequest.End.class),
+})
+public sealed interface JobRequest {
+  /**
+   * The name of the built-in workflow whose runs are jobs, and of the label that holds a job's
+   * name.
+   */
+  String JOB = "job";
+
+  /** The beginning of the response to a call that has no result yet. */
+  String NOT_YET = "Not done yet: call again with the same arguments; nothing is done twice.";
+
+  /**
+   * The prefix of a name that a process chose for itself. Names without it identify MCP sessions.
+   */
+  String PROCESS = "process:";
+
+  /**
+   * Requests a model response.
+   *
+   * @param print a digest that is equal for identical requests
+   * @param with the arguments of {@code call: model}, or of {@code run: workflow} if an agent is to
+   *     answer
+   * @param shown the last tool calls of the transcript
+   */
+  record Model(String model, String print, JsonNode with, List<TranscriptCall> shown)
+      implements JobRequest {
+    public Model {
+      shown = List.copyOf(shown);
+    }
+  }
+
+  /**
+   * Requests a tool result.
+   *
+   * @param called the client's name for the tool
+   * @param child the arguments of {@code run: workflow} if the tool is an agent or a workflow
+   * @param key the caller's key, which distinguishes otherwise identical calls
+   */
+  record Tool(
+      String tool,
+      String called,
+      JsonNode arguments,
+      Optional<JsonNode> child,
+      Optional<String> key)
+      implements JobRequest {}
+
+  /** Ends the job. */
+  record End() implements JobRequest {}
+
+  /** A tool call in a transcript. {@code print} is the digest of its {@link ModelToolCall}. */
+  record TranscriptCall(String id, String print, TranscriptResult shows) {}
+
+  /** The kind of content that a transcript holds as a call's result. */
+  enum TranscriptResult {
+    RESULT,
+    /** An error message. The client may have written it after it stopped waiting. */
+    FAILURE,
+    NOTHING
+  }
+}

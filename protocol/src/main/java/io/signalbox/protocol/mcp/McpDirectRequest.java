@@ -1,0 +1,30 @@
+package io.signalbox.protocol.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A node-local request to a federated server that changes nothing and needs no run, such as a
+ * completion or subscription.
+ *
+ * @param session the client session for which the request is made
+ */
+public record McpDirectRequest(
+    String tenant,
+    McpServerDefinition server,
+    Optional<String> session,
+    String method,
+    JsonNode params,
+    Duration patience,
+    ActorRef<Answer> replyTo) {
+
+  /** The server's response. */
+  public sealed interface Answer {
+    record Result(JsonNode result) implements Answer {}
+
+    /** A JSON-RPC error from the server, or from the gateway if the server is unreachable. */
+    record Failure(int code, String message) implements Answer {}
+  }
+}

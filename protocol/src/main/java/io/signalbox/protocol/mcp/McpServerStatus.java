@@ -1,0 +1,64 @@
+package io.signalbox.protocol.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The status of an MCP server: its health, its offer and the accepted part of the offer.
+ *
+ * @param digest the digest of the server's definition
+ * @param health {@code unknown}, {@code up} or {@code down}
+ * @param trouble the reason why it is down
+ * @param since the time of the last health change
+ * @param offered its latest offer: serverInfo, instructions, tools, prompts, resources and
+ *     resourceTemplates
+ * @param accepted the pinned items by {@link McpPins#items their keys}
+ * @param changes the differences from the accepted items, which are withheld until accepted
+ * @param leftOut the accepted tools that the gateway does not offer, with reasons; absent if this
+ *     was not determined
+ */
+public record McpServerStatus(
+    String tenant,
+    McpServerDefinition server,
+    String digest,
+    String health,
+    Optional<String> trouble,
+    Optional<Instant> since,
+    Optional<Instant> seenAt,
+    Optional<JsonNode> offered,
+    Optional<JsonNode> accepted,
+    List<Change> changes,
+    Optional<Map<String, String>> leftOut) {
+  public McpServerStatus {
+    changes = List.copyOf(changes);
+    leftOut = leftOut.map(Map::copyOf);
+  }
+
+  /** Returns a copy that lists the tools that are left out. */
+  public McpServerStatus withLeftOut(Map<String, String> tools) {
+    return new McpServerStatus(
+        tenant,
+        server,
+        digest,
+        health,
+        trouble,
+        since,
+        seenAt,
+        offered,
+        accepted,
+        changes,
+        Optional.of(tools));
+  }
+
+  /**
+   * An item that differs from its accepted form.
+   *
+   * @param item for example {@code tools/echo}
+   * @param kind {@code added}, {@code changed} or {@code removed}
+   */
+  public record Change(
+      String item, String kind, Optional<JsonNode> accepted, Optional<JsonNode> offered) {}
+}

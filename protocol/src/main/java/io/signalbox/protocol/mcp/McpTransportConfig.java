@@ -1,0 +1,52 @@
+package io.signalbox.protocol.mcp;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The connection settings of an MCP server. They refer to secrets by name and never contain them.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "transport")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "http", value = McpTransportConfig.Http.class),
+  @JsonSubTypes.Type(name = "stdio", value = McpTransportConfig.Stdio.class),
+})
+public sealed interface McpTransportConfig {
+  /**
+   * The Streamable HTTP transport.
+   *
+   * @param secrets maps header names to secret names
+   * @param authentication a policy in the DSL's format, such as {@code {bearer: {use: SECRET}}} or
+   *     {@code {oauth2: {...}}}
+   */
+  record Http(
+      String url,
+      Map<String, String> headers,
+      Map<String, String> secrets,
+      Optional<JsonNode> authentication)
+      implements McpTransportConfig {
+    public Http {
+      headers = Map.copyOf(headers);
+      secrets = Map.copyOf(secrets);
+    }
+  }
+
+  /**
+   * A child process of the gateway that communicates over standard input and output.
+   *
+   * @param secrets maps environment variables to secret names
+   */
+  record Stdio(
+      String command, List<String> args, Map<String, String> env, Map<String, String> secrets)
+      implements McpTransportConfig {
+    public Stdio {
+      args = List.copyOf(args);
+      env = Map.copyOf(env);
+      secrets = Map.copyOf(secrets);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.signalbox.protocol.memory;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.signalbox.protocol.RefusalException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores and searches long-term memories. Every method blocks, so call it on a virtual thread, and
+ * may throw {@link RefusalException}.
+ */
+public interface MemoryService {
+  /**
+   * A note to be stored.
+   *
+   * @param key an idempotency key, so that repeated attempts store the note once
+   * @param supersedes the memory that this note corrects; an untrusted note cannot supersede a
+   *     trusted memory and is recorded as contradicting it
+   * @param retention the time after which the note expires
+   */
+  record NewMemory(
+      String key, MemoryNote note, Optional<Long> supersedes, Optional<Duration> retention) {
+    public NewMemory(String key, MemoryNote note) {
+      this(key, note, Optional.empty(), Optional.empty());
+    }
+  }
+
+  /**
+   * A stored note. {@code contradicts} lists the newest other memories on the same subject that
+   * have not been superseded.
+   */
+  record Memory(
+      String scope,
+      long id,
+      @JsonUnwrapped MemoryNote note,
+      Optional<Long> supersededBy,
+      Optional<Instant> expires,
+      List<Contradiction> contradicts,
+      Optional<Double> score) {
+    public Memory {
+      contradicts = List.copyOf(contradicts);
+    }
+  }
+
+  /** Another memory on the same subject. */
+  record Contradiction(long id, String text, String trust) {}
+
+  /** A search query. {@code recency}, from 0 to 1, is the preference given to newer memories. */
+  record Query(String text, int limit, double recency) {}
+
+  /** Stores the notes atomically and returns their ids. */
+  List<Long> add(MemoryScope scope, List<NewMemory> notes);
+
+  /** Returns the matching memories, best first. Superseded memories are excluded. */
+  List<Memory> search(List<MemoryScope> scopes, Query query);
+
+  /** Returns the memories with ids below {@code before}, newest first. */
+  List<Memory> list(MemoryScope scope, long before, int limit);
+
+  /**
+   * Deletes one memory and all that it superseded or, without an id, every memory of the scope.
+   * Returns the number deleted.
+   */
+  int forget(MemoryScope scope, Optional<Long> id);
+
+  /** Returns the names of the non-empty scopes that sort after {@code after}, in order. */
+  List<String> scopes(String tenant, String after, int limit);
+}

@@ -1,0 +1,77 @@
+package io.signalbox.protocol.model;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.signalbox.protocol.Json;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads OpenAI's chat completion format, in which the gateway stores model requests and responses.
+ */
+public final class ChatFormat {
+  /** The JSON pointer to the first message of a completion. */
+  public static final String MESSAGE_POINTER = "/choices/0/message";
+
+  /** The maximum duration of a model call, including all retries and fallbacks of its route. */
+  public static final Duration MAX_CALL_DURATION = Duration.ofMinutes(10);
+
+  private static final ObjectReader STRICT_READER =
+      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private ChatFormat() {}
+
+  /** Returns the text of a message's content, which is a string or a list of parts. */
+  public static String text(JsonNode content) {
+    return content.isTextual()
+        ? content.textValue()
+        : content
+            .valueStream()
+            .map(it -> it.isTextual() ? it : it.path("text"))
+            .filter(JsonNode::isTextual)
+            .map(JsonNode::textValue)
+            .collect(Collectors.joining());
+  }
+
+  /** Parses the arguments of a tool call. Invalid JSON is returned as text. */
+  public static JsonNode arguments(JsonNode raw) {
+    if (raw.isMissingNode() || raw.isNull() || (raw.isTextual() && raw.textValue().isBlank())) {
+      return Json.object();
+    }
+    try {
+      JsonNode parsed = raw.isTextual() ? STRICT_READER.readTree(raw.textValue()) : raw;
+      return parsed.isNull() ? Json.object() : parsed;
+    } catch (JsonProcessingException _) {
+      return raw;
+    }
+  }
+
+  /** Returns whether a message holds instructions from the agent's author. */
+  public static boolean isInstruction(JsonNode message) {
+    return Set.of("system", "developer").contains(message.path("role").asText());
+  }
+
+  /** Returns the request's output token limit, if it sets one. */
+  public static Optional<Integer> maxOutputTokens(JsonNode request) {
+    return Stream.of("max_completion_tokens", "max_tokens")
+        .map(it -> request.path(it).asInt())
+        .filter(it -> it > 0)
+        .max(Comparator.naturalOrder());
+  }
+
+  /** Returns whether a request asks for embeddings and not for a completion. */
+  public static boolean isEmbeddingRequest(JsonNode request) {
+    return !request.has("messages");
+  }
+
+  /** Returns the permission that is required to call the named model or route. */
+  public static String permission(String model) {
+    return "model:" + model + ":call";
+  }
+}

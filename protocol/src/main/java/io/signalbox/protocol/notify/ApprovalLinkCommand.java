@@ -1,0 +1,51 @@
+package io.signalbox.protocol.notify;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** The commands of the node-local service for approval links. */
+public sealed interface ApprovalLinkCommand {
+  ActorRef<Reply> replyTo();
+
+  /** Looks up the link for a token. */
+  record Open(String token, ActorRef<Reply> replyTo) implements ApprovalLinkCommand {}
+
+  /** Marks the link as used, which invalidates it. */
+  record Use(String token, String decision, ActorRef<Reply> replyTo)
+      implements ApprovalLinkCommand {}
+
+  /** The replies of the link service. */
+  sealed interface Reply {
+    /**
+     * The link is valid.
+     *
+     * @param principal the principal to which the decision is attributed
+     * @param argumentsHash the hash of the arguments to be approved
+     */
+    record Valid(
+        String tenant,
+        String approval,
+        String channel,
+        String principal,
+        List<String> roles,
+        Optional<String> argumentsHash)
+        implements Reply {
+      public Valid {
+        roles = List.copyOf(roles);
+      }
+    }
+
+    /** The link was already used for this decision. */
+    record Used(String decision) implements Reply {}
+
+    /** The link has expired. */
+    record Expired() implements Reply {}
+
+    /** The link does not exist. */
+    record Unknown() implements Reply {}
+
+    /** The database is unavailable. */
+    record Unavailable() implements Reply {}
+  }
+}

@@ -1,0 +1,49 @@
+package io.signalbox.protocol.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.run.ApprovalView;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A node-local request to deliver one notification once.
+ *
+ * @param id the same for every attempt
+ * @param person the recipient, if the channel addresses individuals
+ * @param shown the arguments or details, shortened to fit a message
+ * @param link the recipient's personal decision page
+ * @param reference the location of the earlier message about the approval, if any
+ * @param leaseUntil the time after which nothing may be sent
+ */
+public record NotificationRequest(
+    String id,
+    NotificationChannel channel,
+    Optional<NotificationChannel.Person> person,
+    Topic what,
+    ApprovalView approval,
+    String shown,
+    Optional<String> link,
+    Optional<JsonNode> reference,
+    Instant leaseUntil,
+    ActorRef<DeliveryResult> replyTo) {
+  /** The subject of the notification. */
+  public enum Topic {
+    /** An approval is requested. */
+    ASKED,
+    /** An approval request was escalated because it has no answer yet. */
+    ESCALATED,
+    /** The approval request is closed. */
+    SETTLED
+  }
+
+  /** The result of a delivery attempt. */
+  public sealed interface DeliveryResult {
+    /** The message was accepted. The {@code reference} locates it if it can be updated later. */
+    record Delivered(String id, Optional<JsonNode> reference) implements DeliveryResult {}
+
+    /** The message was not accepted. If {@code forGood} is true, a retry would not help. */
+    record Failed(String id, String why, boolean forGood) implements DeliveryResult {}
+  }
+}

@@ -1,0 +1,35 @@
+package io.signalbox.protocol.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A hypothetical tool call that is evaluated against the policies but not made.
+ *
+ * @param roles the roles of the principal's credential; roles that list the principal as a member
+ *     are added
+ * @param agent the requesting agent; if absent, a workflow task makes the call
+ * @param policies replace the policies of the same name and are treated as enforced
+ */
+public record PolicySimulation(
+    String principal,
+    Set<String> roles,
+    Optional<String> onBehalfOf,
+    Optional<String> agent,
+    String tool,
+    JsonNode arguments,
+    String namespace,
+    String workflow,
+    Map<String, String> labels,
+    Optional<Instant> at,
+    List<Policy> policies) {
+  public PolicySimulation {
+    roles = Set.copyOf(roles);
+    labels = Map.copyOf(labels);
+    policies = List.copyOf(policies);
+  }
+}

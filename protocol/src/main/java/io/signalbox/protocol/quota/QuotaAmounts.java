@@ -1,0 +1,25 @@
+package io.signalbox.protocol.quota;
+
+/**
+ * The quantities that budgets count: calls, model tokens, cost in millionths of a dollar, and call
+ * duration in milliseconds.
+ */
+public record QuotaAmounts(long calls, long tokens, long costMicros, long millis) {
+  public static final QuotaAmounts NONE = new QuotaAmounts(0, 0, 0, 0);
+
+  public QuotaAmounts plus(QuotaAmounts other) {
+    return new QuotaAmounts(
+        calls + other.calls,
+        tokens + other.tokens,
+        costMicros + other.costMicros,
+        millis + other.millis);
+  }
+
+  public QuotaAmounts minus(QuotaAmounts other) {
+    return new QuotaAmounts(
+        calls - other.calls,
+        tokens - other.tokens,
+        costMicros - other.costMicros,
+        millis - other.millis);
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.protocol.quota;
+
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.model.ModelRoute;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A snapshot of a tenant's budgets, freezes and model routes. */
+public record TenantLimits(
+    List<Budget> budgets, List<Freeze> freezes, Map<String, ModelRoute> routes) {
+  public static final TenantLimits NONE = new TenantLimits(List.of(), List.of());
+
+  public TenantLimits {
+    budgets = List.copyOf(budgets);
+    freezes = List.copyOf(freezes);
+    routes = Map.copyOf(routes);
+  }
+
+  /** Creates limits without model routes. */
+  public TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
+    this(budgets, freezes, Map.of());
+  }
+
+  /** Whether the call falls under any budget. */
+  public boolean hasBudgetFor(Bill bill) {
+    return budgets.stream().anyMatch(budget -> bill.paths().anyMatch(budget::covers));
+  }
+
+  /**
+   * Returns whether the reservation can be undone completely if the call is not made, and delays no
+   * other call meanwhile. That is not so under a rate or concurrency limit.
+   */
+  public boolean fullyRefundable(Bill bill) {
+    return budgets.stream()
+        .filter(budget -> budget.rate().isPresent() || budget.concurrency().isPresent())
+        .noneMatch(budget -> bill.paths().anyMatch(budget::covers));
+  }
+
+  /** Returns the freeze that covers the resource of this kind and name, if any. */
+  public Optional<Freeze> findFreeze(String kind, String name) {
+    return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();
+  }
+}

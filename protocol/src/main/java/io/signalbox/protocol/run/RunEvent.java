@@ -1,0 +1,888 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.encryption.ErasableContent;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.run.ApprovalView.Escalation;
+import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.trace.SpanId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An event in a run's journal. A released event never changes its meaning and may only gain
+ * optional fields. {@code id} always identifies the task execution concerned; it is the history
+ * number of the event that started that execution.
+ *
+ * <p>Longer than 300 lines because it lists everything that a run's journal may hold in one place.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "fact")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "runStarted", value = RunEvent.RunStarted.class),
+  @JsonSubTypes.Type(name = "runSuspended", value = RunEvent.RunSuspended.class),
+  @JsonSubTypes.Type(name = "runResumed", value = RunEvent.RunResumed.class),
+  @JsonSubTypes.Type(name = "runCancelled", value = RunEvent.RunCancelled.class),
+  @JsonSubTypes.Type(name = "runFaulted", value = RunEvent.RunFaulted.class),
+  @JsonSubTypes.Type(name = "runRetried", value = RunEvent.RunRetried.class),
+  @JsonSubTypes.Type(name = "runDeleted", value = RunEvent.RunDeleted.class),
+  @JsonSubTypes.Type(name = "runErased", value = RunEvent.RunErased.class),
+  @JsonSubTypes.Type(name = "runCompleted", value = RunEvent.RunCompleted.class),
+  @JsonSubTypes.Type(name = "taskStarted", value = RunEvent.TaskStarted.class),
+  @JsonSubTypes.Type(name = "taskExtended", value = RunEvent.TaskExtended.class),
+  @JsonSubTypes.Type(name = "extensionStarted", value = RunEvent.ExtensionStarted.class),
+  @JsonSubTypes.Type(name = "taskEntered", value = RunEvent.TaskEntered.class),
+  @JsonSubTypes.Type(name = "taskReturned", value = RunEvent.TaskReturned.class),
+  @JsonSubTypes.Type(name = "taskSkipped", value = RunEvent.TaskSkipped.class),
+  @JsonSubTypes.Type(name = "taskCompleted", value = RunEvent.TaskCompleted.class),
+  @JsonSubTypes.Type(name = "taskFaulted", value = RunEvent.TaskFaulted.class),
+  @JsonSubTypes.Type(name = "taskCancelled", value = RunEvent.TaskCancelled.class),
+  @JsonSubTypes.Type(name = "iterationStarted", value = RunEvent.IterationStarted.class),
+  @JsonSubTypes.Type(name = "errorCaught", value = RunEvent.ErrorCaught.class),
+  @JsonSubTypes.Type(name = "retryScheduled", value = RunEvent.RetryScheduled.class),
+  @JsonSubTypes.Type(name = "taskRetried", value = RunEvent.TaskRetried.class),
+  @JsonSubTypes.Type(name = "waitStarted", value = RunEvent.WaitStarted.class),
+  @JsonSubTypes.Type(name = "listenStarted", value = RunEvent.ListenStarted.class),
+  @JsonSubTypes.Type(name = "eventReceived", value = RunEvent.EventReceived.class),
+  @JsonSubTypes.Type(name = "eventProcessed", value = RunEvent.EventProcessed.class),
+  @JsonSubTypes.Type(name = "eventEmitted", value = RunEvent.EventEmitted.class),
+  @JsonSubTypes.Type(name = "toolRequested", value = RunEvent.ToolRequested.class),
+  @JsonSubTypes.Type(name = "toolRefused", value = RunEvent.ToolRefused.class),
+  @JsonSubTypes.Type(name = "callJudged", value = RunEvent.CallJudged.class),
+  @JsonSubTypes.Type(name = "callDispatched", value = RunEvent.CallDispatched.class),
+  @JsonSubTypes.Type(name = "callUnknown", value = RunEvent.CallUnknown.class),
+  @JsonSubTypes.Type(name = "callProbed", value = RunEvent.CallProbed.class),
+  @JsonSubTypes.Type(name = "callSettled", value = RunEvent.CallSettled.class),
+  @JsonSubTypes.Type(name = "callResolved", value = RunEvent.CallResolved.class),
+  @JsonSubTypes.Type(name = "callGuarded", value = RunEvent.CallGuarded.class),
+  @JsonSubTypes.Type(name = "approvalRequested", value = RunEvent.ApprovalRequested.class),
+  @JsonSubTypes.Type(name = "approvalEscalated", value = RunEvent.ApprovalEscalated.class),
+  @JsonSubTypes.Type(name = "approvalDecided", value = RunEvent.ApprovalDecided.class),
+  @JsonSubTypes.Type(name = "approvalExpired", value = RunEvent.ApprovalExpired.class),
+  @JsonSubTypes.Type(name = "approvalClaimed", value = RunEvent.ApprovalClaimed.class),
+  @JsonSubTypes.Type(name = "approvalReleased", value = RunEvent.ApprovalReleased.class),
+  @JsonSubTypes.Type(name = "approvalDelegated", value = RunEvent.ApprovalDelegated.class),
+  @JsonSubTypes.Type(name = "grantUsed", value = RunEvent.GrantUsed.class),
+  @JsonSubTypes.Type(name = "itemStarted", value = RunEvent.ItemStarted.class),
+  @JsonSubTypes.Type(name = "itemCompleted", value = RunEvent.ItemCompleted.class),
+  @JsonSubTypes.Type(name = "itemFaulted", value = RunEvent.ItemFaulted.class),
+  @JsonSubTypes.Type(name = "runLabelled", value = RunEvent.RunLabelled.class),
+  @JsonSubTypes.Type(name = "runCompensating", value = RunEvent.RunCompensating.class),
+  @JsonSubTypes.Type(name = "compensationStarted", value = RunEvent.CompensationStarted.class),
+  @JsonSubTypes.Type(name = "compensationCompleted", value = RunEvent.CompensationCompleted.class),
+  @JsonSubTypes.Type(name = "compensationFaulted", value = RunEvent.CompensationFaulted.class),
+  @JsonSubTypes.Type(name = "runMigrated", value = RunEvent.RunMigrated.class),
+  @JsonSubTypes.Type(name = "runForked", value = RunEvent.RunForked.class),
+  @JsonSubTypes.Type(name = "childPinned", value = RunEvent.ChildPinned.class),
+  @JsonSubTypes.Type(name = "childReleased", value = RunEvent.ChildReleased.class),
+  @JsonSubTypes.Type(name = "runFrozen", value = RunEvent.RunFrozen.class),
+  @JsonSubTypes.Type(name = "runThawed", value = RunEvent.RunThawed.class),
+  @JsonSubTypes.Type(name = "callHeld", value = RunEvent.CallHeld.class),
+  @JsonSubTypes.Type(name = "jobAsked", value = RunEvent.JobAsked.class),
+  @JsonSubTypes.Type(name = "jobRecalled", value = RunEvent.JobRecalled.class),
+})
+public sealed interface RunEvent {
+  /** Returns how many history numbers this event occupies. */
+  default int sequenceCount() {
+    return 1;
+  }
+
+  /**
+   * The first event of every run. {@code value} is the input after {@code input.from}.
+   *
+   * @param secretTag the tag that identifies this run's secret markers; absent if the definition
+   *     has no secrets
+   * @param caller the credential that started the run, with its roles; absent if there was none
+   * @param trace the parent span; absent if the run has its own trace
+   */
+  record RunStarted(
+      WorkflowRef workflow,
+      String digest,
+      JsonNode input,
+      Optional<JsonNode> value,
+      @ErasableContent.Elements Map<String, String> labels,
+      String startedBy,
+      boolean hidden,
+      Optional<Instant> deadline,
+      Optional<ParentRun> parent,
+      Optional<String> secretTag,
+      Optional<Caller> caller,
+      Optional<SpanId> trace)
+      implements RunEvent {
+    public RunStarted {
+      labels = Map.copyOf(labels);
+    }
+
+    /** Creates the event for a definition without secrets. */
+    public RunStarted(
+        WorkflowRef workflow,
+        String digest,
+        JsonNode input,
+        Optional<JsonNode> value,
+        Map<String, String> labels,
+        String startedBy,
+        boolean hidden,
+        Optional<Instant> deadline,
+        Optional<ParentRun> parent) {
+      this(
+          workflow,
+          digest,
+          input,
+          value,
+          labels,
+          startedBy,
+          hidden,
+          deadline,
+          parent,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+  }
+
+  record RunSuspended(String by, @ErasableContent.Elements Optional<String> reason)
+      implements RunEvent {}
+
+  /**
+   * The run was resumed.
+   *
+   * @param since the time of the suspension, during which timeouts were paused; absent in old
+   *     journals, where they kept running
+   */
+  record RunResumed(String by, Optional<Instant> since) implements RunEvent {
+    @JsonCreator
+    public RunResumed {}
+
+    /** Creates the event in the form of old journals. */
+    public RunResumed(String by) {
+      this(by, Optional.empty());
+    }
+  }
+
+  record RunCancelled(String by, @ErasableContent.Elements Optional<String> reason)
+      implements RunEvent {}
+
+  record RunFaulted(WorkflowError error) implements RunEvent {}
+
+  /**
+   * A faulted run was retried. Unfinished work restarts, and settled calls stay settled.
+   *
+   * @param deadlines the new deadlines of the continuing task executions, by id; absent in old
+   *     journals, where deadlines did not change
+   */
+  record RunRetried(String by, Optional<String> task, Optional<Map<Long, Instant>> deadlines)
+      implements RunEvent {
+    @JsonCreator
+    public RunRetried {
+      deadlines = deadlines.map(Map::copyOf);
+    }
+
+    /** Creates the event in the form of old journals. */
+    public RunRetried(String by, Optional<String> task) {
+      this(by, task, Optional.empty());
+    }
+  }
+
+  record RunCompleted(JsonNode output) implements RunEvent {}
+
+  /**
+   * The last event of a run that was deleted after it ended. Its row remains after all earlier rows
+   * are removed, and holds the digest of the last of them.
+   *
+   * @param status the run's final status
+   */
+  record RunDeleted(String by, Optional<String> reason, RunStatus status) implements RunEvent {}
+
+  /**
+   * The inputs, outputs and messages of an ended run were permanently erased. Its rows remain and
+   * still show what happened, when, by whom and under which rule.
+   */
+  record RunErased(String by, String reason) implements RunEvent {}
+
+  /** How a task execution organises its subtasks. */
+  enum Shape {
+    LEAF,
+    SEQUENCE,
+    LOOP,
+    FORK,
+    TRY,
+    /** A map whose output holds the outputs of its items. */
+    MAP,
+    /** A map whose output holds either the output or the failure of each item. */
+    COLLECT,
+    /** A sequence of compensations. */
+    COMPENSATE
+  }
+
+  /**
+   * A task started. The history shows it as both created and started.
+   *
+   * @param input the transformed input, if it differs from the previous task's output
+   * @param items the items of a loop or map
+   * @param item the index of the map item that the task belongs to
+   */
+  record TaskStarted(
+      long id,
+      long parent,
+      String task,
+      Shape shape,
+      Optional<JsonNode> input,
+      Optional<JsonNode> items,
+      Optional<Instant> deadline,
+      Optional<Integer> item)
+      implements RunEvent {
+    @JsonCreator
+    public TaskStarted {}
+
+    public TaskStarted(
+        long id,
+        long parent,
+        String task,
+        Shape shape,
+        Optional<JsonNode> input,
+        Optional<JsonNode> items,
+        Optional<Instant> deadline) {
+      this(id, parent, task, shape, input, items, deadline, Optional.empty());
+    }
+
+    @Override
+    public int sequenceCount() {
+      return 2;
+    }
+  }
+
+  /**
+   * Extensions apply to the task that just started. Their tasks run before and after it.
+   *
+   * @param extensions their positions in the definition, such as {@code /use/extensions/0/logging},
+   *     in declaration order
+   */
+  record TaskExtended(long id, String task, List<String> extensions) implements RunEvent {
+    public TaskExtended {
+      extensions = List.copyOf(extensions);
+    }
+  }
+
+  /** The tasks of an extension started. {@code steps} is the position of their list. */
+  record ExtensionStarted(long id, String task, String steps) implements RunEvent {}
+
+  /** The extensions that precede the task have finished, and the task itself begins. */
+  record TaskEntered(long id, String task) implements RunEvent {}
+
+  /**
+   * The task has its raw output, and extensions run before it completes.
+   *
+   * @param result absent if it is the result of the call that just settled
+   * @param then the flow directive that a switch chose
+   */
+  record TaskReturned(long id, String task, Optional<JsonNode> result, Optional<FlowDirective> then)
+      implements RunEvent {}
+
+  /**
+   * The task's {@code if} condition was false.
+   *
+   * @param then where control continues; absent in journals that followed a skipped task's own
+   *     directive
+   */
+  record TaskSkipped(long parent, String task, Optional<FlowDirective> then) implements RunEvent {}
+
+  /**
+   * The task completed, and control moves on.
+   *
+   * @param output absent if it is the result of the call that just settled, or the output of the
+   *     map's items
+   * @param context the new context, if the task exports one
+   * @param then the flow directive that a switch chose, which overrides the task's own
+   * @param compensable the variables of the enclosing loops and handlers; present if the task
+   *     declares a compensation, which is registered from now on
+   */
+  record TaskCompleted(
+      long id,
+      String task,
+      Optional<JsonNode> output,
+      Optional<JsonNode> context,
+      Optional<FlowDirective> then,
+      Optional<JsonNode> compensable)
+      implements RunEvent {
+    @JsonCreator
+    public TaskCompleted {}
+
+    public TaskCompleted(
+        long id,
+        String task,
+        Optional<JsonNode> output,
+        Optional<JsonNode> context,
+        Optional<FlowDirective> then) {
+      this(id, task, output, context, then, Optional.empty());
+    }
+  }
+
+  record TaskFaulted(long id, String task, WorkflowError error) implements RunEvent {}
+
+  /**
+   * The task and its subtasks were cancelled, because it lost a race or the run or an enclosing
+   * task ended.
+   */
+  record TaskCancelled(long id, String task, String reason) implements RunEvent {}
+
+  record IterationStarted(long id, String task, int index) implements RunEvent {}
+
+  /** A try caught an error and now runs its handler. */
+  record ErrorCaught(long id, String task, WorkflowError error) implements RunEvent {}
+
+  /** A try will run its body again at the given time; {@code attempt} counts retries from 1. */
+  record RetryScheduled(long id, String task, int attempt, Instant at, WorkflowError error)
+      implements RunEvent {}
+
+  /**
+   * A try runs its body again.
+   *
+   * @param until the deadline of this attempt, if the retry policy limits each attempt's duration
+   */
+  record TaskRetried(long id, String task, int attempt, Optional<Instant> until)
+      implements RunEvent {}
+
+  record WaitStarted(long id, String task, Instant until) implements RunEvent {}
+
+  /**
+   * The run started to listen for events.
+   *
+   * @param filter the first filter, evaluated
+   * @param listening the complete specification; absent in old journals, where the first event that
+   *     matches {@code filter} ends the task and its data is the task's output
+   */
+  record ListenStarted(
+      long id, String task, String subscription, EventFilter filter, Optional<ListenSpec> listening)
+      implements RunEvent {}
+
+  /**
+   * An event was consumed. {@code heard} is absent in old journals, where a task consumed only one
+   * event.
+   */
+  record EventReceived(long id, String task, CloudEvent event, Optional<ListenMatch> heard)
+      implements RunEvent {}
+
+  /**
+   * The tasks for one consumed event have finished.
+   *
+   * @param output absent if it is the output of the last of those tasks
+   * @param context the new context, if the event exports one
+   * @param last whether the task processes no more events, including those already received
+   */
+  record EventProcessed(
+      long id,
+      String task,
+      int index,
+      Optional<JsonNode> output,
+      Optional<JsonNode> context,
+      boolean last)
+      implements RunEvent {}
+
+  /** An event is to be published. It keeps its id, so publishing it again is harmless. */
+  record EventEmitted(long id, String task, CloudEvent event) implements RunEvent {}
+
+  /**
+   * An agent's tool call was allowed or is held for approval.
+   *
+   * @param id a new task execution below {@code parent}, which is the agent call
+   * @param rule the rule that allowed it
+   */
+  record ToolRequested(
+      long id,
+      long parent,
+      String task,
+      SessionId session,
+      String callId,
+      String tool,
+      JsonNode arguments,
+      String rule)
+      implements RunEvent {}
+
+  /**
+   * The decision on a tool call. It is recorded if a policy or a shadow rule was involved, or if a
+   * workflow task was refused.
+   *
+   * @param verdict {@code allowed}, {@code held} or {@code refused}
+   * @param notes what shadow rules would have decided, each prefixed with the rule's name
+   * @param arguments the arguments of a refused workflow task, which no other event records
+   */
+  record CallJudged(
+      long id,
+      String task,
+      String tool,
+      String verdict,
+      String rule,
+      List<String> notes,
+      Optional<JsonNode> arguments)
+      implements RunEvent {
+    public CallJudged {
+      notes = List.copyOf(notes);
+    }
+  }
+
+  /** An agent's tool call was refused. The agent receives the rule's name. */
+  record ToolRefused(
+      long id,
+      long parent,
+      String task,
+      SessionId session,
+      String callId,
+      String tool,
+      JsonNode arguments,
+      String rule,
+      @ErasableContent String why)
+      implements RunEvent {}
+
+  /**
+   * A call is about to be sent. The event is stored before the call leaves the gateway.
+   *
+   * @param key the same for every attempt of this call
+   * @param attempt counted from 1
+   * @param target the tool or agent name, or the method and endpoint
+   * @param tool for tool calls, the definition at the time of the call; absent if the run already
+   *     recorded an identical one under this name
+   * @param why the reason for sending the call again; absent for the first attempt
+   * @param risk the tool's risk, for tool calls
+   * @param cleared the approval that let the call pass the guardrails, if one was needed
+   */
+  record CallDispatched(
+      long id,
+      String task,
+      String key,
+      int attempt,
+      CallKind kind,
+      String target,
+      JsonNode arguments,
+      Optional<ToolDefinition> tool,
+      OnUnknownOutcome onUnknownOutcome,
+      Instant leaseUntil,
+      @ErasableContent.Elements Optional<String> why,
+      Optional<ToolRisk> risk,
+      Optional<String> cleared,
+      Optional<String> code)
+      implements RunEvent {
+    @JsonCreator
+    public CallDispatched {}
+
+    /** Creates the event without a code. Only an attempt that follows an expired lease has one. */
+    public CallDispatched(
+        long id,
+        String task,
+        String key,
+        int attempt,
+        CallKind kind,
+        String target,
+        JsonNode arguments,
+        Optional<ToolDefinition> tool,
+        OnUnknownOutcome onUnknownOutcome,
+        Instant leaseUntil,
+        Optional<String> why,
+        Optional<ToolRisk> risk,
+        Optional<String> cleared) {
+      this(
+          id,
+          task,
+          key,
+          attempt,
+          kind,
+          target,
+          arguments,
+          tool,
+          onUnknownOutcome,
+          leaseUntil,
+          why,
+          risk,
+          cleared,
+          Optional.empty());
+    }
+
+    /** A call that no guardrail has held. */
+    public CallDispatched(
+        long id,
+        String task,
+        String key,
+        int attempt,
+        CallKind kind,
+        String target,
+        JsonNode arguments,
+        Optional<ToolDefinition> tool,
+        OnUnknownOutcome onUnknownOutcome,
+        Instant leaseUntil,
+        Optional<String> why,
+        Optional<ToolRisk> risk) {
+      this(
+          id,
+          task,
+          key,
+          attempt,
+          kind,
+          target,
+          arguments,
+          tool,
+          onUnknownOutcome,
+          leaseUntil,
+          why,
+          risk,
+          Optional.empty());
+    }
+  }
+
+  /** It is unknown whether the call took effect. {@code policy} determines what happens next. */
+  record CallUnknown(
+      long id,
+      String task,
+      String key,
+      OnUnknownOutcome policy,
+      @ErasableContent String why,
+      Optional<String> code)
+      implements RunEvent {
+    @JsonCreator
+    public CallUnknown {}
+
+    /** Creates the event with the general code. */
+    public CallUnknown(long id, String task, String key, OnUnknownOutcome policy, String why) {
+      this(id, task, key, policy, why, ErrorCode.OUTCOME_UNKNOWN.asField());
+    }
+
+    /**
+     * Returns the code, or derives one if the event predates codes or has a code of a newer
+     * version.
+     */
+    public ErrorCode errorCode() {
+      return LegacyErrorPhrases.resolveUnknownOutcome(code, why);
+    }
+  }
+
+  /** A probe was sent to check whether the call took effect. */
+  record CallProbed(long id, String task, String key, int attempt, Instant leaseUntil)
+      implements RunEvent {}
+
+  /**
+   * The call's outcome is now known.
+   *
+   * @param settledBy {@code answer}, {@code model} for a model response, {@code probe} or {@code
+   *     person}
+   */
+  record CallSettled(long id, String task, String key, Outcome outcome, String settledBy)
+      implements RunEvent {}
+
+  /** The findings and actions of the guardrails for a call or message. */
+  record CallGuarded(long id, String task, String key, GuardrailReport guarded)
+      implements RunEvent {}
+
+  /** A person resolved a call whose outcome was unknown. */
+  record CallResolved(
+      long id, String task, String key, String outcome, String by, @ErasableContent String reason)
+      implements RunEvent {}
+
+  /**
+   * An approval was requested. The task waits until it is decided.
+   *
+   * @param tool set, along with {@code arguments} and {@code argumentsHash}, if a tool call is held
+   * @param terms the terms that govern the approval; absent in old journals
+   */
+  record ApprovalRequested(
+      long id,
+      String task,
+      String approvalId,
+      @ErasableContent String title,
+      JsonNode details,
+      Optional<String> tool,
+      Optional<JsonNode> arguments,
+      Optional<String> argumentsHash,
+      Optional<String> risk,
+      String requestedBy,
+      List<String> approvers,
+      int quorum,
+      Optional<Instant> expires,
+      List<Escalation> escalate,
+      List<String> channels,
+      Optional<ApprovalTerms> terms)
+      implements RunEvent {
+    @JsonCreator
+    public ApprovalRequested {
+      approvers = List.copyOf(approvers);
+      escalate = List.copyOf(escalate);
+      channels = List.copyOf(channels);
+    }
+
+    /** Creates a request without terms. */
+    public ApprovalRequested(
+        long id,
+        String task,
+        String approvalId,
+        String title,
+        JsonNode details,
+        Optional<String> tool,
+        Optional<JsonNode> arguments,
+        Optional<String> argumentsHash,
+        Optional<String> risk,
+        String requestedBy,
+        List<String> approvers,
+        int quorum,
+        Optional<Instant> expires,
+        List<Escalation> escalate,
+        List<String> channels) {
+      this(
+          id,
+          task,
+          approvalId,
+          title,
+          details,
+          tool,
+          arguments,
+          argumentsHash,
+          risk,
+          requestedBy,
+          approvers,
+          quorum,
+          expires,
+          escalate,
+          channels,
+          Optional.empty());
+    }
+  }
+
+  record ApprovalEscalated(long id, String task, String approvalId, int step, List<String> to)
+      implements RunEvent {
+    public ApprovalEscalated {
+      to = List.copyOf(to);
+    }
+  }
+
+  /**
+   * A vote was cast. {@code settled} is true once the quorum is reached or an approver rejects.
+   *
+   * @param arguments the edited arguments, if the vote changes them; earlier votes then no longer
+   *     count
+   */
+  record ApprovalDecided(
+      long id,
+      String task,
+      String approvalId,
+      Vote vote,
+      boolean settled,
+      Optional<JsonNode> arguments)
+      implements RunEvent {
+    @JsonCreator
+    public ApprovalDecided {}
+
+    /** Creates a vote that leaves the arguments unchanged. */
+    public ApprovalDecided(long id, String task, String approvalId, Vote vote, boolean settled) {
+      this(id, task, approvalId, vote, settled, Optional.empty());
+    }
+  }
+
+  /** An approver claimed the request. No other approver can decide until the claim expires. */
+  record ApprovalClaimed(long id, String task, String approvalId, String by, Instant until)
+      implements RunEvent {}
+
+  /** An approver released the claim on the request. */
+  record ApprovalReleased(long id, String task, String approvalId, String by) implements RunEvent {}
+
+  /** An approver delegated the decision. The approver and the delegate together have one vote. */
+  record ApprovalDelegated(
+      long id,
+      String task,
+      String approvalId,
+      String by,
+      String to,
+      @ErasableContent.Elements Optional<String> reason)
+      implements RunEvent {}
+
+  /**
+   * A standing grant covered a call that would otherwise have needed approval.
+   *
+   * @param rule the rule that would have required approval
+   * @param grantedBy the principal responsible for the grant
+   */
+  record GrantUsed(
+      long id,
+      String task,
+      String grant,
+      String tool,
+      String argumentsHash,
+      String rule,
+      String grantedBy,
+      Instant until)
+      implements RunEvent {}
+
+  record ApprovalExpired(long id, String task, String approvalId) implements RunEvent {}
+
+  /** A map started an item as a separate branch. {@code task} is the map's task list. */
+  record ItemStarted(long id, long parent, String task, int index) implements RunEvent {}
+
+  /** An item completed. The output of its last task becomes part of the map's output. */
+  record ItemCompleted(long id, String task, int index) implements RunEvent {}
+
+  /** An item failed, and the map continues without it. */
+  record ItemFaulted(long id, String task, int index, WorkflowError error) implements RunEvent {}
+
+  /** A task added or removed labels of the run. */
+  record RunLabelled(
+      String task, @ErasableContent.Elements Map<String, String> labels, List<String> removed)
+      implements RunEvent {
+    public RunLabelled {
+      labels = Map.copyOf(labels);
+      removed = List.copyOf(removed);
+    }
+  }
+
+  /**
+   * The run cancels its active tasks and compensates completed ones in reverse order. It then ends
+   * as faulted with {@code error}, or as cancelled by the principal {@code by}.
+   */
+  record RunCompensating(
+      Optional<WorkflowError> error,
+      Optional<String> by,
+      @ErasableContent.Elements Optional<String> reason)
+      implements RunEvent {}
+
+  /**
+   * A compensation started.
+   *
+   * @param task the compensation's task list
+   * @param of the task execution that is compensated
+   */
+  record CompensationStarted(long id, long parent, String task, long of) implements RunEvent {}
+
+  record CompensationCompleted(long id, String task) implements RunEvent {}
+
+  /** A compensation failed permanently. The remaining compensations still run. */
+  record CompensationFaulted(long id, String task, WorkflowError error) implements RunEvent {}
+
+  /** The run continues with another version of its workflow that is compatible with its history. */
+  record RunMigrated(
+      String by, WorkflowRef from, String fromDigest, WorkflowRef workflow, String digest)
+      implements RunEvent {}
+
+  /**
+   * All earlier events were copied from another run. From here on this run is independent.
+   *
+   * @param run the source run
+   * @param atSeq the last history number that both runs share
+   * @param by the principal that owns the run from here on
+   * @param workflow together with {@code digest}, the definition that the fork continues with
+   * @param input the run's input, if it was replaced
+   * @param value that input after {@code input.from}, if it is the current value at this point
+   * @param context the context, if it was replaced
+   * @param since the time of the last shared event batch, from which the fork's timers continue
+   */
+  record RunForked(
+      String run,
+      long atSeq,
+      String by,
+      WorkflowRef workflow,
+      String digest,
+      Optional<JsonNode> input,
+      Optional<JsonNode> value,
+      Optional<JsonNode> context,
+      Optional<Instant> since,
+      Optional<Caller> caller)
+      implements RunEvent {}
+
+  /**
+   * The child workflow was resolved. The task uses this version from now on.
+   *
+   * @param run the id of the child run, which stays the same if the start is repeated
+   */
+  record ChildPinned(
+      long id, String task, String key, String run, WorkflowRef workflow, String digest)
+      implements RunEvent {}
+
+  /**
+   * The child run of a cancelled task was cancelled or had already ended.
+   *
+   * @param how the child's resulting status, or {@code unknown} if it never started
+   */
+  record ChildReleased(long id, String task, String key, String run, String how)
+      implements RunEvent {}
+
+  /** A freeze stopped the run. Incoming results are recorded, but no new work starts. */
+  record RunFrozen(String rule, String scope, String reason, String by) implements RunEvent {}
+
+  /**
+   * The freeze was lifted, and the run continues where it stopped.
+   *
+   * @param since as in {@link RunResumed}
+   */
+  record RunThawed(String rule, Optional<Instant> since) implements RunEvent {}
+
+  /**
+   * A call was not sent and waits for a freeze to end, for capacity under a limit or, if an earlier
+   * attempt may have taken effect, for the service to recover.
+   *
+   * @param attempt the number of earlier dispatches
+   * @param tool together with {@code onUnknownOutcome}, as in {@link CallDispatched}
+   * @param rule {@code freeze:ID}, {@code budget:NAME} or {@link #UNKNOWN_OUTCOME_RULE}
+   * @param until the time of the next try; absent if that does not depend on time
+   * @param granted for a tool call that was never sent, the rules whose approval it already has
+   * @param cleared as in {@link CallDispatched}
+   */
+  record CallHeld(
+      long id,
+      String task,
+      String key,
+      int attempt,
+      CallKind kind,
+      String target,
+      JsonNode arguments,
+      Optional<ToolDefinition> tool,
+      OnUnknownOutcome onUnknownOutcome,
+      String rule,
+      String why,
+      Optional<Instant> until,
+      Optional<List<String>> granted,
+      Optional<String> cleared)
+      implements RunEvent {
+    /** The rule that holds a call of unknown outcome which cannot be sent again yet. */
+    public static final String UNKNOWN_OUTCOME_RULE = "unknown-outcome";
+
+    /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
+    public static String kind(String rule, Optional<Instant> until) {
+      return rule.equals(UNKNOWN_OUTCOME_RULE) ? "timer" : until.isPresent() ? "quota" : "freeze";
+    }
+  }
+
+  /**
+   * A job received a new request. For a tool, the previous event started the task execution;
+   * otherwise this event starts it.
+   *
+   * @param ticket identifies the request, so that it can find its response
+   * @param process the requesting process, if known
+   * @param call the identity by which a repeated request is recognised
+   * @param about for a model, the response that its transcript continues from; for a tool, the
+   *     earlier call with different arguments
+   */
+  record JobAsked(
+      long id,
+      long parent,
+      String task,
+      String ticket,
+      Optional<String> process,
+      String call,
+      String target,
+      JsonNode about)
+      implements RunEvent {}
+
+  /** A job received a repeated request. It joins the earlier call, and nothing is sent. */
+  record JobRecalled(long id, String task, String ticket, Optional<String> process, String target)
+      implements RunEvent {}
+}

@@ -1,8 +1,0 @@
-/**
- * Encryption at rest for erasable content. Content is encrypted with a per-entity key and stored
- * next to the readable metadata.
- */
-@NullMarked
-package io.signalbox.protocol.seal;
-
-import org.jspecify.annotations.NullMarked;

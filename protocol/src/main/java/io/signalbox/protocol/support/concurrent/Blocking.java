@@ -1,0 +1,59 @@
+package io.signalbox.protocol.support.concurrent;
+
+import io.signalbox.protocol.RefusalException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Blocking waits for use on virtual threads. Never call them in an actor. */
+public final class Blocking {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private Blocking() {}
+
+  /**
+   * Waits up to 30 seconds for the value. Rethrows an unchecked failure of the stage, and throws
+   * {@link RefusalException} for any other failure or a timeout.
+   */
+  public static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException unchecked
+          ? unchecked
+          : RefusalException.busy("The database or another node is unreachable. Retry later.");
+    } catch (TimeoutException _) {
+      throw RefusalException.busy("There was no answer within " + TIMEOUT + ". Retry later.");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("The wait was interrupted.");
+    }
+  }
+
+  /** Runs blocking work on a virtual thread. */
+  public static <T> CompletableFuture<T> runOnVirtualThread(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
+  }
+
+  /**
+   * Waits for the given duration. Throws {@link CancellationException} if the thread is
+   * interrupted.
+   */
+  public static void pause(Duration duration) {
+    try {
+      new CompletableFuture<Duration>()
+          .completeOnTimeout(duration, duration.toNanos(), TimeUnit.NANOSECONDS)
+          .get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e); // This future is never completed exceptionally.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("The wait was interrupted.");
+    }
+  }
+}

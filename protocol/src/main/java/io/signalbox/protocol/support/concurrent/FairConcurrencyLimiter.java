@@ -1,0 +1,91 @@
+package io.signalbox.protocol.support.concurrent;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/**
+ * Limits the number of concurrent calls on this node and queues further calls per tenant. Released
+ * permits go to the tenants round-robin, so many slow calls of one tenant do not delay the calls of
+ * another.
+ */
+public final class FairConcurrencyLimiter {
+  private final int maxConcurrent;
+  private final int maxQueuedPerTenant;
+  private final Map<String, Queue<Runnable>> queues = new LinkedHashMap<>();
+  private int inUse;
+  private CompletableFuture<Done> idle = CompletableFuture.completedFuture(Done.getInstance());
+
+  /** The result of asking for a permit. */
+  public enum Admission {
+    /** The call has a permit and may start. */
+    FREE,
+    /** The call is queued. A later {@link #release} returns it. */
+    IN_LINE,
+    /** The call is rejected because the tenant's queue is full. */
+    NONE
+  }
+
+  /** Creates a limiter whose queue per tenant is as long as the number of permits. */
+  public FairConcurrencyLimiter(int maxConcurrent) {
+    this(maxConcurrent, maxConcurrent);
+  }
+
+  /** Creates a limiter with the given number of permits and queue length per tenant. */
+  public FairConcurrencyLimiter(int maxConcurrent, int maxQueuedPerTenant) {
+    this.maxConcurrent = maxConcurrent;
+    this.maxQueuedPerTenant = maxQueuedPerTenant;
+  }
+
+  /**
+   * Asks for a permit.
+   *
+   * @param call the task that {@link #release} returns later if the call is queued
+   */
+  public synchronized Admission acquire(String tenant, Runnable call) {
+    if (inUse < maxConcurrent) {
+      if (inUse++ == 0) {
+        idle = new CompletableFuture<>();
+      }
+      return Admission.FREE;
+    }
+    Queue<Runnable> queue = queues.computeIfAbsent(tenant, _ -> new ArrayDeque<>());
+    return queue.size() < maxQueuedPerTenant && queue.add(call)
+        ? Admission.IN_LINE
+        : Admission.NONE;
+  }
+
+  /**
+   * Releases a permit. Returns the queued call that takes over the permit, which the caller must
+   * start.
+   */
+  public synchronized Optional<Runnable> release() {
+    Iterator<Map.Entry<String, Queue<Runnable>>> tenants = queues.entrySet().iterator();
+    if (!tenants.hasNext()) {
+      if (--inUse == 0) {
+        idle.completeAsync(Done::getInstance);
+      }
+      return Optional.empty();
+    }
+    Map.Entry<String, Queue<Runnable>> first = tenants.next();
+    String tenant = first.getKey();
+    Queue<Runnable> queue = first.getValue();
+    tenants.remove();
+    Runnable next = queue.remove();
+    if (!queue.isEmpty()) {
+      queues.put(tenant, queue); // The tenant moves to the end of the rotation.
+    }
+    return Optional.of(next);
+  }
+
+  /** Completes the next time that no call is in progress. */
+  public synchronized CompletionStage<Done> whenIdle() {
+    return idle.minimalCompletionStage();
+  }
+}

@@ -1,0 +1,109 @@
+package io.signalbox.protocol.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Tools that execute inside the gateway: messages, conversations, memory and crews. A tenant's tool
+ * with the same name takes precedence.
+ */
+public final class InternalTools {
+  public static final String ASK = "message.ask";
+  public static final String TELL = "message.tell";
+  public static final String PUBLISH = "message.publish";
+  public static final String BROADCAST = "message.broadcast";
+  public static final String HANDOFF = "message.handoff";
+  public static final String FINISH = "turn.finish";
+  public static final String PIN = "turn.pin";
+  public static final String SEARCH = "memory.search";
+  public static final String ADD = "memory.add";
+  public static final String SAY = "conversation.say";
+  public static final String READ = "conversation.read";
+
+  /** The prefix of a crew's tool name. */
+  public static final String CREW = "crew.";
+
+  /** The namespace of the workflows that crews compile to. */
+  public static final String CREWS = "crews";
+
+  private static final Map<String, ToolDefinition> ALL = load();
+
+  private InternalTools() {}
+
+  public static Optional<ToolDefinition> find(String name) {
+    return name.startsWith(CREW)
+        ? Optional.ofNullable(ALL.get(CREW))
+            .map(it -> tool(name, it.description(), it.parameters(), it.risk()))
+        : Optional.ofNullable(ALL.get(name));
+  }
+
+  public static boolean isInternal(ToolDefinition tool) {
+    return tool.kind().equals("builtin") && find(tool.name()).isPresent();
+  }
+
+  /** Returns whether the tool sends a message to another agent. */
+  public static boolean sendsMessage(ToolDefinition tool) {
+    return isMessage(tool.name()) && isInternal(tool);
+  }
+
+  public static boolean isMessage(String name) {
+    return name.startsWith("message.") && ALL.containsKey(name);
+  }
+
+  /** Returns the tool as offered to a model, with one argument restricted to the given values. */
+  public static ToolDefinition withAllowedValues(
+      ToolDefinition tool, String argument, List<String> values) {
+    JsonNode parameters = tool.parameters().deepCopy();
+    if (parameters.path("properties").path(argument) instanceof ObjectNode it) {
+      it.set("enum", Json.tree(values));
+    }
+    return withParameters(tool, parameters);
+  }
+
+  /** Returns a copy with different parameters. */
+  public static ToolDefinition withParameters(ToolDefinition tool, JsonNode parameters) {
+    return tool(tool.name(), tool.description(), parameters, tool.risk());
+  }
+
+  private static ToolDefinition tool(
+      String name, String description, JsonNode parameters, ToolRisk risk) {
+    return new ToolDefinition(
+        name,
+        "builtin",
+        description,
+        parameters,
+        Optional.empty(),
+        risk,
+        OnUnknownOutcome.IDEMPOTENT,
+        Duration.ofSeconds(40),
+        List.of(),
+        Json.object());
+  }
+
+  private static Map<String, ToolDefinition> load() {
+    try (InputStream in = InternalTools.class.getResourceAsStream("own.json")) {
+      return Json.MAPPER
+          .readTree(in)
+          .valueStream()
+          .map(
+              it ->
+                  tool(
+                      it.path("name").asText(),
+                      it.path("description").asText(),
+                      it.path("parameters"),
+                      Json.MAPPER.convertValue(it.path("risk"), ToolRisk.class)))
+          .collect(Collectors.toUnmodifiableMap(ToolDefinition::name, it -> it));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.signalbox.protocol.tool;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** The kind of effect that a tool can have. */
+public enum ToolRisk {
+  READ,
+  WRITE,
+  DESTRUCTIVE;
+
+  @JsonValue
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  public static ToolRisk parse(String text) {
+    return valueOf(text.toUpperCase(Locale.ROOT));
+  }
+}

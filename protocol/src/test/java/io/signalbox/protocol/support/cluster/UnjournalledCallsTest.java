@@ -1,0 +1,71 @@
+package io.signalbox.protocol.support.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.Usage;
+import org.junit.jupiter.api.Test;
+
+final class UnjournalledCallsTest {
+  private static final RunId RUN = RunId.parse("default|run-1");
+  private static final RunCommand.Performed FIRST = news("first", 1);
+  private static final RunCommand.Performed SECOND = news("second", 1);
+
+  private final UnjournalledCalls node = new UnjournalledCalls();
+
+  @Test
+  void whoMovesTakesAlongWhatIsNotJournalledYet() {
+    var run = node.open(RUN);
+    node.record(RUN, FIRST);
+    node.record(RUN, SECOND);
+    run.markJournalled("first", 1);
+    assertThat(run.close()).containsExactly(SECOND);
+    assertThat(run.close()).isEmpty();
+  }
+
+  @Test
+  void nothingIsNotedForWhoLivesElsewhere() {
+    node.record(RUN, FIRST);
+    assertThat(node.open(RUN).close()).isEmpty();
+    node.record(RUN, SECOND);
+    assertThat(node.open(RUN).close()).isEmpty();
+  }
+
+  @Test
+  void aLaterTryIsNotJournalledWithAnEarlierOne() {
+    var run = node.open(RUN);
+    node.record(RUN, FIRST);
+    node.record(RUN, news("first", 2));
+    run.markJournalled("first", 1);
+    assertThat(run.close()).containsExactly(news("first", 2));
+  }
+
+  @Test
+  void whoLeavesLateTakesNothingFromWhoCameSince() {
+    var old = node.open(RUN);
+    var run = node.open(RUN);
+    old.close();
+    node.record(RUN, FIRST);
+    assertThat(run.close()).containsExactly(FIRST);
+  }
+
+  @Test
+  void whoIsRestartedKnowsWhatItKnewAndWhatCameMeanwhile() {
+    var run = node.open(RUN);
+    run.markSent("first");
+    run.markSent("third");
+    run.markJournalled("third", 1);
+    node.record(RUN, FIRST);
+    node.record(RUN, SECOND);
+    var again = node.open(RUN);
+    assertThat(again.outcomes()).containsExactly(FIRST, SECOND);
+    assertThat(again.inFlight()).containsExactly("first");
+  }
+
+  private static RunCommand.Performed news(String key, int attempt) {
+    return new RunCommand.Performed(key, attempt, new Outcome.Succeeded(Json.object(), Usage.NONE));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.protocol.support.cluster;
+
+import org.jspecify.annotations.NullMarked;

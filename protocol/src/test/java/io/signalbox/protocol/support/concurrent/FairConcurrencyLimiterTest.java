@@ -1,0 +1,62 @@
+package io.signalbox.protocol.support.concurrent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter.Admission;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FairConcurrencyLimiterTest {
+  private final FairConcurrencyLimiter places = new FairConcurrencyLimiter(2);
+  private final List<String> begun = new ArrayList<>();
+
+  @Test
+  void soManyBeginAsManyWaitAndOneMoreIsRefused() {
+    assertThat(take("a", "1")).isEqualTo(Admission.FREE);
+    assertThat(take("a", "2")).isEqualTo(Admission.FREE);
+    assertThat(take("a", "3")).isEqualTo(Admission.IN_LINE);
+    assertThat(take("a", "4")).isEqualTo(Admission.IN_LINE);
+    assertThat(take("a", "5")).isEqualTo(Admission.NONE);
+    assertThat(take("b", "1")).isEqualTo(Admission.IN_LINE);
+  }
+
+  @Test
+  void aTenantWithManyWaitingDoesNotHoldUpOneWithFew() {
+    take("flood", "1");
+    take("flood", "2");
+    take("flood", "3");
+    take("flood", "4");
+    take("quiet", "1");
+    take("quiet", "2");
+    for (int i = 0; i < 4; i++) {
+      places.release().orElseThrow().run();
+    }
+    assertThat(begun).containsExactly("flood 3", "quiet 1", "flood 4", "quiet 2");
+  }
+
+  @Test
+  void aPlaceThatNobodyWaitsForIsFreeAgain() {
+    take("a", "1");
+    take("a", "2");
+    assertThat(places.release()).isEqualTo(Optional.empty());
+    assertThat(take("b", "1")).isEqualTo(Admission.FREE);
+  }
+
+  @Test
+  void itIsEmptyOnceTheLastCallHasEnded() {
+    take("a", "1");
+    take("a", "2");
+    var empty = places.whenIdle().toCompletableFuture();
+    places.release();
+    assertThat(empty).isNotDone();
+    places.release();
+    assertThat(empty).succeedsWithin(Duration.ofSeconds(5));
+  }
+
+  private Admission take(String tenant, String call) {
+    return places.acquire(tenant, () -> begun.add(tenant + " " + call));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.protocol.support.concurrent;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,296 @@
+package io.signalbox.runtime;
+
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.AuditLogId;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.notify.ApprovalLinkCommand;
+import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.CpuScheduler;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.runtime.access.AccessActor;
+import io.signalbox.runtime.audit.AuditLogEntity;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import io.signalbox.runtime.audit.JdbcAuditArchive;
+import io.signalbox.runtime.blob.JdbcBlobStore;
+import io.signalbox.runtime.catalog.Catalog;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.definition.DefinitionPermissions;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.dryrun.DryRunExecutor;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.ContentEraser;
+import io.signalbox.runtime.event.EventRouter;
+import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.guardrail.PostgresPseudonymStore;
+import io.signalbox.runtime.lifecycle.LifecyclePublisher;
+import io.signalbox.runtime.notify.ApprovalNotifier;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.quota.QuotaEntity;
+import io.signalbox.runtime.retention.RetentionActor;
+import io.signalbox.runtime.run.entity.CrashLoopDetector;
+import io.signalbox.runtime.run.entity.RunDependencies;
+import io.signalbox.runtime.run.entity.RunEntity;
+import io.signalbox.runtime.run.entity.SlowDecisionExecutor;
+import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.schedule.WorkflowScheduler;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.RunJournalReader;
+import io.signalbox.runtime.view.JournalReader;
+import io.signalbox.runtime.view.ViewActor;
+import io.signalbox.runtime.wake.WakeService;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** Starts the runtime module on a node. */
+public final class RuntimeModule {
+  /**
+   * Restarts with a backoff, because an actor that fails again immediately would otherwise overflow
+   * the stack.
+   */
+  private static final SupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2);
+
+  private RuntimeModule() {}
+
+  /**
+   * The entry points of the module.
+   *
+   * @param tenantLimits a tenant's limits, as this node knows them
+   */
+  public record Services(
+      ActorRef<CatalogCommand> catalog,
+      ActorRef<EventCommand> events,
+      ActorRef<ViewQuery> views,
+      ActorRef<AccessCommand> access,
+      AuditArchive audit,
+      Function<String, CompletionStage<TenantLimits>> tenantLimits) {}
+
+  /** Creates this node's store for large values, which needs only the database. */
+  public static BlobStore blobs(
+      ActorSystem<?> system, Database database, RuntimeSettings settings) {
+    return new JdbcBlobStore(
+        database, settings.blobs(), ContentKeyStore.of(Adapter.toClassic(system)));
+  }
+
+  /** Creates the database-backed mapping from pseudonyms to their values. */
+  public static PseudonymStore pseudonyms(ActorSystem<?> system, Database database) {
+    return new PostgresPseudonymStore(database, ContentKeyStore.of(Adapter.toClassic(system)));
+  }
+
+  /**
+   * Starts all parts of the module. The database must already be migrated.
+   *
+   * @param builtins the tools that exist without being deployed
+   * @param processes the kinds of process that {@code run} may start
+   * @param secrets tests whether a named secret exists
+   * @param inlineExecutor executes calls that complete immediately, and returns nothing for all
+   *     others
+   * @param quotaReserver reserves quota for calls while their event batch is being written
+   * @param dispatcher executes external calls
+   * @param blobs stores large values
+   * @param administrator the admin key, if there is one
+   * @param isHomedElsewhere tests whether a tenant's home is another cluster
+   */
+  public static Services start(
+      ActorSystem<?> system,
+      Database database,
+      RuntimeSettings settings,
+      List<ToolDefinition> builtins,
+      Set<String> processes,
+      Predicate<String> secrets,
+      Function<Perform, Optional<Outcome>> inlineExecutor,
+      QuotaPrefetcher quotaReserver,
+      ActorRef<Perform> dispatcher,
+      BlobStore blobs,
+      Optional<AccessActor.Administrator> administrator,
+      Predicate<String> isHomedElsewhere) {
+    InstantSource clock = InstantSource.system();
+    ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
+    Expressions.setLimits(settings.expressions());
+    Catalog catalog =
+        Catalog.open(
+            database,
+            builtins,
+            new DefinitionReader(
+                settings.definitions(),
+                settings.schemas().load(),
+                new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
+            DryRunExecutor.withBounds(settings.bounds()));
+    ActorRef<CatalogCommand> catalogActor = spawn(system, catalog.actor(), "catalog");
+    ActorRef<EventCommand> events =
+        spawn(
+            system,
+            EventRouter.create(database, catalog.definitions(), blobs, settings.events()),
+            "events");
+    RunDependencies parts =
+        new RunDependencies(
+            new RunInterpreter(settings.bounds(), secrets),
+            catalog.definitions(),
+            catalog.tenantRules(),
+            inlineExecutor,
+            quotaReserver,
+            dispatcher,
+            events,
+            blobs,
+            clock,
+            new RunJournalReader(database, keys),
+            new SlowDecisionExecutor(CpuScheduler.of(system.classicSystem())),
+            CrashLoopDetector.watch(system, database),
+            settings.memory().newAccounting(),
+            settings.memory().newDecisionLimiter(),
+            settings.runs());
+    ClusterSharding.get(system)
+        .init(
+            Entity.of(
+                    RunCommand.KEY,
+                    context -> RunEntity.create(context.getEntityId(), parts, context.getShard()))
+                .withStopMessage(RunEntity.stop())
+                .withRole(NodeRole.RUNTIME.text())
+                .withSettings(withoutAutoPassivation(system)));
+    ClusterSharding.get(system)
+        .init(
+            Entity.of(
+                    QuotaCommand.KEY,
+                    context ->
+                        QuotaEntity.create(
+                            context.getEntityId(),
+                            catalog.tenantRules(),
+                            settings.quota(),
+                            clock,
+                            context.getShard()))
+                .withStopMessage(QuotaEntity.stop())
+                .withRole(NodeRole.RUNTIME.text())
+                .withSettings(withoutAutoPassivation(system)));
+    ClusterSharding.get(system)
+        .init(
+            Entity.of(
+                    GateCommand.KEY,
+                    context ->
+                        AuditLogEntity.create(
+                            AuditLogId.parse(context.getEntityId()),
+                            clock,
+                            settings.audit().gates(),
+                            context.getShard()))
+                .withStopMessage(AuditLogEntity.stop())
+                .withRole(NodeRole.RUNTIME.text())
+                .withSettings(withoutAutoPassivation(system)));
+    if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
+      startBackgroundWork(system, database, settings, clock);
+    }
+    return new Services(
+        catalogActor,
+        events,
+        spawn(system, ViewActor.create(database, settings.views()), "views"),
+        spawn(
+            system,
+            AccessActor.create(
+                database,
+                Cluster.get(system).selfMember().uniqueAddress().toString(),
+                administrator,
+                Optional.of(catalog.tenantRules()),
+                Optional.of(new OidcAuthenticator(settings.tokens(), clock)),
+                isHomedElsewhere,
+                settings.sessions(),
+                new SecureRandom(),
+                clock),
+            "access"),
+        new JdbcAuditArchive(
+            database, settings.audit(), keys, new ContentEraser(system, database, keys)::erase),
+        tenant -> catalog.tenantRules().load(tenant).thenApply(TenantRules::curbs));
+  }
+
+  /** Starts the background work of nodes that host runs. */
+  private static void startBackgroundWork(
+      ActorSystem<?> system, Database database, RuntimeSettings settings, InstantSource clock) {
+    CheckpointSigner ledger = new CheckpointSigner(settings.audit(), clock);
+    AuditTrail trail = AuditTrail.of(system);
+    spawn(
+        system,
+        JournalReader.create(
+            database,
+            settings.views(),
+            ledger,
+            description -> trail.record(tamperingNote(description))),
+        "journal-reader");
+    spawn(
+        system,
+        RetentionActor.create(database, settings.retention(), settings.blobs(), ledger),
+        "housekeeper");
+    WakeService.start(system, database, settings.views());
+    spawn(system, WorkflowScheduler.create(database, settings.schedules()), "scheduler");
+    spawn(system, LifecyclePublisher.create(database, settings.lifecycle()), "lifecycle-events");
+  }
+
+  /**
+   * Starts notifying approvers. The module must already be running.
+   *
+   * @param sender delivers the messages
+   * @return the actor that manages the approval links in the messages
+   */
+  public static ActorRef<ApprovalLinkCommand> notifier(
+      ActorSystem<?> system,
+      Database database,
+      RuntimeSettings settings,
+      ActorRef<NotificationRequest> sender) {
+    return spawn(
+        system,
+        ApprovalNotifier.create(database, settings.notifications(), InstantSource.system(), sender),
+        "notifier");
+  }
+
+  /** Creates the audit entry for a journal change that did not come from the gateway. */
+  private static AuditNote tamperingNote(String description) {
+    return AuditNote.failed(
+        AuditNote.NO_TENANT, "system:ledger", "journal.check", "journal", description);
+  }
+
+  /**
+   * Disables automatic passivation. Entities passivate themselves, and never while they have a call
+   * in flight.
+   */
+  private static ClusterShardingSettings withoutAutoPassivation(ActorSystem<?> system) {
+    return ClusterShardingSettings.create(system)
+        .withPassivationStrategy(
+            ClusterShardingSettings.PassivationStrategySettings$.MODULE$.disabled());
+  }
+
+  private static <T> ActorRef<T> spawn(ActorSystem<?> system, Behavior<T> behavior, String name) {
+    return system.systemActorOf(
+        Behaviors.supervise(behavior).onFailure(Exception.class, RESTART),
+        "signalbox-" + name,
+        Props.empty());
+  }
+}

@@ -1,0 +1,99 @@
+package io.signalbox.runtime;
+
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.runtime.conversation.ConversationEntity;
+import io.signalbox.runtime.conversation.ConversationService;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.knowledge.KnowledgeRepository;
+import io.signalbox.runtime.knowledge.KnowledgeSynchronizer;
+import io.signalbox.runtime.memory.MemorySettings;
+import io.signalbox.runtime.memory.PostgresMemoryStore;
+import io.signalbox.runtime.notify.JdbcA2aPushStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.view.JdbcSessionJournals;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * Starts the services that agents and people share: conversations, memory and knowledge. They need
+ * only the database, so they start before the agents module.
+ */
+public final class SharedServicesModule {
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(2);
+
+  private SharedServicesModule() {}
+
+  /**
+   * Starts the services. The {@code fetcher} downloads a document, and the {@code pusher} sends a
+   * task status notification.
+   */
+  public static SharedAgentServices start(
+      ActorSystem<?> system,
+      Database database,
+      MemorySettings settings,
+      TextEmbeddingModel embeddings,
+      Function<URI, byte[]> fetcher,
+      BiPredicate<A2aPushConfigStore.PushConfig, String> pusher) {
+    ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
+    ClusterSharding sharding = ClusterSharding.get(system);
+    sharding.init(
+        Entity.of(ConversationEntity.KEY, it -> ConversationEntity.create(it.getEntityId()))
+            .withRole(NodeRole.RUNTIME.text()));
+    PostgresMemoryStore memories = new PostgresMemoryStore(database, keys, embeddings, settings);
+    KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);
+    JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher);
+    scheduleMaintenance(system, "memories", memories::runMaintenance);
+    if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
+      scheduleMaintenance(system, "pushes", pushes::sendDue);
+      scheduleMaintenance(
+          system,
+          "knowledge",
+          new KnowledgeSynchronizer(database, libraries, fetcher)::synchronize);
+    }
+    return new SharedAgentServices(
+        new ConversationService(sharding, database, keys),
+        new JdbcSessionJournals(database, keys),
+        memories,
+        libraries,
+        pushes);
+  }
+
+  private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {
+    AtomicBoolean busy = new AtomicBoolean();
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            MAINTENANCE_INTERVAL,
+            MAINTENANCE_INTERVAL,
+            () -> {
+              if (busy.compareAndSet(false, true)) {
+                Thread.startVirtualThread(
+                    () -> {
+                      try {
+                        work.run();
+                      } catch (RuntimeException e) {
+                        system
+                            .log()
+                            .warn(
+                                "Maintenance of {} failed and will be retried: {}",
+                                name,
+                                e.toString());
+                      } finally {
+                        busy.set(false);
+                      }
+                    });
+              }
+            },
+            system.executionContext());
+  }
+}

@@ -1,0 +1,26 @@
+package io.signalbox.runtime.access;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+
+/**
+ * The lifetime of console sessions.
+ *
+ * @param idle the time without activity after which a session ends
+ * @param longest the maximum lifetime
+ */
+public record ConsoleSessionSettings(Duration idle, Duration longest) {
+  private static final Duration MIN_IDLE = Duration.ofMinutes(1);
+
+  public ConsoleSessionSettings {
+    if (idle.compareTo(MIN_IDLE) < 0 || longest.compareTo(idle) < 0) {
+      throw new IllegalArgumentException(
+          "signalbox.runtime.sessions: idle must be at least 1m, and longest no shorter than idle");
+    }
+  }
+
+  /** Reads {@code signalbox.runtime.sessions}. */
+  public static ConsoleSessionSettings from(Config config) {
+    return new ConsoleSessionSettings(config.getDuration("idle"), config.getDuration("longest"));
+  }
+}

@@ -1,0 +1,133 @@
+package io.signalbox.runtime.access;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores console sessions in the database, where every node can find them. Only the hash of a
+ * session's secret is stored.
+ */
+final class ConsoleSessionTable {
+  /**
+   * This is more than any person needs. A script that signs in repeatedly keeps its latest
+   * sessions.
+   */
+  private static final int MAX_SESSIONS_PER_KEY = 50;
+
+  /** Using a session extends it, but at most once per interval. */
+  private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(1);
+
+  private ConsoleSessionTable() {}
+
+  /** The credential with which a session started. */
+  sealed interface Origin {
+    /** An API key. The session lasts no longer than the key. */
+    record Key(String hash) implements Origin {}
+
+    /** The claims of an issuer, which are evaluated again on each use. */
+    record Claims(JsonNode claims, Instant since) implements Origin {}
+  }
+
+  static void insert(
+      Connection connection, String hash, Origin origin, ConsoleSessionSettings settings)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "insert into console_session (secret_hash, key_hash, claims, idle_at, ends_at)"
+                + " values (?, ?, ?::json, now() + ? * interval '1 second',"
+                + " now() + ? * interval '1 second')")) {
+      statement.setString(1, hash);
+      statement.setString(2, origin instanceof Origin.Key(String key) ? key : null);
+      statement.setString(3, origin instanceof Origin.Claims it ? it.claims().toString() : null);
+      statement.setLong(4, settings.idle().toSeconds());
+      statement.setLong(5, settings.longest().toSeconds());
+      statement.executeUpdate();
+    }
+    if (origin instanceof Origin.Key(String key)) {
+      deleteOldest(connection, key);
+    }
+  }
+
+  private static void deleteOldest(Connection connection, String key) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "delete from console_session where secret_hash in (select secret_hash from"
+                + " console_session where key_hash = ? order by began_at desc offset ?)")) {
+      statement.setString(1, key);
+      statement.setInt(2, MAX_SESSIONS_PER_KEY);
+      statement.executeUpdate();
+    }
+  }
+
+  /** Returns the origin of an active session, and counts the lookup as use of the session. */
+  static Optional<Origin> use(Connection connection, String hash, ConsoleSessionSettings settings)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select key_hash, claims, began_at, idle_at < now() + ? * interval '1 second'"
+                + " from console_session where secret_hash = ? and idle_at > now()"
+                + " and ends_at > now()")) {
+      statement.setLong(1, settings.idle().minus(RENEWAL_INTERVAL).toSeconds());
+      statement.setString(2, hash);
+      try (ResultSet row = statement.executeQuery()) {
+        if (!row.next()) {
+          return Optional.empty();
+        }
+        if (row.getBoolean(4)) {
+          renew(connection, hash, settings);
+        }
+        return Optional.of(
+            origin(row.getString(1), row.getString(2), row.getTimestamp(3).toInstant()));
+      }
+    }
+  }
+
+  private static Origin origin(@Nullable String key, @Nullable String claims, Instant since) {
+    if (key != null) {
+      return new Origin.Key(key);
+    }
+    try {
+      return new Origin.Claims(Json.MAPPER.readTree(claims), since);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("The stored claims of a session are not valid JSON.", e);
+    }
+  }
+
+  private static void renew(Connection connection, String hash, ConsoleSessionSettings settings)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "update console_session set idle_at = now() + ? * interval '1 second'"
+                + " where secret_hash = ?")) {
+      statement.setLong(1, settings.idle().toSeconds());
+      statement.setString(2, hash);
+      statement.executeUpdate();
+    }
+  }
+
+  static void delete(Connection connection, String hash) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement("delete from console_session where secret_hash = ?")) {
+      statement.setString(1, hash);
+      statement.executeUpdate();
+    }
+  }
+
+  /** Deletes expired sessions. */
+  static int deleteExpired(Connection connection) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "delete from console_session where ends_at < now() or idle_at < now()")) {
+      return statement.executeUpdate();
+    }
+  }
+}

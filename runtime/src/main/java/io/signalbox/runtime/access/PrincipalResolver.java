@@ -1,0 +1,49 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.runtime.catalog.TenantRules;
+import java.util.Optional;
+import java.util.Set;
+
+/** Resolves a principal's roles to its current permissions in its tenant. All methods are pure. */
+final class PrincipalResolver {
+  private PrincipalResolver() {}
+
+  /**
+   * Returns the principal with all its roles and permissions, still limited by the scopes of its
+   * key.
+   */
+  static Principal resolve(Principal authenticated, TenantRules rules) {
+    TenantRoles tenantRoles = rules.authority().roles();
+    Set<String> roles = tenantRoles.rolesOf(authenticated.id(), authenticated.roles());
+    Permissions permissions =
+        authenticated.localAdmin() ? Permissions.ALL : tenantRoles.rights(roles);
+    return new Principal(
+        authenticated.tenant(),
+        authenticated.id(),
+        roles,
+        authenticated.localAdmin(),
+        Optional.of(authenticated.granted().map(permissions::intersect).orElse(permissions)),
+        authenticated.onBehalfOf());
+  }
+
+  /**
+   * Returns the principal acting on behalf of another. It has only the permissions that both have,
+   * and is never the local administrator.
+   */
+  static Principal onBehalfOf(
+      Principal by, String other, Set<String> credentialRoles, TenantRules rules) {
+    TenantRoles tenantRoles = rules.authority().roles();
+    Set<String> roles = tenantRoles.rolesOf(other, credentialRoles);
+    return new Principal(
+        by.tenant(),
+        by.id(),
+        by.roles(),
+        false,
+        Optional.of(by.rights().intersect(tenantRoles.rights(roles))),
+        Optional.of(new Caller.Behalf(other, roles)));
+  }
+}

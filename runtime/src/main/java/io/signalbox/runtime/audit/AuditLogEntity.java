@@ -1,0 +1,248 @@
+package io.signalbox.runtime.audit;
+
+import io.signalbox.protocol.audit.AuditLogEvent;
+import io.signalbox.protocol.audit.AuditLogEventBatch;
+import io.signalbox.protocol.audit.AuditLogId;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.audit.GateReply;
+import io.signalbox.protocol.journal.JournalRow;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.Passivate;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.ShardCommand;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
+import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
+import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+
+/**
+ * Records actions outside runs in a hash chain like that of a run. Entries that arrive while a row
+ * is being written form the next row.
+ */
+public final class AuditLogEntity
+    extends EventSourcedBehaviorWithEnforcedReplies<
+        GateCommand, JournalRow<AuditLogEventBatch>, AuditLogState> {
+  private static final int MAX_EVENTS_PER_ROW = 200;
+
+  private final ActorContext<GateCommand> context;
+  private final TimerScheduler<GateCommand> timers;
+  private final ActorRef<ShardCommand> shard;
+  private final InstantSource clock;
+  private final AuditSettings.EntitySettings settings;
+  private final AuditLogId id;
+  private final RepeatedNoteAggregator repeats;
+  // Both collections survive a restart after a failed write.
+  private final Map<String, PendingNote> writing = new HashMap<>();
+  private List<PendingNote> pending = new ArrayList<>();
+  private boolean stopping;
+
+  private record PendingNote(AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
+
+  private enum Own implements GateCommand {
+    /** Arrives after all messages that were already in the mailbox, so that they form one row. */
+    WRITE,
+    COUNT,
+    IDLE,
+    STOP
+  }
+
+  /** Creates the behavior of the audit log entity with this id. */
+  public static Behavior<GateCommand> create(
+      AuditLogId id,
+      InstantSource clock,
+      AuditSettings.EntitySettings settings,
+      ActorRef<ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new AuditLogEntity(context, timers, shard, clock, settings, id)));
+  }
+
+  private AuditLogEntity(
+      ActorContext<GateCommand> context,
+      TimerScheduler<GateCommand> timers,
+      ActorRef<ShardCommand> shard,
+      InstantSource clock,
+      AuditSettings.EntitySettings settings,
+      AuditLogId id) {
+    super(
+        PersistenceId.ofUniqueId("gate|" + id.text()),
+        SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
+    this.context = context;
+    this.timers = timers;
+    this.shard = shard;
+    this.clock = clock;
+    this.settings = settings;
+    this.id = id;
+    this.repeats = new RepeatedNoteAggregator(settings.repeats(), settings.refusalsPerMinute());
+  }
+
+  /** Returns the message that stops the entity once everything is written. */
+  public static GateCommand stop() {
+    return Own.STOP;
+  }
+
+  @Override
+  public AuditLogState emptyState() {
+    return AuditLogState.EMPTY;
+  }
+
+  @Override
+  public CommandHandlerWithReply<GateCommand, JournalRow<AuditLogEventBatch>, AuditLogState>
+      commandHandler() {
+    return this::handle;
+  }
+
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> handle(
+      AuditLogState state, GateCommand command) {
+    return switch (command) {
+      case GateCommand.Enter it -> onEnter(it);
+      case Own.WRITE -> write(state);
+      case Own.COUNT -> flushRepeats(false);
+      case Own.IDLE -> passivate();
+      case Own.STOP -> flushAndStop();
+      default -> Effect().unhandled().thenNoReply();
+    };
+  }
+
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> onEnter(GateCommand.Enter it) {
+    Instant now = clock.instant();
+    if (pending.size() >= settings.held() || !repeats.isNew(it.note(), now)) {
+      if (pending.size() >= settings.held()) {
+        context
+            .getLog()
+            .error(
+                "Audit log {} has too many pending entries. This entry was not written: {}",
+                id,
+                it.note());
+      }
+      it.replyTo().ifPresent(to -> to.tell(new GateReply.Counted()));
+      if (!timers.isTimerActive(Own.COUNT)) {
+        timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.repeats());
+      }
+      return Effect().noReply();
+    }
+    enqueue(
+        new PendingNote(
+            AuditLogEvent.Noted.of(it.id(), it.note(), 1, Optional.empty()), it.replyTo()));
+    return Effect().noReply();
+  }
+
+  private void enqueue(PendingNote note) {
+    if (pending.isEmpty()) {
+      context.getSelf().tell(Own.WRITE);
+    }
+    pending.add(note);
+  }
+
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> write(AuditLogState state) {
+    if (pending.isEmpty()) {
+      return stopping ? Effect().none().thenStop().thenNoReply() : Effect().noReply();
+    }
+    List<PendingNote> row =
+        List.copyOf(pending.subList(0, Math.min(MAX_EVENTS_PER_ROW, pending.size())));
+    pending = new ArrayList<>(pending.subList(row.size(), pending.size()));
+    row.forEach(note -> writing.put(note.event().id(), note));
+    List<AuditLogEvent> events = row.stream().<AuditLogEvent>map(PendingNote::event).toList();
+    return Effect()
+        .persist(JournalRow.of(new AuditLogEventBatch(clock.instant(), state.digest(), events)))
+        .thenRun(_ -> onWritten())
+        .thenNoReply();
+  }
+
+  private void onWritten() {
+    writing
+        .values()
+        .forEach(note -> note.replyTo().ifPresent(to -> to.tell(new GateReply.Written())));
+    writing.clear();
+    if (!pending.isEmpty() || stopping) {
+      context.getSelf().tell(Own.WRITE);
+    }
+  }
+
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> flushRepeats(boolean all) {
+    for (RepeatedNoteAggregator.Repetitions counted : repeats.drainDue(clock.instant(), all)) {
+      AuditNote note = counted.note();
+      enqueue(
+          new PendingNote(
+              AuditLogEvent.Noted.of(
+                  UUID.randomUUID().toString(),
+                  note,
+                  counted.count(),
+                  Optional.of(counted.since())),
+              Optional.empty()));
+    }
+    if (!repeats.isEmpty()) {
+      timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.repeats());
+    }
+    return Effect().noReply();
+  }
+
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> passivate() {
+    shard.tell(new Passivate<>(context.getSelf()));
+    return Effect().noReply();
+  }
+
+  /** Writes all repetition counts, whether or not they are due, and then stops. */
+  private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> flushAndStop() {
+    stopping = true;
+    flushRepeats(true);
+    context.getSelf().tell(Own.WRITE);
+    return Effect().noReply();
+  }
+
+  @Override
+  public EventHandler<AuditLogState, JournalRow<AuditLogEventBatch>> eventHandler() {
+    return AuditLogState::apply;
+  }
+
+  @Override
+  public SignalHandler<AuditLogState> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .build();
+  }
+
+  /** After a failed write, queues again the entries that are not in the last stored row. */
+  private void onRecovered(AuditLogState state) {
+    context.setReceiveTimeout(settings.idle(), Own.IDLE);
+    pending =
+        new ArrayList<>(
+            Stream.concat(
+                    writing.values().stream()
+                        .filter(note -> !state.last().contains(note.event().id())),
+                    pending.stream())
+                .toList());
+    writing.values().stream()
+        .filter(note -> state.last().contains(note.event().id()))
+        .forEach(note -> note.replyTo().ifPresent(to -> to.tell(new GateReply.Written())));
+    writing.clear();
+    if (!pending.isEmpty()) {
+      context.getSelf().tell(Own.WRITE);
+    }
+  }
+
+  @Override
+  public RetentionCriteria retentionCriteria() {
+    return RetentionCriteria.snapshotEvery(settings.snapshotEvery(), 1);
+  }
+}

@@ -1,0 +1,224 @@
+package io.signalbox.runtime.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditArchive.Search;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Searches the audit entries. */
+final class AuditSearch {
+  static final String COLUMNS =
+      "e.at, e.persistence_id, e.seq_nr, e.place, e.tenant, e.about, e.actor, e.action, e.target,"
+          + " e.result, e.rule";
+
+  /** The fetch size is small because a row can be several MiB. */
+  private static final int FETCH_SIZE = 20;
+
+  private final Connection connection;
+  private final DecryptingRowReader rows;
+
+  AuditSearch(Connection connection, DecryptingRowReader rows) {
+    this.connection = connection;
+    this.rows = rows;
+  }
+
+  /** The tenants to search and an SQL condition with its parameters. */
+  private record Condition(List<String> tenants, String text, List<Object> values) {}
+
+  ObjectNode page(Search search) throws SQLException {
+    Condition where = where(search);
+    List<ObjectNode> found = new ArrayList<>();
+    query(where, "desc", search.limit() + 1, found::add);
+    boolean hasMore = found.size() > search.limit();
+    ObjectNode page = Json.object();
+    ArrayNode items = page.putArray("items");
+    found.stream().limit(search.limit()).forEach(items::add);
+    if (hasMore) {
+      ObjectNode last = found.get(search.limit() - 1);
+      String plain = last.path("at").asText() + " " + last.path("id").asText();
+      page.put(
+          "nextCursor",
+          Base64.getUrlEncoder()
+              .withoutPadding()
+              .encodeToString(plain.getBytes(StandardCharsets.UTF_8)));
+    }
+    return page;
+  }
+
+  /** Passes all matches to the consumer, oldest first. */
+  <E extends Exception> void forEachMatch(
+      Search search, AuditJournalReader.RowConsumer<ObjectNode, E> consumer)
+      throws SQLException, E {
+    query(where(search), "asc", Integer.MAX_VALUE, consumer);
+  }
+
+  private <E extends Exception> void query(
+      Condition where,
+      String direction,
+      int limit,
+      AuditJournalReader.RowConsumer<ObjectNode, E> consumer)
+      throws SQLException, E {
+    String ordered =
+        " order by e.at %1$s, e.persistence_id %1$s, e.seq_nr %1$s, e.place %1$s limit ?"
+            .formatted(direction);
+    // The index is ordered within one tenant, so each tenant is queried separately.
+    String perTenant =
+        "(select * from audit_entry e where e.tenant = ?%s%s)".formatted(where.text(), ordered);
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select "
+                + COLUMNS
+                + ", coalesce(j.event_payload, (select a.event_payload from event_archive a where"
+                + " (a.persistence_id, a.sequence_number) = (e.persistence_id, e.seq_nr))) from ("
+                + String.join(" union all ", Collections.nCopies(where.tenants().size(), perTenant))
+                + ") e left join event_journal_live j"
+                + " on (j.persistence_id, j.sequence_number) = (e.persistence_id, e.seq_nr)"
+                + ordered)) {
+      int index = 1;
+      for (String tenant : where.tenants()) {
+        statement.setString(index++, tenant);
+        for (Object value : where.values()) {
+          statement.setObject(index++, value);
+        }
+        statement.setInt(index++, limit);
+      }
+      statement.setInt(index, limit);
+      statement.setFetchSize(FETCH_SIZE);
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          consumer.accept(withDetails(row));
+        }
+      }
+    }
+  }
+
+  static AuditEntry readEntry(ResultSet row) throws SQLException {
+    return new AuditEntry(
+        row.getString(5),
+        row.getObject(1, OffsetDateTime.class).toInstant(),
+        row.getString(2),
+        row.getLong(3),
+        row.getInt(4),
+        row.getString(6),
+        row.getString(7),
+        row.getString(8),
+        row.getString(9),
+        row.getString(10),
+        row.getString(11));
+  }
+
+  /** Returns the entry with the details of its event from the journal. */
+  private ObjectNode withDetails(ResultSet row) throws SQLException {
+    AuditEntry entry = readEntry(row);
+    byte[] payload = row.getBytes(12);
+    ObjectNode json = entry.toJson();
+    if (payload != null) {
+      json.set("detail", AuditEntryExtractor.detail(readEvent(entry, payload)));
+    }
+    return json;
+  }
+
+  private JsonNode readEvent(AuditEntry entry, byte[] payload) throws SQLException {
+    if (!JournalRow.isEncrypted(payload)) {
+      return ChainLink.of(payload).batch().at("/facts/" + entry.place());
+    }
+    return Json.tree(
+        rows.readBatch(entry.source(), payload, RunEventBatch.class).facts().get(entry.place()));
+  }
+
+  private static Condition where(Search search) {
+    List<String> conditions = new ArrayList<>();
+    List<Object> values = new ArrayList<>();
+    addEquals("actor", search.actor(), conditions, values);
+    addEquals("target", search.target(), conditions, values);
+    search
+        .run()
+        .ifPresent(
+            run -> {
+              conditions.add("(e.persistence_id = ? or e.about = ?)");
+              values.add("run|" + search.tenant() + "|" + run);
+              values.add(run);
+            });
+    addEquals("result", search.result(), conditions, values);
+    search
+        .action()
+        .ifPresent(
+            action -> {
+              conditions.add("(e.action = ? or starts_with(e.action, ? || '.'))");
+              values.add(action);
+              values.add(action);
+            });
+    addTimeBound("e.at >= ?", search.from(), conditions, values);
+    addTimeBound("e.at < ?", search.to(), conditions, values);
+    search.cursor().ifPresent(cursor -> addCursor(cursor, conditions, values));
+    return new Condition(
+        search.includeUnattributed()
+            ? List.of(search.tenant(), AuditNote.NO_TENANT)
+            : List.of(search.tenant()),
+        conditions.stream().map(" and "::concat).collect(Collectors.joining()),
+        values);
+  }
+
+  private static void addEquals(
+      String column, Optional<String> wanted, List<String> conditions, List<Object> values) {
+    wanted.ifPresent(
+        value -> {
+          conditions.add("e." + column + " = ?");
+          values.add(value);
+        });
+  }
+
+  private static void addTimeBound(
+      String condition, Optional<Instant> wanted, List<String> conditions, List<Object> values) {
+    wanted.ifPresent(
+        value -> {
+          conditions.add(condition);
+          values.add(value.atOffset(ZoneOffset.UTC));
+        });
+  }
+
+  /**
+   * Adds the cursor's condition. Throws {@link IllegalArgumentException} if the cursor is
+   * malformed.
+   */
+  private static void addCursor(String cursor, List<String> conditions, List<Object> values) {
+    String plain = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
+    int space = plain.indexOf(' ');
+    if (space < 1) {
+      throw new IllegalArgumentException("not a cursor of this list");
+    }
+    try {
+      Instant index = Instant.parse(plain.substring(0, space));
+      String id = plain.substring(space + 1);
+      int place = id.lastIndexOf('#');
+      int seq = id.lastIndexOf('#', place - 1);
+      conditions.add("(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)");
+      values.add(index.atOffset(ZoneOffset.UTC));
+      values.add(id.substring(0, seq));
+      values.add(Long.parseLong(id.substring(seq + 1, place)));
+      values.add(Integer.parseInt(id.substring(place + 1)));
+    } catch (DateTimeException | NumberFormatException | StringIndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("not a cursor of this list", e);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.signalbox.runtime.audit;
+
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.ChainVerifier.Violation;
+import io.signalbox.runtime.storage.Sql;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Compares the audit search view with the entries derived from the journal. For each entity it
+ * compares the number of entries and the sum of their hashes.
+ */
+final class AuditViewComparison {
+  private static final String AHEAD =
+      """
+      select distinct e.persistence_id, e.seq_nr from audit_entry e
+      left join entity_head h using (persistence_id)
+      where e.tenant = ? and e.seq_nr > coalesce(h.seq_nr, 0)
+      """;
+
+  private final Map<String, long[]> sums = new HashMap<>();
+  private final Map<String, String> starters = new HashMap<>();
+  private final Map<String, ChainHead> heads;
+  private final Map<String, Long> searchedFrom;
+  private final Set<RowId> ahead;
+
+  private record RowId(String id, long seq) {}
+
+  /**
+   * Compares a tenant's entries up to the given heads. Later rows count if the view already has
+   * them, which can happen during a batch or after a failed one.
+   */
+  AuditViewComparison(Connection connection, String tenant, Map<String, ChainHead> heads)
+      throws SQLException {
+    this.heads = heads;
+    this.searchedFrom = new AuditJournalReader(connection).searchedFrom();
+    this.ahead =
+        Set.copyOf(
+            Sql.query(connection, AHEAD, it -> new RowId(it.getString(1), it.getLong(2)), tenant));
+  }
+
+  void addRow(ChainVerifier.Row row, ChainLink link) {
+    ChainHead head = heads.get(row.id());
+    boolean covered = head != null && row.seq() <= head.seq();
+    boolean inView =
+        covered
+            ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
+            : ahead.contains(new RowId(row.id(), row.seq()));
+    if (covered && link.deletesRun()) {
+      sums.remove(row.id()); // The view dropped the earlier entries when the run was deleted.
+    }
+    if (inView) {
+      entries(row, link).forEach(entry -> add(row.id(), canonicalText(entry), 1));
+    } else if (row.seq() == 1) {
+      entries(row, link); // The first row names the actor of the later rows.
+    }
+  }
+
+  private List<AuditEntry> entries(ChainVerifier.Row row, ChainLink link) {
+    if (!row.id().startsWith("run|")) {
+      return AuditEntryExtractor.ofOther(row.id(), row.seq(), link.batch());
+    }
+    try {
+      RunEventBatch batch = JournalRow.read(row.payload(), RunEventBatch.class).batch();
+      if (batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
+        starters.put(row.id(), start.startedBy());
+      }
+      return AuditEntryExtractor.ofRun(
+          row.id(), row.seq(), batch, starters.getOrDefault(row.id(), ""));
+    } catch (UncheckedIOException unreadable) {
+      return List.of(); // The chain verification reports the damaged row.
+    }
+  }
+
+  private void add(String id, String text, int sign) {
+    long[] sum = sums.computeIfAbsent(id, _ -> new long[3]);
+    String hash = MerkleTree.hash(text);
+    sum[0] += sign;
+    sum[1] += sign * Long.parseUnsignedLong(hash.substring(0, 16), 16);
+    sum[2] += sign * Long.parseUnsignedLong(hash.substring(16, 32), 16);
+  }
+
+  /** Returns the entities whose entries in the view differ from those in the journal. */
+  List<Violation> differences(Connection connection, String tenant) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select " + AuditSearch.COLUMNS + " from audit_entry e where tenant = ?")) {
+      statement.setString(1, tenant);
+      statement.setFetchSize(500);
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          AuditEntry entry = AuditSearch.readEntry(row);
+          add(entry.source(), canonicalText(entry), -1);
+        }
+      }
+    }
+    List<Violation> differences = new ArrayList<>();
+    sums.forEach(
+        (id, sum) -> {
+          if (sum[0] != 0 || sum[1] != 0 || sum[2] != 0) {
+            differences.add(
+                new Violation(id, 0, "the search view does not show what the journal holds"));
+          }
+        });
+    return differences;
+  }
+
+  private static String canonicalText(AuditEntry entry) {
+    return entry.toJson().put("tenant", entry.tenant()).toString();
+  }
+}

@@ -1,0 +1,11 @@
+package io.signalbox.runtime.audit;
+
+/**
+ * The last row of an entity that a checkpoint covers.
+ *
+ * @param ordinal its position in the Merkle tree; entities are numbered from 0 in order of
+ *     appearance
+ * @param id the persistence id
+ * @param digest see {@link ChainLink}
+ */
+public record ChainHead(long ordinal, String id, long seq, String digest) {}

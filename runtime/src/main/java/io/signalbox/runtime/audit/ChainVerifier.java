@@ -1,0 +1,218 @@
+package io.signalbox.runtime.audit;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Verifies stored rows against the heads of a checkpoint. It detects and locates any covered row
+ * that was changed, removed, moved or truncated. Rows must arrive in order, one entity after
+ * another. Only the stored bytes are needed.
+ */
+public final class ChainVerifier {
+  private static final int MAX_VIOLATIONS = 100;
+  private static final int SERIALIZER = 7001;
+  private static final Map<String, String> MANIFESTS =
+      Map.of(
+          "run",
+          "turn",
+          "session",
+          "session-turn",
+          "gate",
+          "gate-turn",
+          "conversation",
+          "conversation-turn");
+
+  private final Map<String, ChainHead> heads;
+  private final Map<String, ChainHead> found = new HashMap<>();
+  private final List<Violation> violations = new ArrayList<>();
+  private final BiConsumer<Row, ChainLink> listener;
+  private Optional<EntityChain> current = Optional.empty();
+  private long rows;
+  private long entities;
+  private long deleted;
+  private long erased;
+  private long omittedViolations;
+
+  /**
+   * A stored row, whose array must not be modified. It is {@code within} if the checkpoint covers
+   * it.
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Row(
+      String id,
+      long seq,
+      int serializer,
+      String manifest,
+      boolean deleted,
+      boolean within,
+      byte[] payload) {}
+
+  /** A deviation from what was originally written. */
+  public record Violation(String id, long addRow, String why) {}
+
+  /** The verification state of the current entity. */
+  private static final class EntityChain {
+    private final String id;
+    private final Optional<ChainHead> head;
+    private long last;
+    private String digest = "";
+    private boolean firstRowsMissing;
+    private boolean endsWithDeletion;
+
+    EntityChain(String id, Optional<ChainHead> head) {
+      this.id = id;
+      this.head = head;
+    }
+  }
+
+  /**
+   * Creates a verifier.
+   *
+   * @param heads the expected heads by persistence id; empty to derive the heads instead
+   * @param listener receives every row in order
+   */
+  ChainVerifier(Map<String, ChainHead> heads, BiConsumer<Row, ChainLink> listener) {
+    this.heads = new HashMap<>(heads);
+    this.listener = listener;
+  }
+
+  void addRow(Row row) {
+    if (current.filter(it -> it.id.equals(row.id())).isEmpty()) {
+      finishEntity();
+      current = Optional.of(new EntityChain(row.id(), Optional.ofNullable(heads.remove(row.id()))));
+      entities++;
+    }
+    rows++;
+    check(current.orElseThrow(), row);
+  }
+
+  private void check(EntityChain entity, Row row) {
+    ChainLink link = ChainLink.of(row.payload());
+    boolean first = entity.last == 0;
+    if (first && row.seq() > 1) {
+      entity.firstRowsMissing =
+          true; // This is legitimate if the last row records that the run was deleted.
+      entity
+          .head
+          .filter(head -> head.seq() == row.seq() - 1 && !link.follows(head.digest()))
+          .ifPresent(_ -> report(row, "it does not carry the hash of the row before it"));
+    } else if (row.seq() != entity.last + 1) {
+      report(row, "row " + (entity.last + 1) + " is missing");
+    } else if (!link.follows(entity.digest)) {
+      report(
+          row,
+          first
+              ? "it is the first row but refers to a previous one"
+              : "it does not carry the hash of row " + entity.last);
+    }
+    if (row.deleted() || !hasExpectedManifest(row)) {
+      report(row, "its manifest, serializer or deletion flag was changed");
+    }
+    entity
+        .head
+        .filter(head -> head.seq() == row.seq() && !head.digest().equals(link.digest()))
+        .ifPresent(_ -> report(row, "it does not match the head in the checkpoint"));
+    listener.accept(row, link);
+    entity.last = row.seq();
+    entity.digest = link.digest();
+    entity.endsWithDeletion = link.deletesRun();
+    erased += link.erasesContent() ? 1 : 0;
+    if (row.within()) {
+      found.put(row.id(), new ChainHead(0, row.id(), row.seq(), link.digest()));
+    }
+  }
+
+  private static boolean hasExpectedManifest(Row row) {
+    String kind = row.id().substring(0, Math.max(0, row.id().indexOf('|')));
+    String manifest = MANIFESTS.get(kind);
+    return manifest == null || (manifest.equals(row.manifest()) && row.serializer() == SERIALIZER);
+  }
+
+  private void finishEntity() {
+    current.ifPresent(
+        entity -> {
+          if (entity.endsWithDeletion) {
+            deleted++;
+          }
+          if (entity.firstRowsMissing && !entity.endsWithDeletion) {
+            report(new Violation(entity.id, 1, "the first rows are missing"));
+          }
+          entity
+              .head
+              .filter(head -> head.seq() > entity.last)
+              .ifPresent(
+                  head ->
+                      report(
+                          new Violation(
+                              entity.id,
+                              entity.last + 1,
+                              "the rows up to " + head.seq() + " are cut off")));
+        });
+    current = Optional.empty();
+  }
+
+  private void report(Row row, String why) {
+    report(new Violation(row.id(), row.seq(), why));
+  }
+
+  void report(Violation violation) {
+    if (violations.size() < MAX_VIOLATIONS) {
+      violations.add(violation);
+    } else {
+      omittedViolations++;
+    }
+  }
+
+  /** Finishes the verification, and reports the checkpoint's entities that have no rows left. */
+  void end() {
+    finishEntity();
+    heads
+        .values()
+        .forEach(
+            head ->
+                report(
+                    new Violation(head.id(), 1, "all rows up to " + head.seq() + " are missing")));
+    heads.clear();
+  }
+
+  /** Returns each entity's last row up to the checkpoint, without its tree position. */
+  Map<String, ChainHead> foundHeads() {
+    return Map.copyOf(found);
+  }
+
+  boolean isValid() {
+    return violations.isEmpty();
+  }
+
+  /** Returns the result in the API's format. */
+  ObjectNode toJson() {
+    ObjectNode json =
+        Json.object()
+            .put("valid", isValid())
+            .put("entries", rows)
+            .put("entities", entities)
+            .put("deleted", deleted)
+            .put("erased", erased);
+    if (!violations.isEmpty()) {
+      json.set("firstBroken", violationToJson(violations.getFirst()));
+      ArrayNode all = json.putArray("broken");
+      violations.forEach(violation -> all.add(violationToJson(violation)));
+      json.put("furtherBroken", omittedViolations);
+    }
+    return json;
+  }
+
+  private static ObjectNode violationToJson(Violation violation) {
+    return Json.object()
+        .put("id", violation.id())
+        .put("row", violation.addRow())
+        .put("why", violation.why());
+  }
+}

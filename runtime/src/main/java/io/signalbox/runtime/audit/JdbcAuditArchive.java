@@ -1,0 +1,254 @@
+package io.signalbox.runtime.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.runtime.audit.ChainVerifier.Violation;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.Database;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The audit archive, implemented on the gateway's database. */
+public record JdbcAuditArchive(
+    Database database,
+    AuditSettings settings,
+    ContentKeyStore contentKeys,
+    Function<ErasureRequest, CompletionStage<JsonNode>> eraser)
+    implements AuditArchive {
+  @Override
+  public CompletionStage<JsonNode> search(Search search) {
+    return database.call(connection -> searchTable(connection).page(search));
+  }
+
+  private AuditSearch searchTable(Connection connection) throws SQLException {
+    setStatementTimeout(connection);
+    return new AuditSearch(connection, new DecryptingRowReader(contentKeys, connection));
+  }
+
+  private void setStatementTimeout(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          "set local statement_timeout = " + settings.ledger().statementTimeout().toMillis());
+    }
+  }
+
+  @Override
+  public void export(Search search, boolean cef, OutputStream out) throws IOException {
+    runExport(
+        connection ->
+            new AuditSearch(connection, new DecryptingRowReader(contentKeys, connection))
+                .<IOException>forEachMatch(
+                    search,
+                    entry -> {
+                      String line =
+                          cef ? CefFormatter.format(entry, search.tenant()) : entry.toString();
+                      out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+                    }));
+  }
+
+  @Override
+  public void exportEvidence(boolean rows, OutputStream out) throws IOException {
+    runExport(connection -> CheckpointExport.write(connection, rows, out));
+  }
+
+  /** Writes output while it reads from the database. */
+  @FunctionalInterface
+  private interface ExportWork {
+    void run(Connection connection) throws SQLException, IOException;
+  }
+
+  private void runExport(ExportWork work) throws IOException {
+    try (Connection connection = database.pool().getConnection()) {
+      connection.setAutoCommit(false);
+      try (Statement statement = connection.createStatement()) {
+        // The reader of the output may pause for longer than a transaction may normally be idle.
+        statement.execute("set local idle_in_transaction_session_timeout = '60s'");
+        work.run(connection);
+      } finally {
+        connection.rollback();
+      }
+    } catch (SQLException e) {
+      throw new IOException("The audit trail cannot be read.", e);
+    }
+  }
+
+  @Override
+  public CompletionStage<JsonNode> verify(String tenant) {
+    return database.call(connection -> verifyTenant(connection, tenant));
+  }
+
+  private static JsonNode verifyTenant(Connection connection, String tenant) throws SQLException {
+    AuditJournalReader journal = new AuditJournalReader(connection);
+    journal.useSnapshotIsolation();
+    Optional<AuditCheckpoint.Signed> latest = journal.latestCheckpoint();
+    AuditJournalReader.Heads heads = journal.heads(Optional.of(tenant));
+    AuditViewComparison view = new AuditViewComparison(connection, tenant, heads.ofTenant());
+    ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
+    latest.ifPresent(
+        signed -> {
+          if (!signed.hasValidSignature()) {
+            verifier.report(
+                new Violation("checkpoint", 0, "the signature does not match the statement"));
+          }
+          if (!signed.checkpoint().root().equals(heads.root())) {
+            verifier.report(
+                new Violation("checkpoint", 0, "the heads do not produce the signed root"));
+          }
+        });
+    AuditCheckpoint upTo =
+        latest
+            .map(AuditCheckpoint.Signed::checkpoint)
+            .orElseGet(() -> new AuditCheckpoint(0, Instant.EPOCH, "", 0, "", "0", 0));
+    journal.forEachRow(Optional.of(tenant), upTo, verifier::addRow);
+    verifier.end();
+    view.differences(connection, tenant).forEach(verifier::report);
+    ObjectNode result = verifier.toJson();
+    latest.ifPresent(
+        signed ->
+            result
+                .put("checkpoint", signed.checkpoint().number())
+                .put("at", signed.checkpoint().at().toString())
+                .put("keyId", signed.keyId()));
+    return result;
+  }
+
+  @Override
+  public CompletionStage<JsonNode> report(String tenant, Instant from, Instant to) {
+    return database.call(
+        connection -> {
+          setStatementTimeout(connection);
+          return AuditReport.of(connection, tenant, from, to);
+        });
+  }
+
+  @Override
+  public CompletionStage<JsonNode> checkpoint() {
+    return database.call(
+        connection ->
+            new AuditJournalReader(connection)
+                .latestCheckpoint()
+                .<JsonNode>map(AuditCheckpoint.Signed::toJson)
+                .orElseGet(Json::object));
+  }
+
+  @Override
+  public CompletionStage<JsonNode> keys() {
+    return database.call(JdbcAuditArchive::listKeys);
+  }
+
+  private static JsonNode listKeys(Connection connection) throws SQLException {
+    ObjectNode page = Json.object();
+    ArrayNode items = page.putArray("items");
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "select id, public_key, created_at, endorsed_by, endorsement from audit_key"
+                    + " order by created_at desc, id")) {
+      while (row.next()) {
+        ObjectNode key =
+            items
+                .addObject()
+                .put("id", row.getString(1))
+                .put("algorithm", Ed25519Signatures.ALGORITHM)
+                .put("publicKey", row.getString(2))
+                .put("createdAt", row.getObject(3, OffsetDateTime.class).toInstant().toString());
+        if (row.getString(4) != null) {
+          key.put("endorsedBy", row.getString(4)).put("endorsement", row.getString(5));
+        }
+      }
+    }
+    return page;
+  }
+
+  @Override
+  public CompletionStage<JsonNode> rotateKey() {
+    return database.call(this::rotateSigningKey);
+  }
+
+  private JsonNode rotateSigningKey(Connection connection) throws SQLException {
+    try (Statement lock = connection.createStatement()) {
+      lock.execute(
+          "select 1 from view_offset for update"); // The lock prevents a checkpoint during the
+      // rotation.
+    }
+    try {
+      CheckpointSigningKey old = CheckpointSigningKey.loadOrCreate(settings.keyFile());
+      CheckpointSigningKey successor = CheckpointSigningKey.rotate(settings.keyFile());
+      String endorsement = old.sign("signalbox audit key 1\n" + successor.publicKey() + "\n");
+      try (PreparedStatement insertOldKey =
+              connection.prepareStatement(
+                  "insert into audit_key (id, public_key, created_at) values (?, ?,"
+                      + " clock_timestamp()) on conflict do nothing");
+          PreparedStatement insertNewKey =
+              connection.prepareStatement(
+                  "insert into audit_key (id, public_key, created_at, endorsed_by, endorsement)"
+                      + " values (?, ?, clock_timestamp(), ?, ?)")) {
+        insertOldKey.setString(1, old.id());
+        insertOldKey.setString(2, old.publicKey());
+        insertOldKey.executeUpdate();
+        insertNewKey.setString(1, successor.id());
+        insertNewKey.setString(2, successor.publicKey());
+        insertNewKey.setString(3, old.id());
+        insertNewKey.setString(4, endorsement);
+        insertNewKey.executeUpdate();
+      }
+      return Json.object()
+          .put("id", successor.id())
+          .put("algorithm", Ed25519Signatures.ALGORITHM)
+          .put("publicKey", successor.publicKey())
+          .put("endorsedBy", old.id())
+          .put("endorsement", endorsement);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public CompletionStage<JsonNode> holds(String tenant) {
+    return database.call(connection -> LegalHoldTable.list(connection, tenant));
+  }
+
+  @Override
+  public CompletionStage<JsonNode> placeHold(
+      String tenant,
+      String name,
+      Optional<String> namespace,
+      Optional<String> run,
+      String reason,
+      String by) {
+    return database.call(
+        connection -> LegalHoldTable.put(connection, tenant, name, namespace, run, reason, by));
+  }
+
+  @Override
+  public CompletionStage<Boolean> releaseHold(String tenant, String name) {
+    return database.call(connection -> LegalHoldTable.remove(connection, tenant, name));
+  }
+
+  @Override
+  public CompletionStage<JsonNode> erase(ErasureRequest request) {
+    return eraser.apply(request);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> findHold(String tenant, String run) {
+    return database.call(connection -> LegalHoldTable.findCovering(connection, tenant, run));
+  }
+}

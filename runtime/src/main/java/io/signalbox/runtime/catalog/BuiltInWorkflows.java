@@ -1,0 +1,73 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The workflows that every tenant has without deploying them. They have their own namespace. */
+record BuiltInWorkflows(List<Entry> entries) {
+  static final String NAMESPACE = MessageOrigin.DIRECT;
+  private static final List<String> FILES =
+      List.of("ask-agent.json", "ask-model.json", "call-tool.json", "job.json");
+
+  BuiltInWorkflows {
+    entries = List.copyOf(entries);
+  }
+
+  record Entry(WorkflowDefinition definition, CatalogResource resource) {}
+
+  static BuiltInWorkflows load(DefinitionReader reader) {
+    return new BuiltInWorkflows(FILES.stream().map(file -> entry(reader, file)).toList());
+  }
+
+  Optional<Entry> find(String name) {
+    return entries.stream().filter(it -> it.resource().name().equals(name)).findFirst();
+  }
+
+  Optional<WorkflowDefinition> byDigest(String digest) {
+    return entries.stream()
+        .map(Entry::definition)
+        .filter(it -> it.digest().equals(digest))
+        .findFirst();
+  }
+
+  private static Entry entry(DefinitionReader reader, String file) {
+    try (InputStream in = BuiltInWorkflows.class.getResourceAsStream(file)) {
+      if (in == null) {
+        throw new IllegalStateException(
+            "The built-in workflow " + file + " is missing from the build.");
+      }
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return switch (reader.readStored(Json.MAPPER.readTree(text))) {
+        case DefinitionReadResult.Valid(WorkflowDefinition definition) ->
+            new Entry(definition, resource(definition, text));
+        case DefinitionReadResult.Invalid faulty ->
+            throw new IllegalStateException(file + ": " + faulty.errors());
+      };
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static CatalogResource resource(WorkflowDefinition definition, String text) {
+    return new CatalogResource(
+        "workflow",
+        NAMESPACE,
+        definition.ref().name(),
+        definition.ref().version(),
+        definition.digest(),
+        definition.source(),
+        text,
+        Instant.EPOCH);
+  }
+}

@@ -1,0 +1,178 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Page;
+import io.signalbox.protocol.catalog.CatalogReply.Refused;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.ResourceRows.Row;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lists catalog resources, newest first. A cursor is the ordinal of the last item returned. A
+ * cursor of {@code b} and a number is a position among the built-in tools, which come last.
+ */
+final class CatalogPager {
+  private static final int MAX_PAGE_SIZE = 500;
+  private static final String ONLY_LATEST =
+      " and not exists (select 1 from resource n where n.tenant = r.tenant and n.kind = r.kind"
+          + " and n.namespace = r.namespace and n.name = r.name and n.deleted_at is null"
+          + " and n.ordinal > r.ordinal)";
+
+  private final List<CatalogResource> builtinTools;
+
+  CatalogPager(List<ToolDefinition> builtins) {
+    this.builtinTools =
+        builtins.stream()
+            .sorted(Comparator.comparing(ToolDefinition::name))
+            .map(CatalogPager::resource)
+            .toList();
+  }
+
+  Optional<CatalogResource> builtinTool(String name) {
+    return builtinTools.stream().filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  /** Lists all versions of one workflow, or the latest version of each workflow. */
+  CatalogReply workflows(
+      Connection connection,
+      String tenant,
+      Optional<String> namespace,
+      Optional<String> name,
+      int limit,
+      Optional<String> cursor)
+      throws SQLException {
+    Optional<Long> before = parseCursor(cursor);
+    if (before.isEmpty()) {
+      return invalidCursor(cursor);
+    }
+    StringBuilder sql = new StringBuilder(select());
+    List<Object> values = new ArrayList<>(List.of(tenant, "workflow", before.get()));
+    namespace.ifPresent(
+        it -> {
+          sql.append(" and r.namespace = ?");
+          values.add(it);
+        });
+    name.ifPresentOrElse(
+        it -> {
+          sql.append(" and r.name = ?");
+          values.add(it);
+        },
+        () -> sql.append(ONLY_LATEST));
+    return page(rows(connection, sql, values, limit), pageSize(limit));
+  }
+
+  /** Lists the latest version of each resource of a kind. */
+  CatalogReply latestByName(
+      Connection connection, String tenant, String kind, int limit, Optional<String> cursor)
+      throws SQLException {
+    boolean tools = kind.equals("tool");
+    if (tools && cursor.isPresent() && cursor.get().matches("b\\d{1,6}")) {
+      return appendBuiltins(
+          new ArrayList<>(), Integer.parseInt(cursor.get().substring(1)), pageSize(limit));
+    }
+    Optional<Long> before = parseCursor(cursor);
+    if (before.isEmpty()) {
+      return invalidCursor(cursor);
+    }
+    StringBuilder sql = new StringBuilder(select()).append(ONLY_LATEST);
+    List<Object> values = List.of(tenant, kind, before.get());
+    List<Row> rows = rows(connection, sql, values, limit);
+    return tools && rows.size() <= pageSize(limit)
+        ? appendBuiltins(
+            new ArrayList<>(rows.stream().map(Row::resource).toList()), 0, pageSize(limit))
+        : page(rows, pageSize(limit));
+  }
+
+  /**
+   * Lists all versions of one resource. Deleted versions are included because they explain past
+   * decisions.
+   */
+  CatalogReply versions(
+      Connection connection,
+      String tenant,
+      String kind,
+      String name,
+      int limit,
+      Optional<String> cursor)
+      throws SQLException {
+    Optional<Long> before = parseCursor(cursor);
+    if (before.isEmpty()) {
+      return invalidCursor(cursor);
+    }
+    StringBuilder sql =
+        new StringBuilder("select" + ResourceRows.COLUMNS + "from resource r")
+            .append(" where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.name = ?");
+    List<Row> rows = rows(connection, sql, List.of(tenant, kind, before.get(), name), limit);
+    return rows.isEmpty() && cursor.isEmpty()
+        ? ResourceRepository.notFound("There is no " + kind + " '" + name + "'.", kind)
+        : page(rows, pageSize(limit));
+  }
+
+  private static String select() {
+    return "select"
+        + ResourceRows.COLUMNS
+        + "from resource r"
+        + " where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.deleted_at is null";
+  }
+
+  private static List<Row> rows(
+      Connection connection, StringBuilder sql, List<Object> values, int limit)
+      throws SQLException {
+    List<Object> all = new ArrayList<>(values);
+    all.add(pageSize(limit) + 1);
+    return ResourceRows.query(connection, sql + " order by r.ordinal desc limit ?", all.toArray());
+  }
+
+  private static Page page(List<Row> rows, int limit) {
+    boolean more = rows.size() > limit;
+    List<Row> shown = more ? rows.subList(0, limit) : rows;
+    return new Page(
+        shown.stream().map(Row::resource).toList(),
+        more ? Optional.of(Long.toString(shown.getLast().ordinal())) : Optional.empty());
+  }
+
+  private Page appendBuiltins(List<CatalogResource> items, int from, int limit) {
+    int next = Math.min(from, builtinTools.size());
+    while (items.size() < limit && next < builtinTools.size()) {
+      items.add(builtinTools.get(next++));
+    }
+    return new Page(items, next < builtinTools.size() ? Optional.of("b" + next) : Optional.empty());
+  }
+
+  private static int pageSize(int limit) {
+    return Math.clamp(limit, 1, MAX_PAGE_SIZE);
+  }
+
+  private static Optional<Long> parseCursor(Optional<String> cursor) {
+    return cursor.isEmpty()
+        ? Optional.of(Long.MAX_VALUE)
+        : cursor.filter(it -> it.matches("\\d{1,18}")).map(Long::valueOf);
+  }
+
+  private static CatalogReply invalidCursor(Optional<String> cursor) {
+    return new Refused(
+        new Refusal.Invalid(
+                "The cursor is not valid. Use the nextCursor of the previous page.",
+                List.of(
+                    new ValidationError("/cursor", "unknown cursor '" + cursor.orElse("") + "'")))
+            .withCode(ErrorCode.INVALID_CURSOR));
+  }
+
+  private static CatalogResource resource(ToolDefinition tool) {
+    var body = Json.tree(tool);
+    return new CatalogResource(
+        "tool", "", tool.name(), "builtin", DefinitionDigests.of(body), body, "", Instant.EPOCH);
+  }
+}

@@ -1,0 +1,327 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Found;
+import io.signalbox.protocol.catalog.CatalogReply.Page;
+import io.signalbox.protocol.catalog.CatalogReply.Refused;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Database.Work;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Executes catalog commands outside the actor. */
+record CatalogService(
+    Database database,
+    DefinitionReader reader,
+    BuiltInWorkflows builtIn,
+    TenantCatalogCache catalogs,
+    WorkflowLookup lookup,
+    CatalogPager pages,
+    DryRunQueue dryRuns,
+    Set<String> builtinTools) {
+  private static final String WRITE_PERMISSION = "workflow:write";
+  private static final String NAMESPACE_POINTER = "/document/namespace";
+  private static final ValidationError RESERVED =
+      new ValidationError(
+          NAMESPACE_POINTER,
+          "'"
+              + BuiltInWorkflows.NAMESPACE
+              + "' is reserved for built-in workflows; choose another namespace");
+
+  CatalogService {
+    builtinTools = Set.copyOf(builtinTools);
+  }
+
+  CompletionStage<CatalogReply> handle(CatalogCommand command) {
+    return switch (command) {
+      case CatalogCommand.DeployWorkflow it -> deploy(it);
+      case CatalogCommand.ValidateWorkflow it ->
+          CompletableFuture.supplyAsync(() -> validate(it), database.threads());
+      case CatalogCommand.EvaluateExpression it -> dryRuns.submit(it);
+      case CatalogCommand.DryRunWorkflow it ->
+          ifDeployable(
+              it.text(),
+              it.by().rights(),
+              definition ->
+                  catalogs
+                      .load(it.by().tenant())
+                      .thenCompose(known -> dryRuns.submit(it, definition, known.rules())));
+      case CatalogCommand.GetWorkflow it -> get(it);
+      case CatalogCommand.ListWorkflows it -> list(it);
+      case CatalogCommand.DeleteWorkflow it ->
+          it.namespace().equals(BuiltInWorkflows.NAMESPACE)
+              ? completed(
+                  new Refused(
+                      new Refusal.Conflict("The built-in workflows cannot be deleted.")
+                          .withCode(ErrorCode.RESOURCE_IN_USE)))
+              : change(
+                  it.tenant(),
+                  connection ->
+                      ResourceRepository.deleteWorkflow(
+                          connection, it.tenant(), it.namespace(), it.name(), it.version()));
+      case CatalogCommand.PutAgent it ->
+          validate(
+              "agent",
+              AgentAndToolValidator.validate(it.agent()),
+              it.tenant(),
+              connection ->
+                  ResourceRepository.put(
+                      connection, it.tenant(), "agent", it.agent().name(), it.body()));
+      case CatalogCommand.PutTool it ->
+          validate(
+              "tool",
+              AgentAndToolValidator.validate(it.tool(), builtinTools),
+              it.tenant(),
+              connection ->
+                  ResourceRepository.put(
+                      connection, it.tenant(), "tool", it.tool().name(), it.body()));
+      case CatalogCommand.PutMcpServer it ->
+          validate(
+              "server",
+              McpServerValidator.validate(it.server()),
+              it.tenant(),
+              connection -> McpServerRepository.put(connection, it.tenant(), it.server()));
+      case CatalogCommand.RecordMcpOffer it ->
+          change(it.tenant(), connection -> McpServerRepository.recordOffer(connection, it));
+      case CatalogCommand.AcceptMcpChanges it ->
+          change(
+              it.tenant(),
+              connection ->
+                  McpServerRepository.accept(connection, it.tenant(), it.server(), it.items()));
+      case CatalogCommand.DeleteMcpServer it ->
+          change(
+              it.tenant(),
+              connection -> McpServerRepository.delete(connection, it.tenant(), it.server()));
+      case CatalogCommand.GetMcpStatus it ->
+          database.call(
+              connection -> McpServerRepository.statuses(connection, it.tenant(), it.server()));
+      case CatalogCommand.PutPolicy it ->
+          validate(
+              "policy",
+              CompiledPolicy.compile(it.policy()).errors(),
+              it.tenant(),
+              connection ->
+                  ResourceRepository.put(
+                      connection, it.tenant(), "policy", it.policy().name(), it.body()));
+      case CatalogCommand.PutGuardrail it ->
+          validate(
+              "guardrail",
+              GuardrailValidator.validate(it.guardrail()),
+              it.tenant(),
+              connection ->
+                  ResourceRepository.put(
+                      connection, it.tenant(), "guardrail", it.guardrail().name(), it.body()));
+      case CatalogCommand.Put it ->
+          change(
+              it.tenant(),
+              connection ->
+                  ResourceRepository.put(connection, it.tenant(), it.kind(), it.name(), it.body()));
+      case CatalogCommand.Get it -> get(it);
+      case CatalogCommand.HasTool it ->
+          catalogs.current(it.tenant()).rules().tools().containsKey(it.tool())
+                  || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(it.tool())
+              ? completed(new CatalogReply.Exists())
+              : get(new CatalogCommand.Get(it.tenant(), "tool", it.tool(), it.replyTo()))
+                  .thenApply(reply -> reply instanceof Found ? new CatalogReply.Exists() : reply);
+      case CatalogCommand.List it ->
+          database.call(
+              connection ->
+                  pages.latestByName(connection, it.tenant(), it.kind(), it.limit(), it.cursor()));
+      case CatalogCommand.ListVersions it ->
+          database.call(
+              connection ->
+                  pages.versions(
+                      connection, it.tenant(), it.kind(), it.name(), it.limit(), it.cursor()));
+      case CatalogCommand.Delete it ->
+          it.kind().equals("tool") && builtinTools.contains(it.name())
+              ? completed(
+                  new Refused(
+                      new Refusal.Conflict("The built-in tools cannot be deleted.")
+                          .withCode(ErrorCode.RESOURCE_IN_USE)))
+              : change(
+                  it.tenant(),
+                  connection ->
+                      ResourceRepository.delete(connection, it.tenant(), it.kind(), it.name()));
+    };
+  }
+
+  /** Returns the errors for which a deployment would be refused. */
+  private CatalogReply validate(CatalogCommand.ValidateWorkflow it) {
+    return new CatalogReply.Validated(
+        switch (reader.read(it.text())) {
+          case DefinitionReadResult.Invalid(List<ValidationError> errors) -> errors;
+          case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
+            String namespace = definition.ref().namespace();
+            if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
+              yield List.of(RESERVED);
+            }
+            yield it.rights().allowsIn(namespace, WRITE_PERMISSION)
+                ? List.of()
+                : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
+          }
+        });
+  }
+
+  private CompletionStage<CatalogReply> deploy(CatalogCommand.DeployWorkflow it) {
+    return ifDeployable(
+        it.text(),
+        it.rights(),
+        definition ->
+            change(
+                it.tenant(),
+                connection ->
+                    ResourceRepository.deploy(connection, it.tenant(), definition, it.text())));
+  }
+
+  /** Continues with a valid definition that the caller may deploy, and refuses all others. */
+  private CompletionStage<CatalogReply> ifDeployable(
+      String text,
+      Permissions rights,
+      Function<WorkflowDefinition, CompletionStage<CatalogReply>> then) {
+    return CompletableFuture.supplyAsync(() -> reader.read(text), database.threads())
+        .thenCompose(
+            reading ->
+                switch (reading) {
+                  case DefinitionReadResult.Invalid(List<ValidationError> errors) ->
+                      completed(invalid("The definition has " + errorCount(errors) + ".", errors));
+                  case DefinitionReadResult.Valid(WorkflowDefinition definition) ->
+                      definition.ref().namespace().equals(BuiltInWorkflows.NAMESPACE)
+                          ? completed(reserved())
+                          : !rights.allowsIn(definition.ref().namespace(), WRITE_PERMISSION)
+                              ? completed(notAllowed(definition.ref().namespace()))
+                              : then.apply(definition);
+                });
+  }
+
+  private CompletionStage<CatalogReply> get(CatalogCommand.GetWorkflow it) {
+    String requested = it.namespace() + "/" + it.name() + it.version().map(v -> " " + v).orElse("");
+    if (it.namespace().equals(BuiltInWorkflows.NAMESPACE)) {
+      Optional<CatalogResource> resource =
+          builtIn
+              .find(it.name())
+              .map(BuiltInWorkflows.Entry::resource)
+              .filter(r -> it.version().map(r.version()::equals).orElse(true));
+      return lookup
+          .version(it.tenant())
+          .thenApply(revision -> found(new WorkflowLookup.Result(revision, resource), requested));
+    }
+    return lookup
+        .workflow(it.tenant(), it.namespace(), it.name(), it.version())
+        .thenApply(known -> found(known, requested));
+  }
+
+  private CompletionStage<CatalogReply> get(CatalogCommand.Get it) {
+    Optional<CatalogResource> builtin =
+        it.kind().equals("tool") ? pages.builtinTool(it.name()) : Optional.empty();
+    String missing = "There is no " + it.kind() + " '" + it.name() + "'.";
+    return builtin.isPresent()
+        ? completed(found(builtin, missing, it.kind()))
+        : database.call(
+            connection ->
+                found(
+                    ResourceRepository.findLatest(
+                        connection, it.tenant(), it.kind(), "", it.name()),
+                    missing,
+                    it.kind()));
+  }
+
+  private CompletionStage<CatalogReply> list(CatalogCommand.ListWorkflows it) {
+    if (it.namespace().filter(BuiltInWorkflows.NAMESPACE::equals).isPresent()) {
+      List<CatalogResource> all =
+          builtIn.entries().stream()
+              .map(BuiltInWorkflows.Entry::resource)
+              .filter(r -> it.name().map(r.name()::equals).orElse(true))
+              .toList();
+      return completed(new Page(all, Optional.empty()));
+    }
+    return database.call(
+        connection ->
+            pages.workflows(
+                connection, it.tenant(), it.namespace(), it.name(), it.limit(), it.cursor()));
+  }
+
+  private CompletionStage<CatalogReply> validate(
+      String kind, List<ValidationError> errors, String tenant, Work<CatalogReply> work) {
+    return errors.isEmpty()
+        ? change(tenant, work)
+        : completed(invalid("The " + kind + " has " + errorCount(errors) + ".", errors));
+  }
+
+  /** Applies a change, and delays the reply until the change is visible on every node. */
+  private CompletionStage<CatalogReply> change(String tenant, Work<CatalogReply> work) {
+    return database
+        .call(work)
+        .thenCompose(
+            reply ->
+                reply instanceof Refused
+                    ? completed(reply)
+                    // If this read fails, the change is still stored and the next refresh finds it.
+                    : catalogs
+                        .read(tenant)
+                        .handle((_, _) -> reply)
+                        .thenCombine(delay(WorkflowLookup.PROPAGATION_DELAY), (it, _) -> it));
+  }
+
+  private static CompletionStage<Boolean> delay(Duration time) {
+    return new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static CatalogReply found(WorkflowLookup.Result known, String requested) {
+    return known
+        .resource()
+        .<CatalogReply>map(it -> new Found(it, Optional.of(known.version())))
+        .orElseGet(
+            () ->
+                ResourceRepository.notFound("There is no workflow " + requested + ".", "workflow"));
+  }
+
+  private static CatalogReply found(
+      Optional<CatalogResource> resource, String missing, String resourceKind) {
+    return resource
+        .<CatalogReply>map(Found::new)
+        .orElseGet(() -> ResourceRepository.notFound(missing, resourceKind));
+  }
+
+  private static CatalogReply invalid(String detail, List<ValidationError> errors) {
+    return new Refused(new Refusal.Invalid(detail, errors));
+  }
+
+  private static CatalogReply notAllowed(String namespace) {
+    return new Refused(
+        new Refusal.NotAllowed(missingPermission(namespace), "permission:" + WRITE_PERMISSION));
+  }
+
+  private static String missingPermission(String namespace) {
+    return "This needs the permission " + WRITE_PERMISSION + " in the namespace " + namespace + ".";
+  }
+
+  private static CatalogReply reserved() {
+    return invalid("The namespace is reserved.", List.of(RESERVED));
+  }
+
+  private static String errorCount(List<ValidationError> errors) {
+    return errors.size() == 1 ? "one error" : errors.size() + " errors";
+  }
+
+  private static CompletionStage<CatalogReply> completed(CatalogReply reply) {
+    return CompletableFuture.completedStage(reply);
+  }
+}

@@ -1,0 +1,134 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.storage.Database;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Provides workflow definitions by digest. Each is compiled once and cached on this node. */
+public final class DefinitionCache {
+  private static final int MAX_ENTRIES = 1000;
+
+  private final Database database;
+  private final DefinitionReader reader;
+  private final BuiltInWorkflows builtIn;
+  private final TenantCatalogCache catalogs;
+  private final Map<Key, WorkflowDefinition> compiled = new ConcurrentHashMap<>();
+
+  private record Key(String tenant, String digest) {}
+
+  DefinitionCache(
+      Database database,
+      DefinitionReader reader,
+      BuiltInWorkflows builtIn,
+      TenantCatalogCache catalogs) {
+    this.database = database;
+    this.reader = reader;
+    this.builtIn = builtIn;
+    this.catalogs = catalogs;
+  }
+
+  /**
+   * Returns the definition to which a run is pinned, even if it was deleted. Fails with {@link
+   * NoSuchElementException} if the tenant never had it.
+   */
+  public CompletionStage<WorkflowDefinition> byDigest(String tenant, String digest) {
+    Optional<WorkflowDefinition> cached =
+        builtIn
+            .byDigest(digest)
+            .or(() -> Optional.ofNullable(compiled.get(new Key(tenant, digest))));
+    return cached
+        .<CompletionStage<WorkflowDefinition>>map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                database
+                    .call(connection -> find(connection, tenant, digest))
+                    .thenApplyAsync(it -> compile(tenant, digest, it), database.threads()));
+  }
+
+  /** One version of a workflow and the digest of its definition. */
+  public record ResolvedVersion(WorkflowRef ref, String digest) {}
+
+  /**
+   * Resolves a workflow name to a deployed version.
+   *
+   * @param version {@code latest} for the newest version
+   */
+  public CompletionStage<Optional<ResolvedVersion>> resolve(
+      String tenant, String namespace, String name, String version) {
+    boolean latest = version.equals("latest");
+    if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
+      return CompletableFuture.completedStage(
+          builtIn
+              .find(name)
+              .map(BuiltInWorkflows.Entry::resource)
+              .filter(it -> latest || it.version().equals(version))
+              .map(DefinitionCache::resolve));
+    }
+    return database
+        .call(
+            connection ->
+                latest
+                    ? ResourceRepository.findLatest(connection, tenant, "workflow", namespace, name)
+                    : ResourceRepository.findVersion(connection, tenant, namespace, name, version))
+        .thenApply(found -> found.map(DefinitionCache::resolve));
+  }
+
+  private static ResolvedVersion resolve(CatalogResource it) {
+    return new ResolvedVersion(
+        new WorkflowRef(it.namespace(), it.name(), it.version()), it.digest());
+  }
+
+  /** Returns the latest version of each of the tenant's workflows that an event triggers. */
+  public CompletionStage<List<WorkflowDefinition>> scheduledOnEvents(String tenant) {
+    return catalogs.load(tenant).thenApply(TenantCatalogCache.Snapshot::scheduled);
+  }
+
+  private static Optional<CatalogResource> find(
+      java.sql.Connection connection, String tenant, String digest) throws java.sql.SQLException {
+    return ResourceRows.queryFirst(
+        connection,
+        "select"
+            + ResourceRows.COLUMNS
+            + "from resource r"
+            + " where tenant = ? and kind = 'workflow' and digest = ? limit 1",
+        tenant,
+        digest);
+  }
+
+  private WorkflowDefinition compile(
+      String tenant, String digest, Optional<CatalogResource> found) {
+    CatalogResource resource =
+        found.orElseThrow(
+            () -> new NoSuchElementException("There is no definition with digest " + digest + "."));
+    return switch (reader.readStored(resource.body())) {
+      case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
+        cache(new Key(tenant, digest), definition);
+        yield definition;
+      }
+      case DefinitionReadResult.Invalid faulty ->
+          throw new IllegalStateException(
+              "The definition %s can no longer be read: %s"
+                  .formatted(digest, faulty.errors())
+                  .formatted(digest, faulty.errors()));
+    };
+  }
+
+  private void cache(Key key, WorkflowDefinition definition) {
+    if (compiled.size() >= MAX_ENTRIES) {
+      // Clearing is cheaper than tracking recency, and the definitions in use are soon cached
+      // again.
+      compiled.clear();
+    }
+    compiled.put(key, definition);
+  }
+}

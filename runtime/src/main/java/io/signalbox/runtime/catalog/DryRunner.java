@@ -1,0 +1,19 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+
+/**
+ * Executes a dry run of a definition with stubs. It is an interface because the run package depends
+ * on the catalog.
+ */
+@FunctionalInterface
+public interface DryRunner {
+  /**
+   * Executes the dry run on the caller's thread. It takes at most a few seconds and changes
+   * nothing.
+   */
+  CatalogReply.DryRunResult execute(
+      CatalogCommand.DryRunWorkflow command, WorkflowDefinition definition, TenantRules rules);
+}

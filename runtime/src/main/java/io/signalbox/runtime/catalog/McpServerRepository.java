@@ -1,0 +1,309 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Deleted;
+import io.signalbox.protocol.catalog.CatalogReply.McpStatuses;
+import io.signalbox.protocol.catalog.CatalogReply.Refused;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.mcp.McpPins;
+import io.signalbox.protocol.mcp.McpServerDefinition;
+import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpToolNames;
+import io.signalbox.protocol.mcp.McpToolRule;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores Model Context Protocol servers and the tools derived from them. Each change runs in the
+ * transaction of the given connection.
+ */
+final class McpServerRepository {
+  private static final String COLUMNS =
+      "tenant, digest, body, health, trouble, since, seen_at, offered, accepted";
+
+  private McpServerRepository() {}
+
+  static CatalogReply put(Connection connection, String tenant, McpServerDefinition server)
+      throws SQLException {
+    lock(connection, tenant, server.name());
+    JsonNode body = Json.tree(server);
+    ResourceRows.update(
+        connection,
+        "insert into mcp_server (tenant, name, digest, body) values (?, ?, ?, ?::json)"
+            + " on conflict (tenant, name) do update set digest = excluded.digest,"
+            + " body = excluded.body, health = case when mcp_server.digest = excluded.digest"
+            + " then mcp_server.health else 'unknown' end",
+        tenant,
+        server.name(),
+        DefinitionDigests.of(body),
+        body.toString());
+    return syncTools(connection, tenant, server.name());
+  }
+
+  /**
+   * Records an offer or a failure. A result for an outdated definition of the server is refused.
+   */
+  static CatalogReply recordOffer(Connection connection, CatalogCommand.RecordMcpOffer it)
+      throws SQLException {
+    lock(connection, it.tenant(), it.server());
+    Optional<McpServerStatus> existing = findStatus(connection, it.tenant(), it.server());
+    if (existing.isEmpty() || !existing.get().digest().equals(it.digest())) {
+      return ResourceRepository.notFound(
+          "There is no such definition of the server '" + it.server() + "'.");
+    }
+    String health = it.offer().isPresent() ? "up" : "down";
+    ResourceRows.update(
+        connection,
+        "update mcp_server set since = case when health = ? then since else now() end, health = ?,"
+            + " trouble = nullif(?, ''), seen_at = case when ? = 'up' then now() else seen_at end"
+            + " where tenant = ? and name = ?",
+        health,
+        health,
+        it.trouble().orElse(""),
+        health,
+        it.tenant(),
+        it.server());
+    if (it.offer().isEmpty()) {
+      return new McpStatuses(findStatus(connection, it.tenant(), it.server()).stream().toList());
+    }
+    JsonNode offer = it.offer().get();
+    if (!Optional.of(offer).equals(existing.get().offered())) {
+      // Trust on first use: the server's first offer is pinned.
+      JsonNode accepted =
+          existing
+              .get()
+              .accepted()
+              .orElseGet(() -> McpPins.accept(Json.object(), offer, List.of()));
+      saveOffer(connection, it.tenant(), it.server(), offer, accepted);
+    }
+    return syncTools(connection, it.tenant(), it.server());
+  }
+
+  static CatalogReply accept(
+      Connection connection, String tenant, String server, List<String> items) throws SQLException {
+    lock(connection, tenant, server);
+    Optional<McpServerStatus> existing = findStatus(connection, tenant, server);
+    if (existing.isEmpty()) {
+      return serverNotFound(server);
+    }
+    Optional<JsonNode> offer = existing.get().offered();
+    if (offer.isEmpty()) {
+      return new Refused(
+          new Refusal.Conflict("The server '" + server + "' has not offered anything yet."));
+    }
+    Set<String> pendingItems = new HashSet<>();
+    existing.get().changes().forEach(change -> pendingItems.add(change.item()));
+    for (String item : items) {
+      if (!pendingItems.contains(item)) {
+        return new Refused(
+            new Refusal.Conflict(
+                "The item '" + item + "' of '" + server + "' has nothing to accept."));
+      }
+    }
+    JsonNode previouslyAccepted = existing.get().accepted().orElseGet(Json::object);
+    saveOffer(
+        connection,
+        tenant,
+        server,
+        offer.get(),
+        McpPins.accept(previouslyAccepted, offer.get(), items));
+    return syncTools(connection, tenant, server);
+  }
+
+  static CatalogReply delete(Connection connection, String tenant, String server)
+      throws SQLException {
+    lock(connection, tenant, server);
+    int deleted =
+        ResourceRows.update(
+            connection, "delete from mcp_server where tenant = ? and name = ?", tenant, server);
+    if (deleted == 0) {
+      return serverNotFound(server);
+    }
+    for (String tool : toolNames(connection, tenant, server)) {
+      ResourceRepository.delete(connection, tenant, "tool", tool);
+    }
+    return new Deleted();
+  }
+
+  static CatalogReply statuses(
+      Connection connection, Optional<String> tenant, Optional<String> server) throws SQLException {
+    List<McpServerStatus> found = select(connection, tenant, server);
+    if (server.isEmpty()) {
+      return new McpStatuses(found);
+    }
+    if (found.isEmpty()) {
+      return serverNotFound(server.get());
+    }
+    List<McpServerStatus> result = new ArrayList<>();
+    for (McpServerStatus it : found) {
+      result.add(it.withLeftOut(leftOut(connection, it)));
+    }
+    return new McpStatuses(result);
+  }
+
+  /** Returns the server's tools that the gateway does not offer, with the reason for each. */
+  private static Map<String, String> leftOut(Connection connection, McpServerStatus it)
+      throws SQLException {
+    Map<String, String> leftOut = new TreeMap<>();
+    Set<String> existing = new HashSet<>(toolNames(connection, it.tenant(), it.server().name()));
+    JsonNode accepted = it.accepted().orElseGet(Json::object);
+    for (var item : accepted.properties()) {
+      String remoteName = item.getValue().path("name").asText();
+      boolean tool = item.getKey().startsWith("tools/");
+      if (tool && remoteName.isEmpty()) {
+        leftOut.put("", "it has no name");
+      } else if (tool && it.server().tools().getOrDefault(remoteName, McpToolRule.NONE).hidden()) {
+        leftOut.put(remoteName, "it is hidden by /tools/" + remoteName);
+      } else if (tool && !existing.contains(McpToolNames.of(it.server(), remoteName))) {
+        leftOut.put(
+            remoteName,
+            "another tool is called "
+                + McpToolNames.of(it.server(), remoteName)
+                + " already; give the server another prefix");
+      }
+    }
+    return leftOut;
+  }
+
+  /** Updates the catalog's tools to match the server's definition and offer. */
+  private static CatalogReply syncTools(Connection connection, String tenant, String server)
+      throws SQLException {
+    McpServerStatus status = findStatus(connection, tenant, server).orElseThrow();
+    if (status.offered().isPresent() && status.accepted().isPresent()) {
+      Set<String> stale = new HashSet<>(toolNames(connection, tenant, server));
+      for (ToolDefinition tool :
+          McpToolMapper.of(status.server(), status.accepted().get(), status.offered().get())) {
+        boolean nameTaken =
+            ResourceRepository.findLatest(connection, tenant, "tool", "", tool.name())
+                .filter(it -> !ownedBy(it, server))
+                .isPresent();
+        if (!nameTaken) {
+          ResourceRepository.put(connection, tenant, "tool", tool.name(), Json.tree(tool));
+          stale.remove(tool.name());
+        }
+      }
+      for (String staleTool : stale) {
+        ResourceRepository.delete(connection, tenant, "tool", staleTool);
+      }
+    }
+    return new McpStatuses(List.of(status));
+  }
+
+  private static boolean ownedBy(CatalogResource tool, String server) {
+    return tool.body().path("kind").asText().equals("mcp")
+        && tool.body().at("/config/server").asText().equals(server);
+  }
+
+  private static void saveOffer(
+      Connection connection, String tenant, String server, JsonNode offer, JsonNode accepted)
+      throws SQLException {
+    ResourceRows.update(
+        connection,
+        "update mcp_server set offered = ?::json, accepted = ?::json where tenant = ? and name = ?",
+        offer.toString(),
+        accepted.toString(),
+        tenant,
+        server);
+  }
+
+  private static List<String> toolNames(Connection connection, String tenant, String server)
+      throws SQLException {
+    return ResourceRows.query(
+            connection,
+            "select"
+                + ResourceRows.COLUMNS
+                + "from resource r where tenant = ? and kind = 'tool' and deleted_at is null"
+                + " and body ->> 'kind' = 'mcp' and body -> 'config' ->> 'server' = ?",
+            tenant,
+            server)
+        .stream()
+        .map(it -> it.resource().name())
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<McpServerStatus> findStatus(
+      Connection connection, String tenant, String server) throws SQLException {
+    return select(connection, Optional.of(tenant), Optional.of(server)).stream().findFirst();
+  }
+
+  private static List<McpServerStatus> select(
+      Connection connection, Optional<String> tenant, Optional<String> server) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select "
+                + COLUMNS
+                + " from mcp_server where (?::text is null or tenant = ?)"
+                + " and (?::text is null or name = ?) order by tenant, name")) {
+      statement.setString(1, tenant.orElse(null));
+      statement.setString(2, tenant.orElse(null));
+      statement.setString(3, server.orElse(null));
+      statement.setString(4, server.orElse(null));
+      List<McpServerStatus> found = new ArrayList<>();
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          found.add(readStatus(rows));
+        }
+      }
+      return found;
+    }
+  }
+
+  private static McpServerStatus readStatus(ResultSet row) throws SQLException {
+    try {
+      Optional<JsonNode> offered = parseJson(row.getString("offered"));
+      Optional<JsonNode> accepted = parseJson(row.getString("accepted"));
+      return new McpServerStatus(
+          row.getString("tenant"),
+          Json.MAPPER.readValue(row.getString("body"), McpServerDefinition.class),
+          row.getString("digest"),
+          row.getString("health"),
+          Optional.ofNullable(row.getString("trouble")),
+          Optional.ofNullable(row.getTimestamp("since")).map(Timestamp::toInstant),
+          Optional.ofNullable(row.getTimestamp("seen_at")).map(Timestamp::toInstant),
+          offered,
+          accepted,
+          offered.isPresent() && accepted.isPresent()
+              ? McpPins.changes(accepted.get(), offered.get())
+              : List.of(),
+          Optional.empty());
+    } catch (JsonProcessingException e) {
+      throw new SQLException("A stored MCP server cannot be read.", e);
+    }
+  }
+
+  private static Optional<JsonNode> parseJson(@Nullable String text)
+      throws JsonProcessingException {
+    return text == null ? Optional.empty() : Optional.of(Json.MAPPER.readTree(text));
+  }
+
+  private static CatalogReply serverNotFound(String server) {
+    return ResourceRepository.notFound("There is no MCP server '" + server + "'.");
+  }
+
+  private static void lock(Connection connection, String tenant, String server)
+      throws SQLException {
+    ResourceRows.queryLong(
+        connection,
+        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
+        String.join("|", tenant, "mcp", server));
+  }
+}

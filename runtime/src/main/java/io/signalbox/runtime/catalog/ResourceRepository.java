@@ -1,0 +1,261 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogReply.Deleted;
+import io.signalbox.protocol.catalog.CatalogReply.Refused;
+import io.signalbox.protocol.catalog.CatalogReply.Saved;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.definition.TimeSchedule;
+import io.signalbox.runtime.schedule.ScheduleTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Stores and deletes catalog resources. Each change runs in the transaction of the given
+ * connection.
+ */
+final class ResourceRepository {
+  private ResourceRepository() {}
+
+  static CatalogReply deploy(
+      Connection connection, String tenant, WorkflowDefinition definition, String source)
+      throws SQLException {
+    var ref = definition.ref();
+    lock(connection, tenant, "workflow", ref.namespace(), ref.name());
+    Optional<CatalogResource> existing =
+        findVersion(connection, tenant, ref.namespace(), ref.name(), ref.version());
+    if (existing.isPresent()) {
+      // Identical text counts as the same definition, even if a function catalog now resolves
+      // differently.
+      return existing.get().digest().equals(definition.digest())
+              || existing.get().source().equals(source)
+          ? new Saved(
+              existing.get(),
+              false,
+              findLatest(connection, tenant, "workflow", ref.namespace(), ref.name())
+                  .map(CatalogResource::version))
+          : new Refused(
+              new Refusal.Conflict(
+                      "Version %s of %s/%s already exists with other content. Give it a new version."
+                          .formatted(ref.version(), ref.namespace(), ref.name())
+                          .formatted(ref.version(), ref.namespace(), ref.name()))
+                  .withCode(ErrorCode.VERSION_CONFLICT));
+    }
+    CatalogResource saved =
+        insert(
+            connection,
+            tenant,
+            new ResourceKey("workflow", ref.namespace(), ref.name(), ref.version()),
+            definition.digest(),
+            definition.source(),
+            source,
+            DefinitionReader.scheduledOn(definition).isPresent());
+    updateSchedule(connection, tenant, ref.namespace(), ref.name());
+    return new Saved(saved, true, Optional.of(saved.version()));
+  }
+
+  /**
+   * Schedules the latest version of the workflow. Older versions are never started by a schedule.
+   */
+  private static void updateSchedule(
+      Connection connection, String tenant, String namespace, String name) throws SQLException {
+    Optional<CatalogResource> latest = findLatest(connection, tenant, "workflow", namespace, name);
+    ScheduleTable.replace(
+        connection,
+        tenant,
+        new WorkflowRef(namespace, name, latest.map(CatalogResource::version).orElse("")),
+        latest.map(CatalogResource::digest).orElse(""),
+        latest.map(CatalogResource::body).flatMap(TimeSchedule::of));
+  }
+
+  /** Stores a named resource as its next version, unless it equals the latest version. */
+  static CatalogReply put(
+      Connection connection, String tenant, String kind, String name, JsonNode body)
+      throws SQLException {
+    lock(connection, tenant, kind, "", name);
+    String digest = DefinitionDigests.of(body);
+    Optional<CatalogResource> existing = findLatest(connection, tenant, kind, "", name);
+    if (existing.isPresent() && existing.get().digest().equals(digest)) {
+      return new Saved(existing.get(), false);
+    }
+    long next =
+        1
+            + ResourceRows.queryLong(
+                connection,
+                "select max(version::bigint) from resource"
+                    + " where tenant = ? and kind = ? and namespace = '' and name = ?",
+                tenant,
+                kind,
+                name);
+    return new Saved(
+        insert(
+            connection,
+            tenant,
+            new ResourceKey(kind, "", name, Long.toString(next)),
+            digest,
+            body,
+            "",
+            false),
+        true);
+  }
+
+  static CatalogReply deleteWorkflow(
+      Connection connection, String tenant, String namespace, String name, String version)
+      throws SQLException {
+    lock(connection, tenant, "workflow", namespace, name);
+    Optional<CatalogResource> existing = findVersion(connection, tenant, namespace, name, version);
+    if (existing.isEmpty()) {
+      return notFound(
+          "There is no version %s of %s/%s."
+              .formatted(version, namespace, name)
+              .formatted(version, namespace, name),
+          "workflow");
+    }
+    if (inUse(connection, tenant, namespace, name, existing.get().digest())) {
+      return new Refused(
+          new Refusal.Conflict(
+                  "A run of version %s of %s/%s has not ended. Wait for it or cancel it."
+                      .formatted(version, namespace, name)
+                      .formatted(version, namespace, name))
+              .withCode(ErrorCode.RESOURCE_IN_USE));
+    }
+    ResourceRows.update(
+        connection,
+        "update resource set deleted_at = now() where tenant = ? and kind = 'workflow'"
+            + " and namespace = ? and name = ? and version = ? and deleted_at is null",
+        tenant,
+        namespace,
+        name,
+        version);
+    updateSchedule(connection, tenant, namespace, name);
+    incrementRevision(connection, tenant);
+    return new Deleted();
+  }
+
+  static CatalogReply delete(Connection connection, String tenant, String kind, String name)
+      throws SQLException {
+    lock(connection, tenant, kind, "", name);
+    int deleted =
+        ResourceRows.update(
+            connection,
+            "update resource set deleted_at = now() where tenant = ? and kind = ?"
+                + " and namespace = '' and name = ? and deleted_at is null",
+            tenant,
+            kind,
+            name);
+    if (deleted == 0) {
+      return notFound("There is no " + kind + " '" + name + "'.", kind);
+    }
+    incrementRevision(connection, tenant);
+    return new Deleted();
+  }
+
+  static Optional<CatalogResource> findVersion(
+      Connection connection, String tenant, String namespace, String name, String version)
+      throws SQLException {
+    return ResourceRows.queryFirst(
+        connection,
+        "select"
+            + ResourceRows.COLUMNS
+            + "from resource r where tenant = ? and kind = 'workflow'"
+            + " and namespace = ? and name = ? and version = ? and deleted_at is null",
+        tenant,
+        namespace,
+        name,
+        version);
+  }
+
+  /** Returns the most recently deployed version. */
+  static Optional<CatalogResource> findLatest(
+      Connection connection, String tenant, String kind, String namespace, String name)
+      throws SQLException {
+    return ResourceRows.queryFirst(
+        connection,
+        "select"
+            + ResourceRows.COLUMNS
+            + "from resource r where tenant = ? and kind = ?"
+            + " and namespace = ? and name = ? and deleted_at is null"
+            + " order by ordinal desc limit 1",
+        tenant,
+        kind,
+        namespace,
+        name);
+  }
+
+  static CatalogReply notFound(String detail) {
+    return new Refused(new Refusal.NotFound(detail));
+  }
+
+  /** Returns the same refusal with the code for a missing resource of this kind. */
+  static CatalogReply notFound(String detail, String resourceKind) {
+    return new Refused(new Refusal.NotFound(detail).withCode(ErrorCode.forMissing(resourceKind)));
+  }
+
+  private record ResourceKey(String kind, String namespace, String name, String findVersion) {}
+
+  private static CatalogResource insert(
+      Connection connection,
+      String tenant,
+      ResourceKey kind,
+      String digest,
+      JsonNode body,
+      String source,
+      boolean scheduled)
+      throws SQLException {
+    ResourceRows.update(
+        connection,
+        "insert into resource (tenant, kind, namespace, name, version, digest, body, source,"
+            + " scheduled) values (?, ?, ?, ?, ?, ?, ?::json, ?, ?)",
+        tenant,
+        kind.kind(),
+        kind.namespace(),
+        kind.name(),
+        kind.findVersion(),
+        digest,
+        body.toString(),
+        source,
+        scheduled);
+    incrementRevision(connection, tenant);
+    return findLatest(connection, tenant, kind.kind(), kind.namespace(), kind.name()).orElseThrow();
+  }
+
+  private static boolean inUse(
+      Connection connection, String tenant, String namespace, String name, String digest)
+      throws SQLException {
+    return ResourceRows.queryBoolean(
+        connection,
+        "select exists (select 1 from run_view where tenant = ? and namespace = ?"
+            + " and workflow = ? and digest = ?"
+            + " and status not in ('completed', 'faulted', 'cancelled'))",
+        tenant,
+        namespace,
+        name,
+        digest);
+  }
+
+  /** Serializes changes to one resource across all nodes. */
+  private static void lock(
+      Connection connection, String tenant, String kind, String namespace, String name)
+      throws SQLException {
+    ResourceRows.queryLong(
+        connection,
+        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
+        String.join("|", tenant, kind, namespace, name));
+  }
+
+  private static void incrementRevision(Connection connection, String tenant) throws SQLException {
+    ResourceRows.update(
+        connection,
+        "insert into catalog_version (tenant, version) values (?, 1)"
+            + " on conflict (tenant) do update set version = catalog_version.version + 1",
+        tenant);
+  }
+}

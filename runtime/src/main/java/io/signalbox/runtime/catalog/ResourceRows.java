@@ -1,0 +1,97 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs queries on the resource table and maps their rows. */
+final class ResourceRows {
+  static final String COLUMNS =
+      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at"
+          + " ";
+
+  private ResourceRows() {}
+
+  /** A resource and its position in the order of creation. */
+  record Row(long ordinal, CatalogResource resource) {}
+
+  static List<Row> query(Connection connection, String sql, Object... values) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      bind(statement, values);
+      List<Row> rows = new ArrayList<>();
+      try (ResultSet result = statement.executeQuery()) {
+        while (result.next()) {
+          rows.add(readRow(result));
+        }
+      }
+      return rows;
+    }
+  }
+
+  static Optional<CatalogResource> queryFirst(Connection connection, String sql, Object... values)
+      throws SQLException {
+    return query(connection, sql, values).stream().findFirst().map(Row::resource);
+  }
+
+  static int update(Connection connection, String sql, Object... values) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      bind(statement, values);
+      return statement.executeUpdate();
+    }
+  }
+
+  static boolean queryBoolean(Connection connection, String sql, Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      bind(statement, values);
+      try (ResultSet result = statement.executeQuery()) {
+        return result.next() && result.getBoolean(1);
+      }
+    }
+  }
+
+  static long queryLong(Connection connection, String sql, Object... values) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      bind(statement, values);
+      try (ResultSet result = statement.executeQuery()) {
+        return result.next() ? result.getLong(1) : 0;
+      }
+    }
+  }
+
+  private static void bind(PreparedStatement statement, Object... values) throws SQLException {
+    for (int i = 0; i < values.length; i++) {
+      statement.setObject(i + 1, values[i]);
+    }
+  }
+
+  private static Row readRow(ResultSet result) throws SQLException {
+    return new Row(
+        result.getLong("ordinal"),
+        new CatalogResource(
+            result.getString("kind"),
+            result.getString("namespace"),
+            result.getString("name"),
+            result.getString("version"),
+            result.getString("digest"),
+            parseJson(result.getString("body")),
+            result.getString("source"),
+            result.getTimestamp("created_at").toInstant()));
+  }
+
+  private static JsonNode parseJson(String text) throws SQLException {
+    try {
+      return Json.MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      throw new SQLException("A stored resource body is not valid JSON.", e);
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.policy.TaintRule;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.policy.condition.PolicySet;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.taint.TaintPolicy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Caches each tenant's catalog on this node, and reloads it when the tenant's revision increases.
+ */
+final class TenantCatalogCache {
+  private static final Logger log = LoggerFactory.getLogger(TenantCatalogCache.class);
+
+  private final Database database;
+  private final DefinitionReader reader;
+  private final Map<String, ToolDefinition> builtins;
+  private final CompiledPolicyCache policyCache = new CompiledPolicyCache();
+  private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Snapshot>> pendingReads = new ConcurrentHashMap<>();
+
+  /** A tenant's catalog at one revision. The revision is -1 before the first load. */
+  record Snapshot(TenantRules rules, List<WorkflowDefinition> scheduled) {
+    Snapshot {
+      scheduled = List.copyOf(scheduled);
+    }
+
+    long version() {
+      return rules.version();
+    }
+  }
+
+  TenantCatalogCache(Database database, DefinitionReader reader, List<ToolDefinition> builtins) {
+    this.database = database;
+    this.reader = reader;
+    Map<String, ToolDefinition> tools = new HashMap<>();
+    builtins.forEach(tool -> tools.put(tool.name(), tool));
+    this.builtins = Map.copyOf(tools);
+  }
+
+  /**
+   * Returns the cached catalog without waiting. A tenant that is not loaded yet has only the
+   * built-in tools and is loaded at the next refresh.
+   */
+  Snapshot current(String tenant) {
+    return snapshots.computeIfAbsent(
+        tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of()));
+  }
+
+  CompletionStage<Snapshot> load(String tenant) {
+    return load(tenant, 0);
+  }
+
+  /** Returns the cached catalog, unless it is older than the given revision. */
+  CompletionStage<Snapshot> load(String tenant, long minRevision) {
+    Snapshot current = current(tenant);
+    return current.version() >= Math.max(0, minRevision)
+        ? CompletableFuture.completedStage(current)
+        : readCoalesced(tenant)
+            .thenCompose(
+                it ->
+                    // That read may have started before the change.
+                    it.version() >= minRevision
+                        ? CompletableFuture.completedStage(it)
+                        : readCoalesced(tenant));
+  }
+
+  /** Shares one read among all concurrent callers. */
+  private CompletionStage<Snapshot> readCoalesced(String tenant) {
+    CompletableFuture<Snapshot> pending = new CompletableFuture<>();
+    CompletableFuture<Snapshot> existing = pendingReads.putIfAbsent(tenant, pending);
+    if (existing != null) {
+      return existing;
+    }
+    read(tenant)
+        .whenComplete(
+            (fresh, failure) -> {
+              pendingReads.remove(tenant);
+              if (failure == null) {
+                pending.complete(fresh);
+              } else {
+                pending.completeExceptionally(failure);
+              }
+            });
+    return pending;
+  }
+
+  /** Reads the tenant's catalog from the database. */
+  CompletionStage<Snapshot> read(String tenant) {
+    return database
+        .call(connection -> read(connection, tenant))
+        .thenApply(fresh -> cache(tenant, fresh));
+  }
+
+  /** Reloads the catalogs that other nodes have changed. */
+  CompletionStage<Void> refresh() {
+    if (snapshots.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    return database
+        .call(connection -> versions(connection, List.copyOf(snapshots.keySet())))
+        .thenCompose(
+            versions ->
+                CompletableFuture.allOf(
+                    snapshots.entrySet().stream()
+                        .filter(
+                            it -> it.getValue().version() < versions.getOrDefault(it.getKey(), 0L))
+                        .map(it -> read(it.getKey()).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)));
+  }
+
+  private Snapshot cache(String tenant, Snapshot fresh) {
+    return snapshots.merge(tenant, fresh, (old, it) -> old.version() > it.version() ? old : it);
+  }
+
+  static Map<String, Long> versions(Connection connection, List<String> tenants)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select tenant, version from catalog_version where tenant = any (?)")) {
+      statement.setArray(1, connection.createArrayOf("text", tenants.toArray()));
+      Map<String, Long> versions = new HashMap<>();
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          versions.put(rows.getString(1), rows.getLong(2));
+        }
+      }
+      return versions;
+    }
+  }
+
+  private Snapshot read(Connection connection, String tenant) throws SQLException {
+    // Read the revision first, so that a change that commits in between is read again instead of
+    // missed.
+    long version = versions(connection, List.of(tenant)).getOrDefault(tenant, 0L);
+    Map<String, ToolDefinition> tools = new HashMap<>();
+    Map<String, AgentDefinition> agents = new HashMap<>();
+    List<Budget> budgets = new ArrayList<>();
+    List<Freeze> freezes = new ArrayList<>();
+    Map<String, Guardrail> guardrails = new HashMap<>();
+    Map<String, StandingGrant> grants = new HashMap<>();
+    List<WorkflowDefinition> scheduled = new ArrayList<>();
+    Map<String, Role> roles = new HashMap<>();
+    List<CompiledPolicy> policies = new ArrayList<>();
+    List<TaintRule> taint = new ArrayList<>();
+    Map<String, ModelRoute> routes = new HashMap<>();
+    List<ResourceRows.Row> rows =
+        ResourceRows.query(
+            connection,
+            "select distinct on (r.kind, r.namespace, r.name)"
+                + ResourceRows.COLUMNS
+                + "from resource r where r.tenant = ? and r.deleted_at is null"
+                + " and (r.kind <> 'workflow' or r.scheduled)"
+                // A newer version without a schedule ends the schedule.
+                + " and not exists (select 1 from resource n where n.tenant = r.tenant"
+                + " and n.kind = r.kind and n.namespace = r.namespace and n.name = r.name"
+                + " and n.deleted_at is null and n.ordinal > r.ordinal)"
+                + " order by r.kind, r.namespace, r.name, r.ordinal desc",
+            tenant);
+    for (ResourceRows.Row row : rows) {
+      CatalogResource it = row.resource();
+      switch (it.kind()) {
+        case "tool" -> parse(it, ToolDefinition.class).ifPresent(t -> tools.put(t.name(), t));
+        case "agent" -> parse(it, AgentDefinition.class).ifPresent(a -> agents.put(a.name(), a));
+        case "budget" -> parse(it, Budget.class).ifPresent(budgets::add);
+        case "freeze" -> parse(it, Freeze.class).ifPresent(freezes::add);
+        case "role" -> parse(it, Role.class).ifPresent(r -> roles.put(r.name(), r));
+        case "policy" -> policies.add(compilePolicy(it));
+        case "taint-rule" -> taint.add(parseTaintRule(it));
+        case "guardrail" -> parse(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
+        case "grant" -> parse(it, StandingGrant.class).ifPresent(g -> grants.put(g.id(), g));
+        case ModelRoute.KIND -> parse(it, ModelRoute.class).ifPresent(r -> routes.put(r.name(), r));
+        case "channel" -> {} // Channels are read when a notification is sent.
+        default -> parseDefinition(it).ifPresent(scheduled::add);
+      }
+    }
+    tools.putAll(builtins);
+    AccessRules authority = new AccessRules(new TenantRoles(roles), new PolicySet(policies));
+    return new Snapshot(
+        new TenantRules(
+            version,
+            tools,
+            agents,
+            grants,
+            new TaintPolicy(taint),
+            new TenantLimits(budgets, freezes, routes),
+            authority,
+            guardrails),
+        scheduled);
+  }
+
+  /** Fails if the rule is unreadable, because skipping it might allow a call that it forbids. */
+  private static TaintRule parseTaintRule(CatalogResource resource) {
+    return parse(resource, TaintRule.class)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "The taint rule '"
+                        + resource.name()
+                        + "' cannot be read. Replace or delete it."));
+  }
+
+  /**
+   * Fails if the policy is unreadable, which blocks its tenant, because skipping it might allow a
+   * call that it forbids.
+   */
+  private CompiledPolicy compilePolicy(CatalogResource resource) {
+    return parse(resource, Policy.class)
+        .flatMap(it -> policyCache.compile(resource.digest(), it))
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "The policy '" + resource.name() + "' cannot be read. Replace or delete it."));
+  }
+
+  private static <T> Optional<T> parse(CatalogResource resource, Class<T> type) {
+    try {
+      return Optional.of(Json.MAPPER.treeToValue(resource.body(), type));
+    } catch (JsonProcessingException | IllegalArgumentException e) {
+      log.error(
+          "The {} '{}' is skipped because it cannot be read.", resource.kind(), resource.name(), e);
+      return Optional.empty();
+    }
+  }
+
+  private Optional<WorkflowDefinition> parseDefinition(CatalogResource resource) {
+    return switch (reader.readStored(resource.body())) {
+      case DefinitionReadResult.Valid(WorkflowDefinition definition) -> Optional.of(definition);
+      case DefinitionReadResult.Invalid faulty -> {
+        log.error(
+            "Workflow {}/{} is not scheduled: {}",
+            resource.namespace(),
+            resource.name(),
+            faulty.errors());
+        yield Optional.empty();
+      }
+    };
+  }
+}

@@ -1,0 +1,90 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.taint.TaintPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The current rules by which a tenant's runs are governed: its tools, agents, grants, budgets,
+ * freezes, roles, policies and guardrails.
+ */
+public record TenantRules(
+    long version,
+    Map<String, ToolDefinition> tools,
+    Map<String, AgentDefinition> agents,
+    Map<String, StandingGrant> grants,
+    TaintPolicy taint,
+    TenantLimits curbs,
+    AccessRules authority,
+    Map<String, Guardrail> guardrails) {
+  public TenantRules {
+    tools = Map.copyOf(tools);
+    agents = Map.copyOf(agents);
+    grants = Map.copyOf(grants);
+    guardrails = Map.copyOf(guardrails);
+  }
+
+  /** Returns a copy with different roles and policies. */
+  public TenantRules with(AccessRules other) {
+    return new TenantRules(version, tools, agents, grants, taint, curbs, other, guardrails);
+  }
+
+  /** Creates rules without guardrails. */
+  public TenantRules(
+      long version,
+      Map<String, ToolDefinition> tools,
+      Map<String, AgentDefinition> agents,
+      Map<String, StandingGrant> grants,
+      TaintPolicy taint,
+      TenantLimits limits,
+      AccessRules access) {
+    this(version, tools, agents, grants, taint, limits, access, Map.of());
+  }
+
+  /**
+   * Creates rules with the built-in roles and the standard taint policy, and without grants,
+   * policies, guardrails or limits.
+   */
+  public TenantRules(
+      long version, Map<String, ToolDefinition> tools, Map<String, AgentDefinition> agents) {
+    this(
+        version,
+        tools,
+        agents,
+        Map.of(),
+        TaintPolicy.DEFAULTS,
+        TenantLimits.NONE,
+        AccessRules.BUILT_IN);
+  }
+
+  /** Returns the tenant's tool with this name, or else the gateway's internal tool. */
+  public Optional<ToolDefinition> tool(String name) {
+    return Optional.ofNullable(tools.get(name)).or(() -> InternalTools.find(name));
+  }
+
+  /**
+   * Returns the tools that an agent's definition names, in that order. A pattern matches only the
+   * tenant's tools.
+   */
+  public List<ToolDefinition> toolsOf(AgentDefinition agent) {
+    return agent.tools().stream()
+        .flatMap(
+            it ->
+                it.contains("*")
+                    ? tools.keySet().stream().filter(name -> GlobPattern.matches(it, name)).sorted()
+                    : Stream.of(it))
+        .distinct()
+        .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))
+        .flatMap(it -> tool(it).stream())
+        .toList();
+  }
+}

@@ -1,0 +1,33 @@
+package io.signalbox.runtime.catalog;
+
+import java.util.concurrent.CompletionStage;
+
+/** This node's copy of every tenant's rules, which is at most about a second old. */
+public final class TenantRulesCache {
+  private final TenantCatalogCache catalogs;
+
+  TenantRulesCache(TenantCatalogCache catalogs) {
+    this.catalogs = catalogs;
+  }
+
+  /**
+   * Returns the cached rules without waiting. A tenant that was never loaded has only the built-in
+   * tools, so call {@link #load} first.
+   */
+  public TenantRules current(String tenant) {
+    return catalogs.current(tenant).rules();
+  }
+
+  /**
+   * Loads the tenant's rules if this node has not yet done so, and keeps them up to date from then
+   * on.
+   */
+  public CompletionStage<TenantRules> load(String tenant) {
+    return load(tenant, 0);
+  }
+
+  /** Loads rules that are at least as recent as the given catalog revision. */
+  public CompletionStage<TenantRules> load(String tenant, long minRevision) {
+    return catalogs.load(tenant, minRevision).thenApply(TenantCatalogCache.Snapshot::rules);
+  }
+}

@@ -1,0 +1,176 @@
+package io.signalbox.runtime.conversation;
+
+import com.google.common.hash.Hashing;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.conversation.ConversationStore.Entry;
+import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.conversation.Share;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.conversation.ConversationEntity.Appended;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Appends to conversations through their entities, and reads them from the journal. */
+public record ConversationService(ClusterSharding sharding, Database database, ContentKeyStore keys)
+    implements ConversationStore {
+  /** The size limit of a remark as JSON, which must fit in one message between nodes. */
+  private static final int MAX_REMARK_BYTES = 200_000;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_ATTEMPTS = 6;
+  private static final String SELECT_LAST_ROW =
+      "select sequence_number, event_payload from event_journal_live where persistence_id = ? order"
+          + " by sequence_number desc limit 1";
+
+  private record Extent(Share fetchShare, long end) {}
+
+  @Override
+  public AppendResult append(ConversationId id, Remark remark, String evidence) {
+    if (Json.tree(remark).toString().getBytes(StandardCharsets.UTF_8).length > MAX_REMARK_BYTES) {
+      throw RefusalException.invalid(
+              "A remark in a conversation may have " + MAX_REMARK_BYTES + " bytes at most.")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    var event = new ConversationEventBatch.Said(remark, digest(remark, evidence));
+    Appended it = ask(id, event, Optional.empty());
+    Appended last =
+        it.placed().isEmpty() && it.refused().isEmpty()
+            ? ask(id, event, Optional.of(fetchShare(id)))
+            : it;
+    return last.placed().orElseThrow(() -> RefusalException.conflict(last.refused().orElseThrow()));
+  }
+
+  /** Returns a digest that ignores case, whitespace and trailing punctuation. */
+  static String digest(Remark remark, String evidence) {
+    String normalized =
+        (remark.text() + " ").toLowerCase(Locale.ROOT).replaceAll("[.,!?]{0,9}\\s+", " ").strip();
+    return Hashing.sha256()
+        .hashString(
+            String.join("\n", remark.by(), remark.to().orElse(""), normalized, evidence),
+            StandardCharsets.UTF_8)
+        .toString()
+        .substring(0, 24);
+  }
+
+  /** Erases a conversation. This is idempotent; the view projection destroys the key. */
+  public void erase(ConversationId id, String by, String reason) {
+    ask(id, new ConversationEventBatch.Erased(by, reason), Optional.empty());
+  }
+
+  private Appended ask(
+      ConversationId id, ConversationEventBatch.Event event, Optional<Share> share) {
+    return withRetries(
+        () ->
+            sharding
+                .entityRefFor(ConversationEntity.KEY, id.text())
+                .<Appended>ask(
+                    replyTo -> new ConversationEntity.Append(event, share, replyTo), TIMEOUT));
+  }
+
+  private Share fetchShare(ConversationId id) {
+    return withRetries(
+        () ->
+            sharding
+                .entityRefFor(RunCommand.KEY, id.run().text())
+                .<Share>ask(replyTo -> new RunCommand.Shares(id.name(), replyTo), TIMEOUT));
+  }
+
+  /** Retries a request, because it is lost if its target node fails. */
+  private static <T> T withRetries(Supplier<CompletionStage<T>> request) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return Blocking.await(request.get());
+      } catch (RefusalException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public long lastPosition(ConversationId id) {
+    return loadExtent(id).end();
+  }
+
+  private Extent loadExtent(ConversationId id) {
+    return database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    SELECT_LAST_ROW,
+                    row -> {
+                      ConversationEventBatch batch =
+                          JournalRow.read(row.getBytes(2), ConversationEventBatch.class).batch();
+                      return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
+                          ? new Extent(Share.NONE, 0)
+                          : new Extent(batch.share(), batch.share().position() + row.getLong(1));
+                    },
+                    id.persistenceId()))
+        .stream()
+        .findFirst()
+        .orElseGet(
+            () -> {
+              Share share = fetchShare(id);
+              return new Extent(share, share.position());
+            });
+  }
+
+  @Override
+  public List<Entry> readAfter(ConversationId id, long position, int limit) {
+    Extent extent = loadExtent(id);
+    long shared = extent.fetchShare().position();
+    if (position >= extent.end()) {
+      return List.of();
+    }
+    List<Entry> entries = new ArrayList<>();
+    if (position < shared) {
+      entries.addAll(
+          readAfter(
+              new ConversationId(
+                  new RunId(id.run().tenant(), extent.fetchShare().run()), id.name()),
+              position,
+              (int) Math.min(limit, shared - position)));
+      if (entries.size() == limit
+          || (!entries.isEmpty() && entries.getLast().position() < shared)) {
+        return entries;
+      }
+    }
+    return database.callOrRefuse(
+        connection -> {
+          DecryptingRowReader open = new DecryptingRowReader(keys, connection);
+          long at = Math.max(position, shared);
+          for (byte[] row :
+              EntityJournalReader.readFrom(
+                  connection, id.persistenceId(), at - shared + 1, limit - entries.size())) {
+            ConversationEventBatch batch =
+                open.readBatch(id.persistenceId(), row, ConversationEventBatch.class);
+            if (batch.facts().getFirst() instanceof ConversationEventBatch.Said event) {
+              entries.add(new Entry(++at, batch.at(), event.remark()));
+            }
+          }
+          return entries;
+        });
+  }
+}

@@ -1,0 +1,76 @@
+package io.signalbox.runtime.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Validates arguments against a JSON Schema (2020-12) and caches the compiled schemas. Validation
+ * is pure: it fetches nothing and is deterministic. A value that cannot be checked is invalid.
+ */
+public final class ArgumentSchemaValidator {
+  private static final int MAX_CACHED_SCHEMAS = 1024;
+  private static final int MAX_ERRORS = 20;
+  private static final Map<JsonNode, Schema> SCHEMA_CACHE = new ConcurrentHashMap<>();
+
+  private ArgumentSchemaValidator() {}
+
+  /**
+   * Returns the validation errors of the value.
+   *
+   * @param pointer the value's JSON pointer, which prefixes the pointer of each error
+   */
+  public static List<ValidationError> validate(JsonNode schema, JsonNode value, String pointer) {
+    try {
+      return compileCached(schema).validate(value).stream()
+          .limit(MAX_ERRORS)
+          .map(
+              error ->
+                  new ValidationError(pointer + error.getInstanceLocation(), error.getMessage()))
+          .toList();
+    } catch (SchemaException | IllegalArgumentException e) {
+      return List.of(new ValidationError(pointer, "cannot be checked: " + e.getMessage()));
+    } catch (StackOverflowError _) {
+      return List.of(
+          new ValidationError(
+              pointer, "cannot be checked: the schema refers to itself in an endless loop"));
+    }
+  }
+
+  /** Returns whether the arguments are exactly the named ones and each matches its schema. */
+  public static boolean matchesExactly(Map<String, JsonNode> schemas, JsonNode arguments) {
+    return validate(strictObjectSchema(schemas), arguments, "").isEmpty();
+  }
+
+  /** Returns the reason why these cannot be used as argument schemas, if there is one. */
+  public static Optional<String> findSchemaError(Map<String, JsonNode> schemas) {
+    return DataSchemaValidator.findSchemaError(strictObjectSchema(schemas));
+  }
+
+  private static JsonNode strictObjectSchema(Map<String, JsonNode> schemas) {
+    var objectSchema = Json.object().put("type", "object").put("additionalProperties", false);
+    var properties = objectSchema.putObject("properties");
+    var required = objectSchema.putArray("required");
+    schemas.keySet().stream()
+        .sorted()
+        .forEach(
+            name -> {
+              properties.set(name, schemas.get(name));
+              required.add(name);
+            });
+    return objectSchema;
+  }
+
+  private static Schema compileCached(JsonNode schema) {
+    if (SCHEMA_CACHE.size() >= MAX_CACHED_SCHEMAS) {
+      SCHEMA_CACHE.clear(); // The schemas that are in use are quick to compile again.
+    }
+    return SCHEMA_CACHE.computeIfAbsent(schema, DataSchemaValidator::compile);
+  }
+}

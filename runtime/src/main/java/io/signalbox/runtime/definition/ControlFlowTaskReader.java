@@ -1,0 +1,142 @@
+package io.signalbox.runtime.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.runtime.definition.StepListReader.TaskContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the tasks that contain other tasks or choose between them. */
+final class ControlFlowTaskReader {
+  private final DefinitionCompilation compilation;
+
+  ControlFlowTaskReader(DefinitionCompilation compilation) {
+    this.compilation = compilation;
+  }
+
+  WorkflowTask readDo(DefinitionNode task, TaskContext context) {
+    return new WorkflowTask.Do(
+        compilation.stepLists.readSequence(task.at("do"), context.names(), context.depth() + 1));
+  }
+
+  Optional<WorkflowTask> readFor(DefinitionNode task, TaskContext context) {
+    DefinitionNode loop = task.at("for");
+    if (!compilation.validator.requireObject(loop, "'for'")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(loop, "'for'", Set.of("each", "in", "at"));
+    String each = readVariableName(loop.at("each"), "item");
+    String at = readVariableName(loop.at("at"), "index");
+    if (each.equals(at)) {
+      compilation.validator.addError(
+          loop.at("at"), "'each' and 'at' must name different variables");
+    }
+    compilation.validator.requiredText(loop, "in", "'for'");
+    String items = compilation.validator.readExpression(loop.at("in"), context.names()).orElse("");
+    VariableScope variables = context.names().plus(each).plus(at);
+    Optional<String> whileCondition =
+        compilation.validator.readExpression(task.at("while"), variables);
+    if (!task.at("do").isPresent()) {
+      compilation.validator.addError(task, "a 'for' task needs 'do'");
+      return Optional.empty();
+    }
+    return Optional.of(
+        new WorkflowTask.For(
+            each,
+            at,
+            items,
+            whileCondition,
+            compilation.stepLists.readSequence(task.at("do"), variables, context.depth() + 1)));
+  }
+
+  Optional<WorkflowTask> readFork(DefinitionNode task, TaskContext context) {
+    DefinitionNode fork = task.at("fork");
+    if (!compilation.validator.requireObject(fork, "'fork'")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(fork, "'fork'", Set.of("branches", "compete"));
+    JsonNode compete = fork.at("compete").node();
+    if (!compete.isMissingNode() && !compete.isBoolean()) {
+      compilation.validator.addError(fork.at("compete"), "must be true or false");
+    }
+    if (!fork.at("branches").isPresent()) {
+      compilation.validator.addError(fork, "'fork' needs 'branches'");
+      return Optional.empty();
+    }
+    return Optional.of(
+        new WorkflowTask.Fork(
+            compete.asBoolean(false),
+            compilation.stepLists.readBranches(
+                fork.at("branches"), context.names(), context.depth() + 1)));
+  }
+
+  Optional<WorkflowTask> readTry(DefinitionNode task, TaskContext context) {
+    var body =
+        compilation.stepLists.readSequence(task.at("try"), context.names(), context.depth() + 1);
+    if (!task.at("catch").isPresent()) {
+      compilation.validator.addError(task, "a 'try' task needs 'catch'");
+      return Optional.empty();
+    }
+    return compilation
+        .catches
+        .read(task.at("catch"), context)
+        .map(catchClause -> new WorkflowTask.Try(body, catchClause));
+  }
+
+  Optional<WorkflowTask> readSwitch(DefinitionNode task, TaskContext context) {
+    DefinitionNode switchNode = task.at("switch");
+    if (!switchNode.node().isArray() || switchNode.node().isEmpty()) {
+      compilation.validator.addError(
+          switchNode, "must be a list of named cases, such as [{red: {when: ..., then: ...}}]");
+      return Optional.empty();
+    }
+    List<WorkflowTask.Case> cases = new ArrayList<>();
+    for (int i = 0; i < switchNode.node().size(); i++) {
+      DefinitionNode item = switchNode.at(i);
+      if (!item.node().isObject() || item.node().size() != 1) {
+        compilation.validator.addError(item, "must be an object with one key, the case's name");
+        continue;
+      }
+      String name = item.node().fieldNames().next();
+      readCase(item.at(name), name, context).ifPresent(cases::add);
+    }
+    long defaults = cases.stream().filter(it -> it.when().isEmpty()).count();
+    if (defaults > 1) {
+      compilation.validator.addError(
+          switchNode, "more than one case has no 'when'; only the first could ever be chosen");
+    }
+    return Optional.of(new WorkflowTask.Switch(cases));
+  }
+
+  private Optional<WorkflowTask.Case> readCase(
+      DefinitionNode location, String name, TaskContext context) {
+    if (!compilation.validator.requireObject(location, "a case")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(location, "a case", Set.of("when", "then"));
+    Optional<String> when =
+        compilation.validator.readExpression(location.at("when"), context.names());
+    compilation.validator.requiredText(location, "then", "a case");
+    FlowDirective then =
+        compilation.stepReader.readFlowDirective(location.at("then"), context.siblings());
+    return Optional.of(new WorkflowTask.Case(name, when, then));
+  }
+
+  /** Reads the name of a variable, which is written without {@code $}. */
+  String readVariableName(DefinitionNode location, String defaultName) {
+    String name = compilation.validator.optionalText(location).orElse(defaultName);
+    if (!name.matches("[A-Za-z_][A-Za-z0-9_]{0,62}")) {
+      compilation.validator.addError(
+          location, "must be a variable name: letters, digits and _ only, written without $");
+      return defaultName;
+    }
+    if (VariableScope.RESERVED.contains(name)) {
+      compilation.validator.addError(
+          location, "$" + name + " is a reserved variable; choose another name");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,80 @@
+package io.signalbox.runtime.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads {@code input}, {@code output} and {@code export}, each of which has a filter and a schema.
+ */
+final class DataFlowReader {
+  private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
+
+  private final DefinitionCompilation compilation;
+
+  DataFlowReader(DefinitionCompilation compilation) {
+    this.compilation = compilation;
+  }
+
+  /**
+   * Returns the filter. The schema is only checked here; {@link DataSchemaValidator} later reads it
+   * from the source.
+   */
+  Optional<JsonNode> read(
+      DefinitionNode owner, String property, String filter, VariableScope variables) {
+    DefinitionNode location = owner.at(property);
+    if (!location.isPresent()
+        || !compilation.validator.requireObject(location, "'" + property + "'")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(location, "'" + property + "'", Set.of(filter, "schema"));
+    if (location.at("schema").isPresent()) {
+      checkSchema(location.at("schema"));
+    }
+    return compilation.validator.readFilter(location.at(filter), variables);
+  }
+
+  private void checkSchema(DefinitionNode schema) {
+    if (!compilation.validator.requireObject(schema, "'schema'")) {
+      return;
+    }
+    compilation.validator.allowOnly(schema, "'schema'", Set.of("format", "document", "resource"));
+    DefinitionNode format = schema.at("format");
+    if (format.isPresent() && !Set.of("json", "json:2020-12").contains(format.text())) {
+      compilation.validator.addError(
+          format, "must be json (JSON Schema 2020-12); no other format is supported");
+    }
+    DefinitionNode document = schema.at("document");
+    if (schema.at("resource").isPresent()) {
+      compilation.validator.addError(
+          schema.at("resource"),
+          document.isPresent()
+              ? "a schema has 'document' or 'resource', not both"
+              : "this resource is at none of the configured locations"
+                  + " (signalbox.runtime.definitions.schemas); inline the schema under 'document'"
+                  + " or ask the operator to add its location");
+    } else if (!document.isPresent()) {
+      compilation.validator.addError(schema, "a schema needs 'document'");
+    } else {
+      checkDocument(document);
+    }
+  }
+
+  private void checkDocument(DefinitionNode document) {
+    if (!document.node().isObject() && !document.node().isBoolean()) {
+      compilation.validator.addError(
+          document, "must be a JSON Schema: an object, or true or false");
+      return;
+    }
+    String dialect = document.node().path("$schema").asText(DIALECT);
+    if (!dialect.replaceFirst("#$", "").equals(DIALECT)) {
+      compilation.validator.addError(
+          document.at("$schema"), "must be " + DIALECT + "; other dialects are not supported");
+      return;
+    }
+    DataSchemaValidator.findSchemaError(document.node())
+        .ifPresent(
+            reason ->
+                compilation.validator.addError(document, "is not a usable JSON Schema: " + reason));
+  }
+}

@@ -1,0 +1,256 @@
+package io.signalbox.runtime.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.runtime.expression.Expressions;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Collects the validation errors of a definition and provides the checks that many kinds of task
+ * share.
+ */
+final class DefinitionValidator {
+  private static final int MAX_ERRORS = 200;
+  private static final int MAX_TEMPLATE_DEPTH = 100;
+
+  final SecretUsageTracker secrets = new SecretUsageTracker();
+  private final Set<ValidationError> errors = new LinkedHashSet<>();
+
+  /** Whether templates are read with {@code evaluate.mode: loose}. */
+  boolean loose;
+
+  /**
+   * Whether the definition was validated earlier. An embedded expression that does not compile then
+   * stays literal text.
+   */
+  boolean alreadyValidated;
+
+  List<ValidationError> errors() {
+    return List.copyOf(errors);
+  }
+
+  boolean isValid() {
+    return errors.isEmpty();
+  }
+
+  boolean isFull() {
+    return errors.size() >= MAX_ERRORS;
+  }
+
+  void addError(DefinitionNode location, String message) {
+    addError(location.pointer(), message);
+  }
+
+  void addError(String pointer, String message) {
+    if (!isFull()) {
+      errors.add(new ValidationError(pointer, message));
+    }
+  }
+
+  void addUnsupported(DefinitionNode location, String subject) {
+    addError(location, subject + " not supported yet");
+  }
+
+  /** Returns whether there is an error at, above or below the pointer. */
+  boolean hasErrorNear(String pointer) {
+    return hasErrorNear(pointer, List.of());
+  }
+
+  /**
+   * Returns whether there is an error at, above or below the pointer, ignoring errors under the
+   * excepted pointers.
+   */
+  boolean hasErrorNear(String pointer, List<String> except) {
+    return errors.stream()
+        .map(ValidationError::pointer)
+        .filter(errorPointer -> except.stream().noneMatch(it -> isWithin(errorPointer, it)))
+        .anyMatch(
+            errorPointer -> isWithin(errorPointer, pointer) || isWithin(pointer, errorPointer));
+  }
+
+  static boolean isWithin(String inner, String outer) {
+    return inner.equals(outer) || inner.startsWith(outer + "/");
+  }
+
+  /** Returns whether the node is an object, and records an error if it is not. */
+  boolean requireObject(DefinitionNode location, String subject) {
+    if (!location.node().isObject()) {
+      addError(location, subject + " must be an object");
+      return false;
+    }
+    return true;
+  }
+
+  void allowOnly(DefinitionNode location, String subject, Set<String> allowed) {
+    location
+        .node()
+        .fieldNames()
+        .forEachRemaining(
+            name -> {
+              if (!allowed.contains(name)) {
+                addError(
+                    location.at(name),
+                    "%s has no property '%s'; it may have %s"
+                        .formatted(
+                            subject, name, String.join(", ", allowed.stream().sorted().toList())));
+              }
+            });
+  }
+
+  /** Returns the string at the location if one is present. Records an error for any other value. */
+  Optional<String> optionalText(DefinitionNode location) {
+    if (!location.isPresent()) {
+      return Optional.empty();
+    }
+    if (!location.node().isTextual() || location.node().textValue().isBlank()) {
+      addError(location, "must be a string that is not empty");
+      return Optional.empty();
+    }
+    return Optional.of(location.node().textValue());
+  }
+
+  /** Returns a required string. If it is missing, records an error and returns an empty string. */
+  String requiredText(DefinitionNode parent, String name, String subject) {
+    if (!parent.at(name).isPresent()) {
+      addError(parent, subject + " needs '" + name + "'");
+      return "";
+    }
+    return optionalText(parent.at(name)).orElse("");
+  }
+
+  /** Reads an expression, with or without <code>${ }</code>. */
+  Optional<String> readExpression(DefinitionNode location, VariableScope variables) {
+    Optional<String> text = optionalText(location);
+    text.ifPresent(it -> secrets.scanExpression(location, it, this));
+    text.flatMap(it -> Expressions.validate(it, variables.names()))
+        .ifPresent(reason -> addError(location, "the expression is invalid: " + reason));
+    return text;
+  }
+
+  /** Reads a template and checks that every expression in it compiles. */
+  Optional<JsonNode> readTemplate(DefinitionNode location, VariableScope variables) {
+    if (!location.isPresent()) {
+      return Optional.empty();
+    }
+    readTemplate(location, variables, 0);
+    return Optional.of(toStrictTemplate(location.node(), variables));
+  }
+
+  /** Rewrites a template to the strict form that the interpreter expects. */
+  JsonNode toStrictTemplate(JsonNode template, VariableScope variables) {
+    if (!isValid()) {
+      return template;
+    }
+    return LooseTemplates.mapTexts(template, text -> toStrictTemplate(text, variables));
+  }
+
+  private JsonNode toStrictTemplate(TextNode text, VariableScope variables) {
+    if (StringInterpolation.isInterpolated(text.textValue())) {
+      return TextNode.valueOf(
+          StringInterpolation.toExpression(text.textValue(), it -> compiles(it, variables), ""));
+    }
+    return loose ? LooseTemplates.rewriteText(text, variables) : text;
+  }
+
+  static boolean compiles(String expression, VariableScope variables) {
+    return Expressions.validate(expression, variables.names()).isEmpty();
+  }
+
+  /** Checks that every expression embedded in the string compiles. */
+  void checkEmbedded(DefinitionNode location, VariableScope variables) {
+    for (StringInterpolation.Segment segment : StringInterpolation.split(location.text())) {
+      if (segment.isExpression()) {
+        secrets.scanExpression(location, segment.text(), this);
+        Expressions.validate(segment.text(), variables.names())
+            .filter(_ -> !alreadyValidated)
+            .ifPresent(
+                reason ->
+                    addError(
+                        location,
+                        "the embedded expression %s is invalid: %s; to keep it as literal text, write"
+                                .formatted(segment.toSource(), reason)
+                            + " ${ \"...\" } around the whole string"));
+      }
+    }
+  }
+
+  private void readTemplate(DefinitionNode location, VariableScope variables, int depth) {
+    if (depth > MAX_TEMPLATE_DEPTH) {
+      addError(location, "is nested deeper than " + MAX_TEMPLATE_DEPTH);
+    } else if (location.node().isObject()) {
+      location
+          .node()
+          .fieldNames()
+          .forEachRemaining(n -> readTemplate(location.at(n), variables, depth + 1));
+    } else if (location.node().isArray()) {
+      for (int i = 0; i < location.node().size(); i++) {
+        readTemplate(location.at(i), variables, depth + 1);
+      }
+    } else if (location.node().isTextual() && StringInterpolation.isInterpolated(location.text())) {
+      checkEmbedded(location, variables);
+    } else if (location.node().isTextual() && Expressions.isExpression(location.text())) {
+      readExpression(location, variables);
+    } else if (!loose && location.node().isTextual() && location.text().strip().startsWith("${")) {
+      addError(location, "begins with ${ but does not end with }");
+    }
+  }
+
+  /** Checks for an absolute URI or an expression. */
+  void checkUri(DefinitionNode location) {
+    optionalText(location)
+        .filter(it -> !Expressions.isExpression(it) && !it.matches("[A-Za-z][A-Za-z0-9+.-]*://.*"))
+        .ifPresent(
+            _ ->
+                addError(
+                    location,
+                    "must be a URI such as https://example.com/x, or an expression ${ }"));
+  }
+
+  /**
+   * Reads a filter ({@code from} or {@code as}). A string is an expression, and an object is a
+   * template.
+   */
+  Optional<JsonNode> readFilter(DefinitionNode location, VariableScope variables) {
+    if (!location.isPresent()) {
+      return Optional.empty();
+    }
+    if (location.node().isTextual()) {
+      if (!loose || Expressions.isExpression(location.text())) {
+        readExpression(location, variables);
+      }
+    } else if (location.node().isObject()) {
+      readTemplate(location, variables);
+    } else {
+      addError(location, "must be an expression or an object");
+    }
+    return Optional.of(
+        switch (location.node()) {
+          case TextNode text when loose && isValid() ->
+              LooseTemplates.rewriteFilter(text, variables);
+          case TextNode text -> text;
+          case JsonNode template -> toStrictTemplate(template, variables);
+        });
+  }
+
+  /** Reads a duration: an object, an ISO 8601 string or an expression. */
+  Optional<JsonNode> readDuration(DefinitionNode location, VariableScope variables) {
+    if (!location.isPresent()) {
+      return Optional.empty();
+    }
+    if (location.node().isTextual() && Expressions.isExpression(location.text())) {
+      readExpression(location, variables);
+    } else if (location.node().isObject()) {
+      allowOnly(location, "a duration", DslDurations.UNITS);
+      if (!hasErrorNear(location.pointer()) && DslDurations.parse(location.node()).isEmpty()) {
+        addError(location, DslDurations.EXPECTED);
+      }
+    } else if (DslDurations.parse(location.node()).isEmpty()) {
+      addError(location, DslDurations.EXPECTED);
+    }
+    return Optional.of(location.node());
+  }
+}

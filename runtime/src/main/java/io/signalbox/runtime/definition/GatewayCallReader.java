@@ -1,0 +1,286 @@
+package io.signalbox.runtime.definition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.expression.Expressions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads calls of the gateway's built-in functions: agent, model, tool, approval, say, memory and
+ * crew.
+ */
+final class GatewayCallReader {
+  private final DefinitionCompilation compilation;
+
+  GatewayCallReader(DefinitionCompilation compilation) {
+    this.compilation = compilation;
+  }
+
+  Optional<WorkflowTask> readAgent(DefinitionNode task, VariableScope variables) {
+    return readCall(
+        task,
+        variables,
+        CallKind.AGENT,
+        Set.of(
+            "agent",
+            "message",
+            "session",
+            "data",
+            "whenBusy",
+            "reply",
+            "finish",
+            "handoffs",
+            "members",
+            "conversation",
+            "hears",
+            "mentions"),
+        with -> {
+          checkName(with, "agent", "a call of agent");
+          compilation.validator.requiredText(with, "message", "a call of agent");
+          compilation.validator.optionalText(with.at("session"));
+          compilation.validator.optionalText(with.at("conversation"));
+          Stream.of("reply", "finish")
+              .forEach(it -> checkType(with.at(it), JsonNode::isObject, "a JSON Schema"));
+          Stream.of("handoffs", "members", "hears", "mentions")
+              .forEach(it -> checkType(with.at(it), JsonNode::isArray, "a list"));
+          checkType(
+              with.at("whenBusy"),
+              it -> AgentCapabilities.WHEN_BUSY.contains(it.asText()),
+              "one of " + AgentCapabilities.WHEN_BUSY);
+        });
+  }
+
+  Optional<WorkflowTask> readTool(DefinitionNode task, VariableScope variables) {
+    return readCall(
+        task,
+        variables,
+        CallKind.TOOL,
+        Set.of("tool", "arguments"),
+        with -> {
+          checkName(with, "tool", "a call of tool");
+          DefinitionNode arguments = with.at("arguments");
+          if (arguments.isPresent() && !arguments.node().isObject() && !isExpression(arguments)) {
+            compilation.validator.addError(arguments, "must be an object or an expression ${ }");
+          }
+        });
+  }
+
+  Optional<WorkflowTask> readModel(DefinitionNode task, VariableScope variables) {
+    return readCall(
+        task,
+        variables,
+        CallKind.MODEL,
+        Set.of("model", "request"),
+        with -> {
+          compilation.validator.requiredText(with, "model", "a call of model");
+          if (!with.at("request").isPresent()) {
+            compilation.validator.addError(with, "a call of model needs 'request'");
+          }
+          checkType(
+              with.at("request"),
+              JsonNode::isObject,
+              "a request for a chat completion or for embeddings");
+        });
+  }
+
+  Optional<WorkflowTask> readJob(DefinitionNode task, VariableScope variables) {
+    return readCall(task, variables, CallKind.JOB, Set.of("idle"), _ -> {});
+  }
+
+  Optional<WorkflowTask> readApproval(DefinitionNode task, VariableScope variables) {
+    return readCall(
+        task,
+        variables,
+        CallKind.APPROVAL,
+        Set.of(
+            "title",
+            "details",
+            "approvers",
+            "quorum",
+            "expires",
+            "escalate",
+            "notify",
+            "reasonRequired",
+            "neverBy",
+            "delegable",
+            "question"),
+        with -> {
+          compilation.validator.requiredText(with, "title", "a call of approval");
+          if (!with.at("approvers").isPresent()) {
+            compilation.validator.addError(with, "a call of approval needs 'approvers'");
+          } else {
+            checkPrincipals(with.at("approvers"));
+          }
+          JsonNode quorum = with.at("quorum").node();
+          if (!quorum.isMissingNode()
+              && !(quorum.isInt() && quorum.intValue() >= 1 && quorum.intValue() <= 100)) {
+            compilation.validator.addError(
+                with.at("quorum"), "must be a whole number from 1 to 100");
+          }
+          compilation.validator.readDuration(with.at("expires"), variables);
+          checkEscalations(with.at("escalate"), variables);
+          checkChannels(with.at("notify"));
+          if (with.at("neverBy").isPresent()) {
+            checkPrincipals(with.at("neverBy"));
+          }
+          checkBoolean(with.at("reasonRequired"));
+          checkBoolean(with.at("delegable"));
+          checkBoolean(with.at("question"));
+        });
+  }
+
+  /** Reads the shorthand forms for the gateway's built-in tools. */
+  Optional<WorkflowTask> readShorthand(DefinitionNode task, VariableScope variables) {
+    String function = task.at("call").text();
+    DefinitionNode with = task.at("with");
+    if (!with.node().isObject()) {
+      compilation.validator.addError(task, "a call of " + function + " needs 'with'");
+      return Optional.empty();
+    }
+    String subject = "a call of " + function;
+    compilation.validator.readTemplate(with, variables);
+    if (function.equals("crew")) {
+      compilation.validator.allowOnly(with, subject, Set.of("crew", "topic", "data"));
+      checkName(with, "crew", subject);
+      compilation.validator.requiredText(with, "topic", subject);
+      ObjectNode input = with.node().deepCopy();
+      ObjectNode child =
+          Json.object()
+              .put("namespace", InternalTools.CREWS)
+              .put("version", "latest")
+              .set("name", input.remove("crew"));
+      return Optional.of(new WorkflowTask.Call(CallKind.WORKFLOW, child.set("input", input)));
+    }
+    String tool =
+        function.equals("say")
+            ? InternalTools.SAY
+            : with.at("text").isPresent() ? InternalTools.ADD : InternalTools.SEARCH;
+    JsonNode schema = InternalTools.find(tool).orElseThrow().parameters();
+    compilation.validator.allowOnly(
+        with,
+        subject,
+        schema
+            .path("properties")
+            .propertyStream()
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet()));
+    schema
+        .path("required")
+        .forEach(it -> compilation.validator.requiredText(with, it.asText(), subject));
+    if (function.equals("memory")) {
+      compilation.validator.requiredText(with, "scope", subject);
+    }
+    return Optional.of(
+        new WorkflowTask.Call(
+            CallKind.TOOL, Json.object().put("tool", tool).set("arguments", with.node())));
+  }
+
+  private void checkType(DefinitionNode location, Predicate<JsonNode> isValid, String subject) {
+    if (location.isPresent() && !isExpression(location) && !isValid.test(location.node())) {
+      compilation.validator.addError(location, "must be " + subject + " or an expression ${ }");
+    }
+  }
+
+  private Optional<WorkflowTask> readCall(
+      DefinitionNode task,
+      VariableScope variables,
+      CallKind kind,
+      Set<String> properties,
+      Consumer<DefinitionNode> check) {
+    DefinitionNode with = task.at("with");
+    if (!with.isPresent()) {
+      compilation.validator.addError(task, "a call of " + kind.text() + " needs 'with'");
+      return Optional.empty();
+    }
+    if (!compilation.validator.requireObject(with, "'with'")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(with, "a call of " + kind.text(), properties);
+    check.accept(with);
+    compilation.validator.readTemplate(with, variables);
+    return Optional.of(new WorkflowTask.Call(kind, with.node()));
+  }
+
+  private void checkName(DefinitionNode with, String property, String subject) {
+    String name = compilation.validator.requiredText(with, property, subject);
+    if (!name.isEmpty()
+        && !Expressions.isExpression(name)
+        && !name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,127}")) {
+      compilation.validator.addError(
+          with.at(property),
+          "must be a name of letters, digits, '.', '_' and '-', or an expression ${ }");
+    }
+  }
+
+  private void checkPrincipals(DefinitionNode location) {
+    if (isExpression(location)) {
+      return;
+    }
+    if (!location.node().isArray() || location.node().isEmpty()) {
+      compilation.validator.addError(location, "must be a list of role:NAME and user:ID");
+      return;
+    }
+    for (int i = 0; i < location.node().size(); i++) {
+      DefinitionNode entry = location.at(i);
+      if (!isExpression(entry)
+          && !(entry.node().isTextual() && entry.text().matches("(role|user):.+"))) {
+        compilation.validator.addError(entry, "must be role:NAME, user:ID or an expression ${ }");
+      }
+    }
+  }
+
+  private void checkEscalations(DefinitionNode location, VariableScope variables) {
+    if (!location.isPresent()) {
+      return;
+    }
+    if (!location.node().isArray()) {
+      compilation.validator.addError(
+          location, "must be a list such as [{after: PT1H, to: [\"role:NAME\"]}]");
+      return;
+    }
+    for (int i = 0; i < location.node().size(); i++) {
+      DefinitionNode step = location.at(i);
+      if (!compilation.validator.requireObject(step, "an escalation")) {
+        continue;
+      }
+      compilation.validator.allowOnly(step, "an escalation", Set.of("after", "to", "notify"));
+      if (!step.at("after").isPresent() || !step.at("to").isPresent()) {
+        compilation.validator.addError(step, "an escalation needs 'after' and 'to'");
+        continue;
+      }
+      compilation.validator.readDuration(step.at("after"), variables);
+      checkPrincipals(step.at("to"));
+      checkChannels(step.at("notify"));
+    }
+  }
+
+  private void checkBoolean(DefinitionNode location) {
+    if (location.isPresent() && !location.node().isBoolean()) {
+      compilation.validator.addError(location, "must be true or false");
+    }
+  }
+
+  private void checkChannels(DefinitionNode location) {
+    if (location.isPresent()
+        && !isExpression(location)
+        && !(location.node().isArray()
+            && location.node().valueStream().allMatch(JsonNode::isTextual))) {
+      compilation.validator.addError(location, "must be a list of channel names");
+    }
+  }
+
+  private static boolean isExpression(DefinitionNode location) {
+    return location.node().isTextual() && Expressions.isExpression(location.text());
+  }
+}

@@ -1,0 +1,80 @@
+package io.signalbox.runtime.definition;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowTask;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the DSL's {@code call: mcp} as a call of a federated server's tool. The transport only
+ * identifies the server; the connection and the credential come from the server's registration. A
+ * workflow therefore cannot reach an unregistered server.
+ */
+final class McpCallReader {
+  private static final List<String> METHODS =
+      List.of("tools/call", "prompts/get", "resources/read");
+  private static final List<String> LIST_METHODS =
+      List.of("tools/list", "prompts/list", "resources/list", "resources/templates/list");
+
+  private McpCallReader() {}
+
+  static Optional<WorkflowTask> read(
+      DefinitionCompilation compilation, DefinitionNode task, VariableScope variables) {
+    DefinitionNode with = task.at("with");
+    if (!with.isPresent()) {
+      compilation.validator.addError(task, "a call of mcp needs 'with'");
+      return Optional.empty();
+    }
+    if (!compilation.validator.requireObject(with, "'with'")) {
+      return Optional.empty();
+    }
+    compilation.validator.allowOnly(
+        with, "a call of mcp", Set.of("protocolVersion", "method", "parameters", "transport"));
+    String method = compilation.validator.requiredText(with, "method", "a call of mcp");
+    if (LIST_METHODS.contains(method)) {
+      compilation.validator.addUnsupported(with.at("method"), "calls of " + method + " are");
+    } else if (!method.isEmpty() && !METHODS.contains(method)) {
+      compilation.validator.addError(
+          with.at("method"), "must be one of " + String.join(", ", METHODS));
+    }
+    checkTransport(compilation, with);
+    compilation.validator.readTemplate(with, variables);
+    return Optional.of(new WorkflowTask.Call(CallKind.TOOL, with.node()));
+  }
+
+  private static void checkTransport(DefinitionCompilation compilation, DefinitionNode with) {
+    DefinitionNode transport = with.at("transport");
+    if (!transport.isPresent() || !transport.node().isObject() || transport.node().size() != 1) {
+      compilation.validator.addError(
+          with, "a call of mcp needs a 'transport' that is either http or stdio");
+      return;
+    }
+    compilation.validator.allowOnly(transport, "a transport", Set.of("http", "stdio"));
+    DefinitionNode http = transport.at("http");
+    if (http.isPresent() && compilation.validator.requireObject(http, "'http'")) {
+      compilation.validator.allowOnly(
+          http,
+          "http, whose headers come from the federated server's registration,",
+          Set.of("endpoint"));
+      DefinitionNode endpoint = http.at("endpoint");
+      if (endpoint.node().isObject()) {
+        compilation.validator.allowOnly(
+            endpoint,
+            "an endpoint, whose credential comes from the federated server's registration,",
+            Set.of("uri"));
+        compilation.validator.requiredText(endpoint, "uri", "an endpoint");
+      } else {
+        compilation.validator.requiredText(http, "endpoint", "a transport over http");
+      }
+    }
+    DefinitionNode stdio = transport.at("stdio");
+    if (stdio.isPresent() && compilation.validator.requireObject(stdio, "'stdio'")) {
+      compilation.validator.allowOnly(
+          stdio,
+          "stdio, whose environment comes from the federated server's registration,",
+          Set.of("command", "arguments"));
+      compilation.validator.requiredText(stdio, "command", "a transport over stdio");
+    }
+  }
+}

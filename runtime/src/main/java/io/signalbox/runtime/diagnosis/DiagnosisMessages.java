@@ -1,0 +1,83 @@
+package io.signalbox.runtime.diagnosis;
+
+import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.view.RunDiagnosis.Kind;
+import java.util.Optional;
+
+/** The texts that describe causes and recommend a remedy for each kind. */
+final class DiagnosisMessages {
+  private static final int MAX_LENGTH = 500;
+
+  private DiagnosisMessages() {}
+
+  static String describe(WorkflowError error) {
+    return truncate(error.detail().orElse(error.title()));
+  }
+
+  static String truncate(String text) {
+    return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "…";
+  }
+
+  static String describeFailure(TaskRecord execution, WorkflowError error) {
+    String subject =
+        execution.call.isPresent() ? execution.name() + " failed with " + error.status() : "";
+    String attempts =
+        execution.attempts > 0 ? " after " + (execution.attempts + 1) + " attempts" : "";
+    return subject.isEmpty() ? describe(error) : subject + attempts + ": " + describe(error);
+  }
+
+  static String expired(TaskRecord execution) {
+    return "the approval “" + title(execution) + "” expired without a decision";
+  }
+
+  static String rejected(TaskRecord execution) {
+    Optional<Vote> vote = execution.decided.map(it -> it.event().vote());
+    return vote.map(Vote::by).orElse("an approver")
+        + " rejected “"
+        + title(execution)
+        + "”"
+        + vote.flatMap(Vote::reason).map(it -> ": " + truncate(it)).orElse("");
+  }
+
+  static String title(TaskRecord execution) {
+    return truncate(execution.approval.map(it -> it.event().title()).orElse(execution.name()));
+  }
+
+  /** Returns the recommended action for a cause of this kind. */
+  static String remedy(Kind kind) {
+    return switch (kind) {
+      case TOOL_ERROR, TIMEOUT, LOST_DATABASE ->
+          "Check that the remote service works again, then retry the run. It continues from the"
+              + " failed step.";
+      case RATE_LIMIT ->
+          "Retry later, or send fewer calls at once. A budget with a rate limit spaces calls out.";
+      case RESULT -> "Fix the response at its source or handle it in the workflow, then retry.";
+      case POLICY -> "Ask the owner of the policy, or change the workflow. Then retry.";
+      case BUDGET -> "Wait for the budget's next period or have it raised, then retry.";
+      case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
+      case EXPRESSION, RAISED ->
+          "Correct the workflow and deploy it as a new version. Then migrate the run to it, or"
+              + " start a new run.";
+      case LOST_NODE, UNKNOWN_OUTCOME ->
+          "Check in the other system whether the call took effect, then resolve the call.";
+      case APPROVAL_EXPIRED -> "Retry to request approval again, and notify the approvers.";
+      case APPROVAL_REJECTED ->
+          "Talk to the approver who rejected it. A retry requests approval again.";
+      case TOOL_CHANGED ->
+          "Review the server's new definition of the tool, and accept it only if you trust it."
+              + " Then retry.";
+      case MISSING_SECRET -> "Configure the secret, then retry.";
+      case INPUT -> "Start the workflow again with an input that contains the required values.";
+      case CHILD_RUN -> "Find out why the child run failed, then retry this run.";
+      case FROZEN -> "Lift the freeze once its cause is resolved. The run continues automatically.";
+      case EGRESS -> "If the address is intended, allow it for outbound calls, then retry.";
+      case GUARDRAIL ->
+          "Review the guardrail's findings, then change the content or the guardrail.";
+      case SUSPENDED -> "Resume the run when it may continue.";
+      case APPROVAL -> "One of the approvers has to decide.";
+      case EVENT, TIMER -> "No action is needed. The run continues automatically.";
+      case CANCELLED, OTHER -> "Read the history, starting at the first cause.";
+    };
+  }
+}

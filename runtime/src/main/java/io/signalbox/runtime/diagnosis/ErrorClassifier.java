@@ -1,0 +1,93 @@
+package io.signalbox.runtime.diagnosis;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.view.RunDiagnosis.Kind;
+
+/** Classifies an error by its fields and by the state of the task that failed. */
+final class ErrorClassifier {
+  private ErrorClassifier() {}
+
+  static Kind classify(TaskRecord execution, WorkflowError error) {
+    String rule = error.rule().orElse("");
+    ErrorCode code = error.errorCode();
+    if (rule.startsWith("guardrail")) {
+      return Kind.GUARDRAIL;
+    }
+    if (rule.equals("mcp-pin")) {
+      return Kind.TOOL_CHANGED;
+    }
+    if (execution.outcome().orElse(null) instanceof Outcome.Failed it && it.limited().isPresent()) {
+      return Kind.BUDGET;
+    }
+    if (!rule.isEmpty()) {
+      return classifyRefusal(execution);
+    }
+    if (execution.calls(CallKind.WORKFLOW)) {
+      return Kind.CHILD_RUN;
+    }
+    return hasKnownPhrase(code)
+        ? classifyByPhrase(code)
+        : execution.outcome().orElse(null) instanceof Outcome.Unknown it && it.answer().isEmpty()
+            ? classifyUnknownOutcome(execution)
+            : classifyByType(execution, error);
+  }
+
+  /** Classifies a call that approvers or a rule refused. */
+  private static Kind classifyRefusal(TaskRecord execution) {
+    if (execution.expired.isPresent()) {
+      return Kind.APPROVAL_EXPIRED;
+    }
+    return wasRejected(execution) ? Kind.APPROVAL_REJECTED : Kind.POLICY;
+  }
+
+  static boolean wasRejected(TaskRecord execution) {
+    return execution
+        .decided
+        .filter(it -> it.event().vote().decision().equals("reject"))
+        .isPresent();
+  }
+
+  /** Classifies an unknown outcome as caused by a lost node or by a missing response. */
+  static Kind classifyUnknownOutcome(TaskRecord execution) {
+    return execution.unknownOutcomes.stream()
+            .anyMatch(it -> it.event().errorCode() == ErrorCode.NODE_LOST)
+        ? Kind.LOST_NODE
+        : Kind.UNKNOWN_OUTCOME;
+  }
+
+  private static boolean hasKnownPhrase(ErrorCode code) {
+    return classifyByPhrase(code) != Kind.OTHER;
+  }
+
+  /** Classifies an error by the gateway's own phrases, regardless of its status. */
+  private static Kind classifyByPhrase(ErrorCode code) {
+    return switch (code) {
+      case EGRESS_DENIED -> Kind.EGRESS;
+      case MODEL_REFUSED -> Kind.MODEL_REFUSAL;
+      case SECRET_MISSING -> Kind.MISSING_SECRET;
+      case RESULT_INVALID -> Kind.RESULT;
+      default -> Kind.OTHER;
+    };
+  }
+
+  private static Kind classifyByType(TaskRecord execution, WorkflowError error) {
+    String type = error.type().substring(error.type().lastIndexOf('/') + 1);
+    boolean databaseUnavailable = error.errorCode() == ErrorCode.DATASOURCE_UNAVAILABLE;
+    if (type.equals("expression")) {
+      return Kind.EXPRESSION;
+    }
+    if (type.equals("timeout") || error.status() == 408 || error.status() == 504) {
+      return Kind.TIMEOUT;
+    }
+    if (databaseUnavailable) {
+      return Kind.LOST_DATABASE;
+    }
+    if (error.status() == 429) {
+      return Kind.RATE_LIMIT;
+    }
+    return execution.call.isPresent() ? Kind.TOOL_ERROR : Kind.OTHER;
+  }
+}

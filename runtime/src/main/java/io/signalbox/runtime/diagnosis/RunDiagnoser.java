@@ -1,0 +1,102 @@
+package io.signalbox.runtime.diagnosis;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.RunDiagnosis;
+import io.signalbox.protocol.view.RunDiagnosis.Alike;
+import io.signalbox.protocol.view.RunDiagnosis.Cause;
+import io.signalbox.protocol.view.RunDiagnosis.Difference;
+import io.signalbox.protocol.view.RunDiagnosis.Kind;
+import io.signalbox.protocol.view.RunDiagnosis.Link;
+import io.signalbox.protocol.view.RunDiagnosis.State;
+import io.signalbox.runtime.diagnosis.WaitAnalyzer.Wait;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Explains why a run failed or what it waits for. */
+public final class RunDiagnoser {
+  private RunDiagnoser() {}
+
+  /**
+   * Returns the diagnosis of a run.
+   *
+   * @param definition the deployed workflow definition; a missing node if it is unknown
+   */
+  public static RunDiagnosis diagnose(
+      DiagnosisHistory history, JsonNode definition, Alike similar, Instant now) {
+
+    if (history.faulted.isPresent()) {
+      var error = history.faulted.get();
+      List<Cause> causes = RootCauseAnalyzer.analyze(history, definition, error);
+      List<Link> chain = chain(causes);
+      chain.add(
+          new Link(
+              error.seq(), "", "the run failed: " + DiagnosisMessages.describe(error.event())));
+      return new RunDiagnosis(
+          State.FAILED,
+          causes,
+          chain,
+          List.of(),
+          similar,
+          DiagnosisMessages.remedy(causes.getFirst().kind()));
+    }
+    if (history.status.ended()) {
+      return healthy(history);
+    }
+    List<Wait> waits = WaitAnalyzer.analyze(history, now);
+    if (waits.isEmpty()) {
+      return healthy(history);
+    }
+    List<Cause> causes = waits.stream().map(Wait::cause).limit(10).toList();
+    boolean stuck = waits.getFirst().stuck();
+    return new RunDiagnosis(
+        stuck ? State.STUCK : State.WAITING,
+        causes,
+        chain(causes),
+        List.of(),
+        Alike.NONE,
+        causes.getFirst().kind() == Kind.CHILD_RUN && !stuck
+            ? "No action is needed. The run continues once the child run has ended."
+            : DiagnosisMessages.remedy(causes.getFirst().kind()));
+  }
+
+  private static RunDiagnosis healthy(DiagnosisHistory history) {
+    String next =
+        history.status == RunStatus.COMPLETED
+            ? "No action is needed. The run completed."
+            : history
+                .stopped
+                .filter(it -> it.event() instanceof RunEvent.RunCancelled)
+                .map(
+                    it ->
+                        "No action is needed: "
+                            + ((RunEvent.RunCancelled) it.event()).by()
+                            + " cancelled it.")
+                .orElse("No action is needed. The run is in progress.");
+    return new RunDiagnosis(State.WELL, List.of(), List.of(), List.of(), Alike.NONE, next);
+  }
+
+  /** Orders the causes chronologically. */
+  private static List<Link> chain(List<Cause> causes) {
+    List<Link> chain = new ArrayList<>();
+    causes.stream()
+        .sorted(Comparator.comparingLong(Cause::seq))
+        .forEach(it -> chain.add(new Link(it.seq(), it.task(), it.why())));
+    return chain;
+  }
+
+  /**
+   * Returns the differences from a successful run.
+   *
+   * @param baseline that run's event batches; at least the first, those that record a tool, and the
+   *     last ones that name the task
+   */
+  public static List<Difference> compare(
+      DiagnosisHistory history, List<RunEventBatch> baseline, String task) {
+    return RunComparison.compare(history, RunBaseline.of(baseline, task), task);
+  }
+}

@@ -1,0 +1,108 @@
+package io.signalbox.runtime.diagnosis;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the values that a task's expressions use by scanning their text for member paths. Values
+ * that are computed in other ways are not found.
+ */
+final class UsedPaths {
+  private static final Pattern PATH =
+      Pattern.compile("(\\$[A-Za-z_]\\w*)?((?:\\.[A-Za-z_]\\w*|\\.?\\[\"[^\"\\]]+\"])+)");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*|\"[^\"]+\"");
+  private static final Pattern EXPRESSION_ERROR =
+      Pattern.compile("(?s)expression '(.*?)(?:\\.\\.\\.)?': .*");
+
+  /**
+   * The task fields that are skipped, because their expressions do not read the task's own input.
+   */
+  private static final Set<String> NESTED_TASK_FIELDS =
+      Set.of("do", "try", "catch", "branches", "foreach", "compensate", "output", "export");
+
+  private static final int MAX_PATHS = 50;
+
+  private UsedPaths() {}
+
+  /**
+   * The path of a used value.
+   *
+   * @param variable the variable that it starts from, including {@code $}; empty for the input
+   */
+  record Path(String variable, List<String> names) {
+    Path {
+      names = List.copyOf(names);
+    }
+
+    boolean isContext() {
+      return variable.equals("$context");
+    }
+
+    boolean isInput() {
+      return variable.isEmpty() || variable.equals("$input");
+    }
+
+    JsonNode resolve(JsonNode value) {
+      JsonNode current = value;
+      for (String name : names) {
+        current =
+            current.isPojo()
+                ? current
+                : current.path(name); // A value that is stored as a blob counts as present.
+      }
+      return current;
+    }
+
+    String text() {
+      return (variable.isEmpty() ? "" : variable) + "." + String.join(".", names);
+    }
+  }
+
+  /**
+   * Returns the paths in the expression that an error names, or else in all of the task's own
+   * expressions.
+   */
+  static Set<Path> find(JsonNode step, String detail) {
+    Matcher expressionError = EXPRESSION_ERROR.matcher(detail);
+    Set<Path> paths = new LinkedHashSet<>();
+    if (expressionError.matches()) {
+      in(expressionError.group(1), paths);
+    } else {
+      collect(step, paths);
+    }
+    return paths;
+  }
+
+  static void in(String text, Set<Path> paths) {
+    // Quoted text is not a path.
+    Matcher path = PATH.matcher(text.replaceAll("(?<!\\[)\"(?:[^\"\\\\]|\\\\.)*\"", " "));
+    while (path.find() && paths.size() < MAX_PATHS) {
+      List<String> names = new ArrayList<>();
+      Matcher name = NAME.matcher(path.group(2));
+      while (name.find()) {
+        names.add(name.group().replace("\"", ""));
+      }
+      paths.add(new Path(path.group(1) == null ? "" : path.group(1), names));
+    }
+  }
+
+  private static void collect(JsonNode part, Set<Path> paths) {
+    if (part.isTextual()) {
+      in(part.textValue(), paths);
+    }
+    for (Map.Entry<String, JsonNode> member : part.properties()) {
+      if (!NESTED_TASK_FIELDS.contains(member.getKey())) {
+        collect(member.getValue(), paths);
+      }
+    }
+    if (part.isArray()) {
+      part.forEach(it -> collect(it, paths));
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package io.signalbox.runtime.diagnosis;
+
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.view.RunDiagnosis.Cause;
+import io.signalbox.protocol.view.RunDiagnosis.Kind;
+import io.signalbox.runtime.diagnosis.TaskRecord.Recorded;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what an active run waits for, and since when. */
+final class WaitAnalyzer {
+  /**
+   * A response that is this late will not arrive, because the gateway should have noticed by now.
+   */
+  private static final Duration OVERDUE = Duration.ofMinutes(5);
+
+  private WaitAnalyzer() {}
+
+  /**
+   * One thing that the run waits for.
+   *
+   * @param stuck whether a person has to intervene
+   */
+  record Wait(Cause cause, boolean stuck) {}
+
+  /** Returns the waits, first those that need a person, and then the oldest. */
+  static List<Wait> analyze(DiagnosisHistory history, Instant now) {
+    List<Wait> waits = new ArrayList<>();
+    history.stopped.ifPresent(it -> waits.add(stopped(it)));
+    for (TaskRecord it : history.executions()) {
+      if (it.isOpen() && it.children.stream().noneMatch(TaskRecord::isOpen)) {
+        findWait(it, now).ifPresent(waits::add);
+      }
+    }
+    waits.sort(
+        Comparator.comparing((Wait it) -> !it.stuck()).thenComparingLong(it -> it.cause().seq()));
+    return waits;
+  }
+
+  private static Wait stopped(Recorded<RunEvent> event) {
+    return switch (event.event()) {
+      case RunEvent.RunFrozen it ->
+          stuck(
+              "", event.seq(), Kind.FROZEN, it.scope() + " is frozen: " + it.reason(), event.at());
+      case RunEvent.RunSuspended it ->
+          stuck(
+              "",
+              event.seq(),
+              Kind.SUSPENDED,
+              it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""),
+              event.at());
+      default -> stuck("", event.seq(), Kind.OTHER, "the run was stopped", event.at());
+    };
+  }
+
+  private static Optional<Wait> findWait(TaskRecord it, Instant now) {
+    long sent = it.call.map(Recorded::seq).orElse(0L);
+    if (!it.unknownOutcomes.isEmpty()
+        && it.unknownOutcomes.getLast().seq() > sent
+        && it.unknownOutcomes.getLast().event().policy() == OnUnknownOutcome.ASK
+        && it.settled.isEmpty()) {
+      var unknown = it.unknownOutcomes.getLast();
+      String reason =
+          "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
+      return Optional.of(
+          stuck(
+              it.task,
+              unknown.seq(),
+              ErrorClassifier.classifyUnknownOutcome(it),
+              reason,
+              unknown.at()));
+    }
+    if (it.held.isPresent()) {
+      return it.held.map(held -> held(it, held));
+    }
+    if (it.approval.isPresent() && it.decided.isEmpty() && it.expired.isEmpty()) {
+      return it.approval.map(approval -> awaitingApproval(it, approval));
+    }
+    if (it.retry.isPresent()) {
+      return it.retry.map(
+          retry ->
+              waiting(
+                  it.task,
+                  retry.seq(),
+                  ErrorClassifier.classify(it, retry.event().error()),
+                  "it is tried again at "
+                      + retry.event().at()
+                      + " after: "
+                      + DiagnosisMessages.describe(retry.event().error()),
+                  retry.at()));
+    }
+    if (it.waitingFor.isPresent()) {
+      return it.waitingFor.map(event -> simpleWait(it, event));
+    }
+    return it.call
+        .filter(
+            call ->
+                !call.event().kind().durable()
+                    && it.settled.isEmpty()
+                    && call.event().leaseUntil().plus(OVERDUE).isBefore(now))
+        .map(
+            call ->
+                stuck(
+                    it.task,
+                    call.seq(),
+                    Kind.LOST_NODE,
+                    "the call to " + it.name() + " never reported an outcome",
+                    call.at()));
+  }
+
+  private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
+    String rule = held.event().rule();
+    return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
+      case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
+      case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
+      default ->
+          waiting(
+              it.task,
+              held.seq(),
+              ErrorClassifier.classifyUnknownOutcome(it),
+              held.event().why(),
+              held.at());
+    };
+  }
+
+  private static Wait awaitingApproval(
+      TaskRecord it, Recorded<RunEvent.ApprovalRequested> approval) {
+    String reason =
+        "“%s” waits for %s%s"
+            .formatted(
+                DiagnosisMessages.title(it),
+                String.join(" or ", approval.event().approvers()),
+                approval.event().expires().map(at -> " until " + toSeconds(at)).orElse(""));
+    return waiting(it.task, approval.seq(), Kind.APPROVAL, reason, approval.at());
+  }
+
+  private static Wait simpleWait(TaskRecord it, Recorded<RunEvent> event) {
+    return switch (event.event()) {
+      case RunEvent.WaitStarted wait ->
+          waiting(
+              it.task,
+              event.seq(),
+              Kind.TIMER,
+              "it waits until " + toSeconds(wait.until()),
+              event.at());
+      case RunEvent.ChildPinned child ->
+          waiting(
+              it.task, event.seq(), Kind.CHILD_RUN, "it waits for run " + child.run(), event.at());
+      default -> waiting(it.task, event.seq(), Kind.EVENT, "it waits for an event", event.at());
+    };
+  }
+
+  private static Instant toSeconds(Instant at) {
+    return at.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static Wait stuck(String task, long seq, Kind kind, String reason, Instant since) {
+    return new Wait(
+        new Cause(
+            task,
+            seq,
+            kind,
+            DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
+        true);
+  }
+
+  private static Wait waiting(String task, long seq, Kind kind, String reason, Instant since) {
+    return new Wait(
+        new Cause(
+            task,
+            seq,
+            kind,
+            DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
+        false);
+  }
+}

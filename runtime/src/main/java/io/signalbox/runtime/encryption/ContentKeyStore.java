@@ -1,0 +1,194 @@
+package io.signalbox.runtime.encryption;
+
+import com.typesafe.config.Config;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionId;
+
+/**
+ * The table {@code content_key}, which holds the wrapped key of each encrypted run, session and
+ * large value until it is erased. No key is cached here, so an erased key is gone on every node.
+ */
+public final class ContentKeyStore implements Extension {
+  private static final ExtensionId<ContentKeyStore> ID =
+      new ExtensionId<>() {
+        @Override
+        public ContentKeyStore createExtension(ExtendedActorSystem system) {
+          return of(system.settings().config());
+        }
+      };
+
+  private final Optional<MasterKeys> masterKeys;
+
+  private ContentKeyStore(Optional<MasterKeys> masterKeys) {
+    this.masterKeys = masterKeys;
+  }
+
+  public static ContentKeyStore of(ActorSystem system) {
+    return ID.get(system);
+  }
+
+  /** Creates a store with the master keys that the configuration names. */
+  public static ContentKeyStore of(Config config) {
+    String file =
+        config.hasPath(EntityKeyExchange.KEY_FILE)
+            ? config.getString(EntityKeyExchange.KEY_FILE)
+            : "";
+    try {
+      return new ContentKeyStore(
+          file.isBlank() ? Optional.empty() : Optional.of(MasterKeys.read(Path.of(file))));
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          EntityKeyExchange.KEY_FILE + " cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns a store that encrypts nothing. */
+  public static ContentKeyStore disabled() {
+    return new ContentKeyStore(Optional.empty());
+  }
+
+  /** Returns whether newly stored content is encrypted. */
+  public boolean isEnabled() {
+    return masterKeys.isPresent();
+  }
+
+  /** Stores the key of data that is outside the journal. */
+  public void store(Connection connection, String id, ContentCipher cipher) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "insert into content_key (persistence_id, master, wrapped) values (?, ?, ?)")) {
+      statement.setString(1, id);
+      statement.setString(2, currentMasterId());
+      statement.setBytes(3, wrap(cipher));
+      statement.executeUpdate();
+    }
+  }
+
+  /** Validates a master key file. */
+  public static void validateKeyFile(Path file) throws IOException {
+    try {
+      MasterKeys.read(file);
+    } catch (FileSystemException e) {
+      throw new IOException("The master key " + file + " cannot be read.", e);
+    }
+  }
+
+  /** Creates a master key for a gateway that uses the embedded database. */
+  public static void createKeyFile(Path file) throws IOException {
+    MasterKeys.createIfAbsent(file);
+  }
+
+  /** Returns the id of the master key that wraps new keys. */
+  public String currentMasterId() {
+    return requireMasterKeys().currentId();
+  }
+
+  public byte[] wrap(ContentCipher cipher) {
+    return requireMasterKeys().wrap(cipher);
+  }
+
+  /** Unwraps a stored key. The result is empty if the key was erased. */
+  public Optional<ContentCipher> unwrap(String masterId, Optional<byte[]> wrapped) {
+    return wrapped.map(key -> requireMasterKeys().unwrap(masterId, key));
+  }
+
+  private MasterKeys requireMasterKeys() {
+    return masterKeys.orElseThrow(
+        () ->
+            new IllegalStateException(
+                "The content is encrypted, but " + EntityKeyExchange.KEY_FILE + " is not set."));
+  }
+
+  /** Returns whether an entity was erased, or nothing if it started without a key. */
+  public Optional<Boolean> isErased(Connection connection, String persistenceId)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select wrapped is null from content_key where persistence_id = ?")) {
+      statement.setString(1, persistenceId);
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next() ? Optional.of(row.getBoolean(1)) : Optional.empty();
+      }
+    }
+  }
+
+  /**
+   * Rewraps a limited number of keys from older master keys with the current one.
+   *
+   * @return the number of keys rewrapped
+   */
+  public int rewrap(Connection connection, int max) throws SQLException {
+    if (masterKeys.isEmpty()) {
+      return 0;
+    }
+    int count = 0;
+    try (PreparedStatement select =
+            connection.prepareStatement(
+                "select persistence_id, master, wrapped from content_key"
+                    + " where master <> ? and wrapped is not null limit ? for update skip locked");
+        PreparedStatement update =
+            connection.prepareStatement(
+                "update content_key set master = ?, wrapped = ? where persistence_id = ?")) {
+      select.setString(1, currentMasterId());
+      select.setInt(2, max);
+      try (ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          update.setString(1, currentMasterId());
+          update.setBytes(2, wrap(requireMasterKeys().unwrap(row.getString(2), row.getBytes(3))));
+          update.setString(3, row.getString(1));
+          update.addBatch();
+          count++;
+        }
+      }
+      if (count > 0) {
+        update.executeBatch();
+      }
+    }
+    return count;
+  }
+
+  /** Returns the key of one entity, or nothing if it was erased or never had one. */
+  public Optional<ContentCipher> of(Connection connection, String persistenceId)
+      throws SQLException {
+    return Optional.ofNullable(of(connection, List.of(persistenceId)).get(persistenceId));
+  }
+
+  /** Returns the keys of those entities that have one. */
+  public Map<String, ContentCipher> of(Connection connection, Collection<String> persistenceIds)
+      throws SQLException {
+    Map<String, ContentCipher> found = new HashMap<>();
+    if (persistenceIds.isEmpty()) {
+      return found;
+    }
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select persistence_id, master, wrapped from content_key"
+                + " where persistence_id = any (?) and wrapped is not null")) {
+      statement.setArray(1, connection.createArrayOf("text", persistenceIds.toArray()));
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          found.put(
+              row.getString(1), requireMasterKeys().unwrap(row.getString(2), row.getBytes(3)));
+        }
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Manages the encryption keys of erasable content. They are wrapped by master keys that are stored
+ * outside the database.
+ */
+@NullMarked
+package io.signalbox.runtime.encryption;
+
+import org.jspecify.annotations.NullMarked;

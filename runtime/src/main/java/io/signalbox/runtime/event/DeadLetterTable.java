@@ -1,0 +1,158 @@
+package io.signalbox.runtime.event;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.event.DeadLetter;
+import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Stores failed deliveries with everything that is needed to retry them. */
+final class DeadLetterTable {
+  private DeadLetterTable() {}
+
+  private static final String INSERT_DEAD_LETTER =
+      """
+      insert into dead_letter
+             (tenant, id, kind, attempts, reason, run, target, source, event_id, body, input)
+      select g.tenant, gen_random_uuid()::text,
+             case g.kind when 'start' then 'start' else 'event' end,
+             g.attempts, g.reason, g.run, g.target, g.source, g.event_id, i.body, g.input
+        from gone g join inbox i on (i.tenant, i.source, i.id) = (g.tenant, g.source, g.event_id)
+      """;
+
+  /** Moves deliveries that have used up their attempts to the dead letters. */
+  static int moveToDeadLetters(Connection connection, EventSettings settings) throws SQLException {
+    return Sql.update(
+        connection,
+        """
+        with gone as (
+          delete from delivery
+           where (tenant, run, target, source, event_id) in (
+             select tenant, run, target, source, event_id from delivery
+              where next_try <= now() and attempts >= ? and taken_at is null
+              limit ? for update skip locked)
+          returning *)
+        """
+            + INSERT_DEAD_LETTER,
+        settings.attempts(),
+        settings.batch());
+  }
+
+  /** Moves one delivery that can never succeed to the dead letters. */
+  static void moveToDeadLetters(Connection connection, EventDelivery delivery, String reason)
+      throws SQLException {
+    DeliveryTable.recordFailure(connection, delivery, reason);
+    Sql.update(
+        connection,
+        """
+        with gone as (
+          delete from delivery
+           where tenant = ? and run = ? and target = ? and source = ? and event_id = ?
+          returning *)
+        """
+            + INSERT_DEAD_LETTER,
+        delivery.run().tenant(),
+        delivery.run().id(),
+        delivery.target(),
+        delivery.event().source(),
+        delivery.event().id());
+  }
+
+  /** Returns one page, newest first. */
+  static EventCommand.Reply.DeadLetters page(
+      Connection connection, String tenant, int limit, Optional<Long> before) throws SQLException {
+    List<DeadLetter> items = new ArrayList<>();
+    long last = 0;
+    boolean more = false;
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select ordinal, id, kind, at, attempts, reason, run, body from dead_letter"
+                + " where tenant = ? and ordinal < ? order by ordinal desc limit ?")) {
+      Sql.bind(statement, tenant, before.orElse(Long.MAX_VALUE), limit + 1);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          if (items.size() == limit) {
+            more = true;
+            break;
+          }
+          last = rows.getLong(1);
+          items.add(
+              new DeadLetter(
+                  rows.getString(2),
+                  rows.getString(3),
+                  rows.getTimestamp(4).toInstant(),
+                  rows.getInt(5),
+                  rows.getString(6),
+                  rows.getString(7),
+                  Sql.parseJson(rows.getString(8), JsonNode.class)));
+        }
+      }
+    }
+    return new EventCommand.Reply.DeadLetters(
+        items, more ? Optional.of(Long.toString(last)) : Optional.empty());
+  }
+
+  /** Queues a dead letter for immediate delivery. Returns false if it does not exist. */
+  static boolean resend(Connection connection, String tenant, String id) throws SQLException {
+    return requeueNotification(connection, tenant, id) || redeliver(connection, tenant, id);
+  }
+
+  /** Returns a failed notification to the notification queue. */
+  private static boolean requeueNotification(Connection connection, String tenant, String id)
+      throws SQLException {
+    return Sql.update(
+            connection,
+            """
+            with again as (
+              delete from dead_letter where tenant = ? and id = ? and kind = 'notification'
+              returning *)
+            update notification n
+               set state = 'due', attempts = 0, next_try = now()
+              from again where (n.tenant, n.id) = (again.tenant, again.event_id)
+            """,
+            tenant,
+            id)
+        == 1;
+  }
+
+  private static boolean redeliver(Connection connection, String tenant, String id)
+      throws SQLException {
+    return Sql.update(
+            connection,
+            """
+            with again as (
+              delete from dead_letter where tenant = ? and id = ? and kind <> 'notification'
+              returning *),
+            kept as (
+              insert into inbox (tenant, source, id, type, body)
+              select tenant, source, event_id, body ->> 'type', body from again
+              on conflict do nothing)
+            insert into delivery (tenant, run, target, source, event_id, kind, input, next_try)
+            select tenant, run, target, source, event_id,
+                   case kind when 'start' then 'start' else 'deliver' end, input, now()
+              from again
+            on conflict (tenant, run, target, source, event_id)
+              do update set attempts = 0, next_try = excluded.next_try, taken_at = null
+            """,
+            tenant,
+            id)
+        == 1;
+  }
+
+  static int trim(Connection connection, Duration age, int max) throws SQLException {
+    return Sql.update(
+        connection,
+        "delete from dead_letter where ordinal in"
+            + " (select ordinal from dead_letter where at < now() - ? * interval '1 millisecond'"
+            + " order by at limit ?)",
+        age.toMillis(),
+        max);
+  }
+}

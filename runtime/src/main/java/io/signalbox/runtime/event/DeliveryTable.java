@@ -1,0 +1,160 @@
+package io.signalbox.runtime.event;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.runtime.storage.FairQueueSql;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The table of pending deliveries. A delivery that fails too often becomes a dead letter. Only the
+ * database's clock is used, so a node with a wrong clock cannot delay deliveries.
+ */
+final class DeliveryTable {
+  private static final String DUE =
+      FairQueueSql.due("delivery", "taken_at is null")
+          + """
+          update delivery d
+             set attempts = d.attempts + 1,
+                 next_try = now()
+                   + least(?, ? * power(2, least(d.attempts, 20)))
+                     * (0.75 + random() / 2) * interval '1 millisecond'
+            from due, inbox i
+           where (d.tenant, d.run, d.target, d.source, d.event_id)
+               = (due.tenant, due.run, due.target, due.source, due.event_id)
+             and (i.tenant, i.source, i.id) = (d.tenant, d.source, d.event_id)
+          returning d.tenant, d.run, d.kind, d.target, i.body, d.input
+          """;
+
+  private DeliveryTable() {}
+
+  private static Object[] keyColumns(Connection connection, List<EventDelivery> deliveries)
+      throws SQLException {
+    return new Object[] {
+      Sql.textArray(connection, deliveries, it -> it.run().tenant()),
+      Sql.textArray(connection, deliveries, it -> it.run().id()),
+      Sql.textArray(connection, deliveries, EventDelivery::target),
+      Sql.textArray(connection, deliveries, it -> it.event().source()),
+      Sql.textArray(connection, deliveries, it -> it.event().id())
+    };
+  }
+
+  /**
+   * Records deliveries that are about to be attempted, and when to retry those that are not
+   * accepted.
+   */
+  static void insert(Connection connection, List<EventDelivery> deliveries, Duration retryAfter)
+      throws SQLException {
+    if (deliveries.isEmpty()) {
+      return;
+    }
+    Object[] names = keyColumns(connection, deliveries);
+    Sql.update(
+        connection,
+        """
+        insert into delivery (tenant, run, target, source, event_id, kind, input, next_try)
+        select tenant, run, target, source, event_id, kind, nullif(input, '')::json,
+               now() + ? * interval '1 millisecond'
+          from unnest(?, ?, ?, ?, ?, ?, ?)
+            as t (tenant, run, target, source, event_id, kind, input)
+        on conflict do nothing
+        """,
+        retryAfter.toMillis(),
+        names[0],
+        names[1],
+        names[2],
+        names[3],
+        names[4],
+        Sql.textArray(connection, deliveries, it -> it.starts() ? "start" : "deliver"),
+        Sql.textArray(connection, deliveries, it -> it.input().map(Object::toString).orElse("")));
+  }
+
+  /**
+   * Marks deliveries as accepted. They are retained for as long as a late subscriber could
+   * otherwise receive one twice.
+   */
+  static void markDelivered(Connection connection, List<EventDelivery> deliveries, boolean keep)
+      throws SQLException {
+    Sql.update(
+        connection,
+        (keep ? "update delivery d set taken_at = now() from" : "delete from delivery d using")
+            + " unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)"
+            + " where (d.tenant, d.run, d.target, d.source, d.event_id)"
+            + " = (t.tenant, t.run, t.target, t.source, t.event_id)",
+        keyColumns(connection, deliveries));
+  }
+
+  static void recordFailure(Connection connection, EventDelivery delivery, String reason)
+      throws SQLException {
+    Sql.update(
+        connection,
+        "update delivery set reason = ? where tenant = ? and run = ? and target = ?"
+            + " and source = ? and event_id = ?",
+        reason,
+        delivery.run().tenant(),
+        delivery.run().id(),
+        delivery.target(),
+        delivery.event().source(),
+        delivery.event().id());
+  }
+
+  /**
+   * Returns the deliveries that are due for a retry. The delay before the next retry grows with
+   * each attempt.
+   */
+  static List<EventDelivery> claimDue(Connection connection, EventSettings settings)
+      throws SQLException {
+    DeadLetterTable.moveToDeadLetters(connection, settings);
+    List<EventDelivery> due = new ArrayList<>();
+    try (PreparedStatement statement = connection.prepareStatement(DUE)) {
+      Sql.bind(
+          statement,
+          settings.deliveries(),
+          settings.deliveries(),
+          (double) settings.retryLongest().toMillis(),
+          (double) settings.retryShortest().toMillis());
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          CloudEvent event = Sql.parseJson(rows.getString(5), CloudEvent.class);
+          boolean starts = rows.getString(3).equals("start");
+          Optional<String> input = Optional.ofNullable(rows.getString(6));
+          due.add(
+              new EventDelivery(
+                  new RunId(rows.getString(1), rows.getString(2)),
+                  rows.getString(4),
+                  event,
+                  starts
+                      ? Optional.of(
+                          input
+                              .map(it -> Sql.parseJson(it, JsonNode.class))
+                              .orElseGet(() -> Json.tree(List.of(event.toJson()))))
+                      : Optional.empty(),
+                  true));
+        }
+      }
+    }
+    return due;
+  }
+
+  /** Deletes accepted deliveries that are older than the given age. */
+  static int trim(Connection connection, Duration age, int max) throws SQLException {
+    return Sql.update(
+        connection,
+        """
+        delete from delivery where (tenant, run, target, source, event_id) in (
+          select tenant, run, target, source, event_id from delivery
+           where taken_at < now() - ? * interval '1 millisecond' limit ?)
+        """,
+        age.toMillis(),
+        max);
+  }
+}

@@ -1,5 +1,0 @@
-/** Storage of the values behind guardrail pseudonyms. */
-@NullMarked
-package io.signalbox.runtime.guard;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,223 @@
+package io.signalbox.runtime.knowledge;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeService.Document;
+import io.signalbox.protocol.memory.KnowledgeService.Sources;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.runtime.memory.MemorySettings;
+import io.signalbox.runtime.memory.PostgresMemoryStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores knowledge collections. A document's old passages are replaced by its new ones in one
+ * transaction.
+ */
+public final class KnowledgeRepository implements KnowledgeService {
+  static final int MAX_DOCUMENTS = 10_000;
+  private static final String UPSERT_DOCUMENT =
+      """
+      insert into library_document as d values (?, ?, ?, ?, ?, ?, now(), nullif(?, ''))
+      on conflict (tenant, library, name) do update set source = excluded.source, digest = excluded.digest, read_at = now(),
+        trouble = excluded.trouble, passages = case when excluded.trouble is null then excluded.passages else d.passages end
+      """;
+  private final Database database;
+  private final PostgresMemoryStore memories;
+  private final MemorySettings settings;
+  private final DocumentExtractor extractor;
+
+  /** Identifies one collection of one tenant. */
+  record Id(String tenant, String name) {
+    MemoryScope scope() {
+      return new MemoryScope(tenant, MemoryScope.KNOWLEDGE + name);
+    }
+  }
+
+  public KnowledgeRepository(
+      Database database, PostgresMemoryStore memories, MemorySettings settings) {
+    this.database = database;
+    this.memories = memories;
+    this.settings = settings;
+    this.extractor = new DocumentExtractor(settings);
+  }
+
+  @Override
+  public KnowledgeCollection put(String tenant, String name, Sources sources) {
+    sources.folders().forEach(it -> findAllowedRoot(tenant, it));
+    var createScope = memories.prepareReplace(new Id(tenant, name).scope(), "", List.of());
+    database.callOrRefuse(
+        connection -> {
+          Sql.update(
+              connection,
+              "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant,"
+                  + " name) do update set sources = excluded.sources, due = now(), looked_at ="
+                  + " null",
+              tenant,
+              name,
+              Json.tree(sources).toString());
+          return createScope.execute(connection);
+        });
+    return get(tenant, name);
+  }
+
+  /** Returns the allowed root folder that contains the given folder. */
+  Path findAllowedRoot(String tenant, String folder) {
+    return settings.folders().getOrDefault(tenant, List.of()).stream()
+        .filter(Path.of(folder).toAbsolutePath().normalize()::startsWith)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                RefusalException.invalid(
+                    "The folder "
+                        + folder
+                        + " is in none of the folders allowed by"
+                        + " signalbox.runtime.memories.folders."
+                        + tenant
+                        + "."));
+  }
+
+  @Override
+  public KnowledgeCollection get(String tenant, String name) {
+    return database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select sources, looked_at from library where tenant = ? and name = ?",
+                    row ->
+                        new KnowledgeCollection(
+                            name,
+                            Sql.parseJson(row.getString(1), Sources.class),
+                            Sql.optionalInstant(row, "looked_at"),
+                            Sql.query(
+                                connection,
+                                "select name, passages, read_at, trouble from library_document"
+                                    + " where tenant = ? and library = ? order by name limit ?",
+                                it ->
+                                    new Document(
+                                        it.getString(1),
+                                        it.getInt(2),
+                                        Sql.optionalInstant(it, "read_at").orElseThrow(),
+                                        Optional.ofNullable(it.getString(4))),
+                                tenant,
+                                name,
+                                MAX_DOCUMENTS)),
+                    tenant,
+                    name))
+        .stream()
+        .findFirst()
+        .orElseThrow(KnowledgeRepository::collectionNotFound);
+  }
+
+  private static RefusalException collectionNotFound() {
+    return RefusalException.notFound("The knowledge collection does not exist.");
+  }
+
+  @Override
+  public void delete(String tenant, String name) {
+    database.callOrRefuse(
+        connection -> {
+          if (Sql.update(
+                  connection, "delete from library where tenant = ? and name = ?", tenant, name)
+              == 0) {
+            throw collectionNotFound();
+          }
+          return memories.forgetAll(connection, new Id(tenant, name).scope());
+        });
+  }
+
+  @Override
+  public Document upload(String tenant, String name, String document, byte[] content) {
+    var _ = get(tenant, name);
+    return new Document(
+        document,
+        index(new Id(tenant, name), "", document, content),
+        Instant.now(),
+        Optional.empty());
+  }
+
+  @Override
+  public void remove(String tenant, String name, String document) {
+    var removePassages = memories.prepareReplace(new Id(tenant, name).scope(), document, List.of());
+    database.callOrRefuse(
+        connection -> {
+          if (Sql.update(
+                  connection,
+                  "delete from library_document where tenant = ? and library = ? and name = ?",
+                  tenant,
+                  name,
+                  document)
+              == 0) {
+            throw RefusalException.notFound(
+                "There is no such document in this knowledge collection.");
+          }
+          return removePassages.execute(connection);
+        });
+  }
+
+  /** Indexes a document and returns its number of passages. */
+  int index(Id collection, String source, String document, byte[] content) {
+    List<MemoryNote> notes =
+        extractor.extract(document, content).stream()
+            .map(
+                it -> {
+                  ObjectNode origin =
+                      Json.object().put("document", document).put("page", it.page());
+                  return new MemoryNote(
+                      it.text(),
+                      document.substring(document.lastIndexOf('/') + 1),
+                      MemoryNote.UNTRUSTED,
+                      Instant.now(),
+                      Optional.of(
+                          document + "#" + (it.heading().isEmpty() ? it.page() : it.heading())),
+                      Optional.empty(),
+                      MemoryNote.DEFAULT_IMPORTANCE,
+                      it.heading().isEmpty() ? origin : origin.put("heading", it.heading()));
+                })
+            .toList();
+    var replace = memories.prepareReplace(collection.scope(), document, notes);
+    database.callOrRefuse(
+        connection -> {
+          Sql.update(
+              connection,
+              UPSERT_DOCUMENT,
+              collection.tenant(),
+              collection.name(),
+              document,
+              source,
+              digest(content),
+              notes.size(),
+              "");
+          return replace.execute(connection);
+        });
+    return notes.size();
+  }
+
+  void recordFailure(Id collection, String source, String document, String digest, String reason) {
+    database.callOrRefuse(
+        connection ->
+            Sql.update(
+                connection,
+                UPSERT_DOCUMENT,
+                collection.tenant(),
+                collection.name(),
+                document,
+                source,
+                digest,
+                0,
+                reason));
+  }
+
+  static String digest(byte[] content) {
+    return Hashing.sha256().hashBytes(content).toString();
+  }
+}

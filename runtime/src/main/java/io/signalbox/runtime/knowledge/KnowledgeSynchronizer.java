@@ -1,0 +1,183 @@
+package io.signalbox.runtime.knowledge;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeService.Sources;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reindexes changed documents from folders and URLs. One instance runs on every node, and a lease
+ * lets only one of them synchronize a collection at a time.
+ */
+public record KnowledgeSynchronizer(
+    Database database, KnowledgeRepository collections, Function<URI, byte[]> fetcher) {
+  /** If a node stops while synchronizing, another takes over when this lease expires. */
+  private static final String LEASE = "now() + interval '5 minutes'";
+
+  private static final String CLAIM_DUE =
+      "update library set due = "
+          + LEASE
+          + " where (tenant, name) = (select tenant, name from library where due <= now() order by"
+          + " due limit 1 for update skip locked) returning tenant, name, sources";
+  private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
+  private static final Pattern SUPPORTED_FILES =
+      Pattern.compile("(?i)[^~].*\\.(txt|md|markdown|csv|rst|html?|pdf|rtf|docx?|xlsx?|pptx?)");
+
+  private record DueCollection(KnowledgeRepository.Id id, Sources sources) {}
+
+  private record IndexedDocument(String source, String digest) {}
+
+  /** Synchronizes up to 100 collections that are due. */
+  public void synchronize() {
+    for (int i = 0; i < 100; i++) {
+      List<DueCollection> due =
+          database.callOrRefuse(
+              connection ->
+                  Sql.query(
+                      connection,
+                      CLAIM_DUE,
+                      row ->
+                          new DueCollection(
+                              new KnowledgeRepository.Id(row.getString(1), row.getString(2)),
+                              Sql.parseJson(row.getString(3), Sources.class))));
+      if (due.isEmpty()) {
+        return;
+      }
+      synchronize(due.getFirst().id(), due.getFirst().sources());
+    }
+  }
+
+  private void synchronize(KnowledgeRepository.Id id, Sources sources) {
+    Map<String, IndexedDocument> unseen = new HashMap<>();
+    database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select name, source, digest from library_document where tenant = ? and library"
+                        + " = ? and source <> ''",
+                    row ->
+                        Map.entry(
+                            row.getString(1),
+                            new IndexedDocument(row.getString(2), row.getString(3))),
+                    id.tenant(),
+                    id.name()))
+        .forEach(it -> unseen.put(it.getKey(), it.getValue()));
+    sources
+        .urls()
+        .forEach(url -> indexIfChanged(id, url, url, unseen, () -> fetcher.apply(URI.create(url))));
+    for (String folder : sources.folders()) {
+      try {
+        for (Path file : listFiles(id, folder)) {
+          indexIfChanged(id, folder, file.toString(), unseen, () -> readFile(file));
+        }
+      } catch (IOException | UncheckedIOException | RefusalException e) {
+        // A temporarily unavailable folder keeps its documents.
+        unseen.values().removeIf(it -> it.source().equals(folder));
+        collections.recordFailure(
+            id, folder, folder, "", "The folder cannot be read: " + e.getMessage());
+      }
+    }
+    unseen.keySet().forEach(it -> collections.remove(id.tenant(), id.name(), it));
+    database.callOrRefuse(
+        connection ->
+            Sql.update(
+                connection,
+                "update library set looked_at = now(), due = now() + ? * interval '1 second'"
+                    + UNCHANGED,
+                sources.every().toSeconds(),
+                id.tenant(),
+                id.name()));
+  }
+
+  private void indexIfChanged(
+      KnowledgeRepository.Id id,
+      String source,
+      String name,
+      Map<String, IndexedDocument> unseen,
+      Supplier<byte[]> document) {
+    IndexedDocument indexed = unseen.remove(name);
+    String digest = "";
+    try {
+      byte[] content = document.get();
+      digest = KnowledgeRepository.digest(content);
+      if (indexed == null || !indexed.digest().equals(digest)) {
+        database.callOrRefuse(
+            connection ->
+                Sql.update(
+                    connection,
+                    "update library set due = " + LEASE + UNCHANGED,
+                    id.tenant(),
+                    id.name()));
+        collections.index(id, source, name, content);
+      }
+    } catch (RefusalException e) {
+      // An invalid file is not indexed again until it changes.
+      collections.recordFailure(
+          id,
+          source,
+          name,
+          e.refusal() instanceof Refusal.Invalid ? digest : "",
+          e.refusal().detail());
+    }
+  }
+
+  /**
+   * Lists the supported files. Hidden files are skipped, and so are symbolic links, which could
+   * point anywhere.
+   */
+  private List<Path> listFiles(KnowledgeRepository.Id id, String folder) throws IOException {
+    Path root = Path.of(folder).toRealPath();
+    if (!root.startsWith(collections.findAllowedRoot(id.tenant(), folder).toRealPath())) {
+      throw new IOException("it is a link to a location that is not allowed");
+    }
+    try (Stream<Path> all =
+        Files.find(
+            root,
+            20,
+            (path, attributes) ->
+                attributes.isRegularFile()
+                    && SUPPORTED_FILES.matcher(path.getFileName().toString()).matches()
+                    && !("/" + root.relativize(path)).contains("/."))) {
+      List<Path> files = all.limit(KnowledgeRepository.MAX_DOCUMENTS + 1L).sorted().toList();
+      if (files.size() > KnowledgeRepository.MAX_DOCUMENTS) {
+        throw new IOException(
+            "it has more than " + KnowledgeRepository.MAX_DOCUMENTS + " documents");
+      }
+      return files;
+    }
+  }
+
+  private static byte[] readFile(Path file) {
+    try (InputStream stream = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+      byte[] content = stream.readNBytes(KnowledgeService.MAX_DOCUMENT_BYTES + 1);
+      if (content.length > KnowledgeService.MAX_DOCUMENT_BYTES) {
+        throw RefusalException.invalid(
+                "The document is larger than "
+                    + (KnowledgeService.MAX_DOCUMENT_BYTES >> 20)
+                    + " MiB.")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+      }
+      return content;
+    } catch (IOException _) {
+      throw RefusalException.invalid("The file cannot be opened.");
+    }
+  }
+}

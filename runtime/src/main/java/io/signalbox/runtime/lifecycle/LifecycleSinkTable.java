@@ -1,0 +1,179 @@
+package io.signalbox.runtime.lifecycle;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tracks each sink's position in the journal. As in the views, a row is read only after every
+ * transaction that started no later has ended, so that no earlier row can still appear.
+ */
+final class LifecycleSinkTable {
+  /** The number of bytes read at once. A single row may be larger. */
+  private static final long MAX_BATCH_BYTES = 16 << 20;
+
+  private static final WorkflowRef UNKNOWN_WORKFLOW =
+      new WorkflowRef("unknown", "unknown", "0.0.0");
+
+  private LifecycleSinkTable() {}
+
+  /** A position in the journal. */
+  record Position(String xid, long ordering) {}
+
+  /** An event batch of a run and its journal position. */
+  record RunBatch(Position position, RunId run, WorkflowRef workflow, RunEventBatch eventBatch) {}
+
+  /**
+   * Acquires the sink's lease for this node, and returns false if another node holds it. A new sink
+   * starts at the current end of the journal.
+   */
+  static boolean acquireLease(Connection connection, String sink, String holder, Duration lease)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "insert into lifecycle_sink (name, xid, ordering)"
+                + " values (?, pg_snapshot_xmin(pg_current_snapshot()), 0)"
+                + " on conflict do nothing")) {
+      statement.setString(1, sink);
+      statement.executeUpdate();
+    }
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "update lifecycle_sink set holder = ?, held_until = now() + ? * interval '1"
+                + " millisecond' where name = ? and (holder = ? or held_until is null or held_until"
+                + " < now())")) {
+      statement.setString(1, holder);
+      statement.setLong(2, lease.toMillis());
+      statement.setString(3, sink);
+      statement.setString(4, holder);
+      return statement.executeUpdate() == 1;
+    }
+  }
+
+  /**
+   * The next rows of runs. The {@code lastPosition} value is the position of the last row examined,
+   * if any.
+   */
+  record Page(List<RunBatch> rows, Optional<Position> lastPosition, boolean full) {
+    Page {
+      rows = List.copyOf(rows);
+    }
+  }
+
+  static Page readNext(Connection connection, ContentKeyStore keys, String sink, int batch)
+      throws SQLException {
+    DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
+    List<RunBatch> rows = new ArrayList<>();
+    Map<String, WorkflowRef> workflows = new HashMap<>();
+    Optional<Position> lastPosition = Optional.empty();
+    int count = 0;
+    long bytes = 0;
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            """
+            select j.xid::text, j.ordering, j.persistence_id, j.event_ser_manifest, j.event_payload
+              from event_journal j
+             where (j.xid, j.ordering) > (
+                 select s.xid, s.ordering from lifecycle_sink s where s.name = ?)
+               and j.xid < pg_snapshot_xmin(pg_current_snapshot())
+             order by j.xid, j.ordering limit ?
+            """)) {
+      statement.setString(1, sink);
+      statement.setInt(2, batch);
+      statement.setFetchSize(20);
+      try (ResultSet row = statement.executeQuery()) {
+        while (bytes < MAX_BATCH_BYTES && row.next()) {
+          count++;
+          byte[] payload = row.getBytes(5);
+          bytes += payload.length;
+          Position position = new Position(row.getString(1), row.getLong(2));
+          lastPosition = Optional.of(position);
+          if (row.getString(4).equals("turn")) {
+            String id = row.getString(3);
+            RunEventBatch eventBatch = reader.readBatch(id, payload, RunEventBatch.class);
+            RunId run = RunId.parse(id.substring(id.indexOf('|') + 1));
+            WorkflowRef workflow = workflows.get(id);
+            if (workflow == null) {
+              Optional<WorkflowRef> started = startedWorkflow(eventBatch);
+              workflow = started.isPresent() ? started.get() : workflowOf(connection, id);
+              workflows.put(id, workflow);
+            }
+            rows.add(new RunBatch(position, run, workflow, eventBatch));
+          }
+        }
+      }
+    }
+    return new Page(rows, lastPosition, count == batch || bytes >= MAX_BATCH_BYTES);
+  }
+
+  /** Reads the run's workflow from its first row. */
+  private static WorkflowRef workflowOf(Connection connection, String persistenceId)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select event_payload from event_journal"
+                + " where persistence_id = ? and sequence_number = 1")) {
+      statement.setString(1, persistenceId);
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next()
+            ? startedWorkflow(JournalRow.read(row.getBytes(1), RunEventBatch.class).batch())
+                .orElse(UNKNOWN_WORKFLOW)
+            : UNKNOWN_WORKFLOW;
+      }
+    }
+  }
+
+  private static Optional<WorkflowRef> startedWorkflow(RunEventBatch eventBatch) {
+    return eventBatch.facts().stream()
+        .filter(RunEvent.RunStarted.class::isInstance)
+        .map(it -> ((RunEvent.RunStarted) it).workflow())
+        .findFirst();
+  }
+
+  /** Saves the sink's position and renews the lease. Returns false if another node now holds it. */
+  static boolean saveProgress(
+      Connection connection, String sink, String holder, Position position, Duration lease)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "update lifecycle_sink set xid = cast(? as xid8), ordering = ?,"
+                + " held_until = now() + ? * interval '1 millisecond'"
+                + " where name = ? and holder = ?")) {
+      statement.setString(1, position.xid());
+      statement.setLong(2, position.ordering());
+      statement.setLong(3, lease.toMillis());
+      statement.setString(4, sink);
+      statement.setString(5, holder);
+      return statement.executeUpdate() == 1;
+    }
+  }
+
+  static void insertDeadLetter(Connection connection, String sink, CloudEvent event, String reason)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "insert into lifecycle_dead_letter (sink, id, event, why) values (?, ?, ?::json, ?)"
+                + " on conflict do nothing")) {
+      statement.setString(1, sink);
+      statement.setString(2, event.id());
+      statement.setString(3, event.toJson().toString());
+      statement.setString(4, reason);
+      statement.executeUpdate();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.signalbox.runtime.match;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.runtime.expression.Expressions;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The index key of an event filter: the event type and a hash of every other value that the filter
+ * fixes. A publisher extracts the same values from its event, and so finds the matching filters
+ * through an index, however many others exist.
+ *
+ * @param type the only event type accepted, or empty for any
+ * @param shape a hash of the extractors; there are few distinct shapes
+ * @param extractors the values to extract: {@code a:} and an attribute, or {@code c:} and an
+ *     expression
+ * @param key a hash of the values
+ */
+public record EventRoutingKey(String type, String shape, List<String> extractors, String key) {
+  public EventRoutingKey {
+    extractors = List.copyOf(extractors);
+  }
+
+  public static EventRoutingKey of(EventFilter filter) {
+    Map<String, String> exactValues = new TreeMap<>();
+    filter
+        .with()
+        .forEach(
+            (name, expected) -> {
+              if (!name.equals("data") && !name.equals("time") && !name.equals("type")) {
+                singleValue(expected).ifPresent(value -> exactValues.put("a:" + name, value));
+              }
+            });
+    filter
+        .correlations()
+        .values()
+        .forEach(
+            it ->
+                it.expect()
+                    .flatMap(EventFilterLiterals::canonical)
+                    .ifPresent(value -> exactValues.put("c:" + it.from(), value)));
+    List<String> extractors = List.copyOf(exactValues.keySet());
+    return new EventRoutingKey(
+        Optional.ofNullable(filter.with().get("type"))
+            .flatMap(EventRoutingKey::singleValue)
+            // PostgreSQL cannot store NUL. The filter itself is still checked later.
+            .filter(type -> type.indexOf('\0') < 0)
+            .orElse(""),
+        hash(extractors),
+        extractors,
+        hash(List.copyOf(exactValues.values())));
+  }
+
+  /**
+   * Returns the key of the filters with these extractors that could match the event, or empty if
+   * none could.
+   */
+  public static Optional<String> of(List<String> extractors, JsonNode event) {
+    List<String> values = new ArrayList<>();
+    for (String extractor : extractors) {
+      String argument = extractor.substring(2);
+      Optional<String> value =
+          extractor.startsWith("a:")
+              ? EventFilterLiterals.canonical(event.path(argument))
+              : EventMatcher.extract(argument, event);
+      if (value.isEmpty()) {
+        return Optional.empty();
+      }
+      values.add(value.get());
+    }
+    return Optional.of(hash(values));
+  }
+
+  private static Optional<String> singleValue(JsonNode expected) {
+    if (!expected.isTextual()) {
+      return EventFilterLiterals.canonical(expected).filter(_ -> expected.isValueNode());
+    }
+    return Expressions.isExpression(expected.textValue())
+        ? Optional.empty()
+        : EventFilterLiterals.singleValue(expected.textValue());
+  }
+
+  private static String hash(List<String> parts) {
+    if (parts.isEmpty()) {
+      return "";
+    }
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (String part : parts) {
+        byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+        digest.update((bytes.length + ":").getBytes(StandardCharsets.UTF_8));
+        digest.update(bytes);
+      }
+      return HexFormat.of().formatHex(digest.digest(), 0, 16);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
+    }
+  }
+}

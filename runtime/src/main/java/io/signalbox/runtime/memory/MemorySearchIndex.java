@@ -1,0 +1,275 @@
+package io.signalbox.runtime.memory;
+
+import com.google.common.collect.Lists;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryService;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ranks all memories of one scope by embedding similarity (cosine), by terms (BM25), by the terms
+ * of their episode, and by the scores of their neighbours, because an answer seldom repeats its
+ * question. It is not thread-safe.
+ */
+final class MemorySearchIndex {
+  private static final float TERM_WEIGHT = 1.2f;
+  private static final float PREVIOUS_WEIGHT = 0.4f;
+  private static final float NEXT_WEIGHT = 0.2f;
+  private static final float EPISODE_WEIGHT = 2f;
+  private static final float IMPORTANCE_WEIGHT = 0.4f;
+  private static final float BM25_K1 = 1.2f;
+  private static final float BM25_B = 0.4f;
+  private static final float MONTH_SECONDS = 30 * 86_400f;
+  private final List<Slot> slots = new ArrayList<>();
+  private final VectorBlocks vectors = new VectorBlocks();
+  private final Map<String, Term> terms = new HashMap<>();
+  private final Map<String, Episode> episodes = new HashMap<>();
+
+  // These are arrays by slot instead of fields of Slot, because a search reads them all and would
+  // otherwise follow a reference for each.
+  private int[] episodeOf = new int[0];
+  private int[] previousSlot = new int[0];
+  private int[] lengths = new int[0];
+  private float[] scales = new float[0];
+  private float[] weights = new float[0];
+  private long[] times = new long[0];
+
+  private int[] episodeLengths = new int[0];
+  private int episodeCount;
+  private int liveCount;
+  private long totalLength;
+
+  /** A memory and its score. */
+  record Hit(long id, float score) {}
+
+  /** An index slot. It has no episode if its memory was removed. */
+  private record Slot(long id, @Nullable Episode episode, List<Term> terms) {}
+
+  /** A term and its posting list, in which a slot appears once per occurrence. */
+  private static final class Term {
+    final String text;
+    int[] slots = new int[1];
+    int size;
+    int memories;
+
+    Term(String text) {
+      this.text = text;
+    }
+  }
+
+  private static final class Episode {
+    final String name;
+    final int number;
+    int last;
+    int memories;
+
+    Episode(String name, int number, int last) {
+      this.name = name;
+      this.number = number;
+      this.last = last;
+    }
+  }
+
+  /** Returns whether so many memories were removed that the index should be rebuilt. */
+  boolean needsRebuild() {
+    return slots.size() > 2 * liveCount + 1_000;
+  }
+
+  /**
+   * Adds a memory, in ascending order of id. For an existing memory, only the vector is updated.
+   */
+  void put(long id, MemoryNote note, byte[] vector) {
+    int existing = findSlot(id);
+    if (existing >= 0) {
+      scales[existing] = QuantizedVectors.inverseNorm(vector);
+      vectors.set(existing, vector);
+      return;
+    }
+    int slot = slots.size();
+    List<String> stems = MemoryTextAnalyzer.stems(note);
+    List<Term> own = new ArrayList<>();
+    for (String stem : stems) {
+      Term term = terms.computeIfAbsent(stem, Term::new);
+      if (term.size == 0 || term.slots[term.size - 1] != slot) {
+        term.memories++;
+        own.add(term);
+      }
+      if (term.size == term.slots.length) {
+        term.slots = Arrays.copyOf(term.slots, term.size * 3 / 2 + 1);
+      }
+      term.slots[term.size++] = slot;
+    }
+    Episode episode =
+        note.episode()
+            .map(
+                name ->
+                    episodes.computeIfAbsent(name, _ -> new Episode(name, episodeCount++, slot)))
+            .orElseGet(() -> new Episode("", episodeCount++, slot));
+    slots.add(new Slot(id, episode, List.copyOf(own)));
+    if (slot == previousSlot.length) {
+      grow(slot * 3 / 2 + 1);
+    }
+    episodeOf[slot] = episode.number;
+    previousSlot[slot] = episode.last; // The first memory of an episode refers to itself.
+    lengths[slot] = stems.size();
+    scales[slot] = QuantizedVectors.inverseNorm(vector);
+    weights[slot] =
+        (float) (IMPORTANCE_WEIGHT * (note.importance() - MemoryNote.DEFAULT_IMPORTANCE));
+    times[slot] = note.at().getEpochSecond();
+    vectors.set(slot, vector);
+    episode.last = slot;
+    episode.memories++;
+    episodeLengths[episode.number] += stems.size();
+    totalLength += stems.size();
+    liveCount++;
+  }
+
+  private void grow(int size) {
+    episodeOf = Arrays.copyOf(episodeOf, size);
+    previousSlot = Arrays.copyOf(previousSlot, size);
+    lengths = Arrays.copyOf(lengths, size);
+    scales = Arrays.copyOf(scales, size);
+    weights = Arrays.copyOf(weights, size);
+    times = Arrays.copyOf(times, size);
+    episodeLengths = Arrays.copyOf(episodeLengths, size);
+  }
+
+  /** Removes a memory. Its vector is wiped, and terms that no other memory has are dropped. */
+  void remove(long id) {
+    int slot = findSlot(id);
+    Episode episode = slot < 0 ? null : slots.get(slot).episode;
+    if (episode == null) {
+      return;
+    }
+    Slot it = slots.set(slot, new Slot(id, null, List.of()));
+    weights[slot] = Float.NEGATIVE_INFINITY;
+    previousSlot[slot] = slot;
+    vectors.set(slot, new byte[0]);
+    for (Term term : it.terms) {
+      int from = Arrays.binarySearch(term.slots, 0, term.size, slot);
+      int to = from;
+      while (from > 0 && term.slots[from - 1] == slot) {
+        from--;
+      }
+      while (to < term.size && term.slots[to] == slot) {
+        to++;
+      }
+      System.arraycopy(term.slots, to, term.slots, from, term.size - to);
+      term.size -= to - from;
+      if (--term.memories == 0) {
+        terms.remove(term.text);
+      }
+    }
+    if (--episode.memories == 0) {
+      episodes.remove(episode.name, episode);
+    }
+    episodeLengths[episode.number] -= lengths[slot];
+    totalLength -= lengths[slot];
+    liveCount--;
+  }
+
+  private int findSlot(long id) {
+    return Collections.binarySearch(Lists.transform(slots, Slot::id), id);
+  }
+
+  /** Returns the best hits in descending order of score. */
+  List<Hit> search(MemoryService.Query query, byte[] vector, Instant now) {
+    int count = slots.size();
+    float[] own = new float[count];
+    float[] episodeScores = new float[episodeCount];
+    scoreByTerms(
+        MemoryTextAnalyzer.stems(query.text()).stream().distinct().toList(), own, episodeScores);
+    int[] products = vectors.dotProducts(vector, count);
+    float scale = QuantizedVectors.inverseNorm(vector);
+    float[] nextScores = new float[count];
+    for (int i = 0; i < count; i++) {
+      own[i] += products[i] * scale * scales[i];
+      nextScores[i] = own[i];
+      nextScores[previousSlot[i]] = own[i];
+    }
+    PriorityQueue<Hit> best = new PriorityQueue<>(Comparator.comparingDouble(Hit::score));
+    float minScore = Float.NEGATIVE_INFINITY;
+    for (int i = count - 1; i >= 0; i--) {
+      float score =
+          own[i]
+              + PREVIOUS_WEIGHT * own[previousSlot[i]]
+              + NEXT_WEIGHT * nextScores[i]
+              + episodeScores[episodeOf[i]]
+              + weights[i]
+              + (float) query.recency()
+                  * MONTH_SECONDS
+                  / (MONTH_SECONDS + Math.max(0, now.getEpochSecond() - times[i]));
+      if (score > minScore) {
+        best.add(new Hit(slots.get(i).id, score));
+        if (best.size() > query.limit()) {
+          minScore = best.remove().score();
+        }
+      }
+    }
+    return best.stream().sorted(Comparator.comparingDouble(Hit::score).reversed()).toList();
+  }
+
+  /**
+   * Computes term scores as fractions of the query's maximum, so that scores from different scopes
+   * are comparable.
+   */
+  private void scoreByTerms(List<String> query, float[] own, float[] episodeScores) {
+    float maxTermScore = 0;
+    for (String stem : query) {
+      Term term = terms.get(stem);
+      maxTermScore += inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount);
+    }
+    float maxEpisodeScore = 0;
+    int[] episodeFrequencies = new int[episodeCount];
+    int[] found = new int[episodeCount];
+    for (String stem : query) {
+      Term term = terms.getOrDefault(stem, new Term(stem));
+      float weight =
+          TERM_WEIGHT * inverseDocumentFrequency(term.memories, liveCount) / maxTermScore;
+      int count = 0;
+      for (int from = 0, to = 0; from < term.size; from = to) {
+        while (to < term.size && term.slots[to] == term.slots[from]) {
+          to++;
+        }
+        int slot = term.slots[from];
+        own[slot] +=
+            weight
+                * termFrequencyWeight(to - from, (float) lengths[slot] * liveCount / totalLength);
+        if (episodeFrequencies[episodeOf[slot]] == 0) {
+          found[count++] = episodeOf[slot];
+        }
+        episodeFrequencies[episodeOf[slot]] += to - from;
+      }
+      float idf = inverseDocumentFrequency(Math.max(1, count), episodeCount);
+      maxEpisodeScore += idf;
+      for (int i = 0; i < count; i++) {
+        int it = found[i];
+        episodeScores[it] +=
+            idf
+                * termFrequencyWeight(
+                    episodeFrequencies[it],
+                    (float) episodeLengths[it] * episodeCount / totalLength);
+        episodeFrequencies[it] = 0;
+      }
+    }
+    for (int i = 0; i < episodeScores.length && maxEpisodeScore > 0; i++) {
+      episodeScores[i] *= EPISODE_WEIGHT / maxEpisodeScore;
+    }
+  }
+
+  private static float inverseDocumentFrequency(int matching, int total) {
+    return (float) Math.log1p((Math.max(0, total - matching) + 0.5) / (matching + 0.5));
+  }
+
+  private static float termFrequencyWeight(int times, float relativeLength) {
+    return times / (times + BM25_K1 * (1 - BM25_B + BM25_B * relativeLength));
+  }
+}

@@ -1,0 +1,141 @@
+package io.signalbox.runtime.notify;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends task status notifications to receivers, at least once and from any node. A row is leased
+ * while it is being sent. A status that is outdated by then is skipped.
+ *
+ * @param sender sends a status to a receiver and returns whether it was accepted
+ */
+public record JdbcA2aPushStore(
+    Database database, BiPredicate<A2aPushConfigStore.PushConfig, String> sender)
+    implements A2aPushConfigStore {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcA2aPushStore.class);
+  private static final int MAX_RECEIVERS = 10;
+  private static final int ATTEMPTS = 15;
+  private static final String WHERE_ID = " where tenant = ? and task = ? and id = ?";
+  private static final String DUE =
+      """
+      with due as (
+        select p.tenant, p.task, p.id, r.status, n.news
+        from a2a_push p join run_view r on r.tenant = p.tenant and r.id = p.task,
+          lateral (select case when r.ended_at is not null then r.status else (
+            select coalesce(string_agg(a.id, ' ' order by a.id), '') from approval_view a
+            where a.tenant = p.tenant and a.status = 'open' and starts_with(a.run, p.task)) end) n (news)
+        where not p.done and p.due_at <= now() and p.told <> n.news
+        order by p.due_at limit 200 for update of p skip locked)
+      update a2a_push p set due_at = now() + interval '30 s', attempts = attempts + 1 from due d
+      where (p.tenant, p.task, p.id) = (d.tenant, d.task, d.id)
+      returning p.tenant, p.task, p.id, p.push, p.attempts, d.status, d.news
+      """;
+
+  private record Due(
+      RunId task, String id, PushConfig push, int attempts, RunStatus status, String news) {}
+
+  @Override
+  public void put(RunId task, PushConfig push) {
+    String id = push.config().path("id").asText();
+    if (list(task).stream().filter(it -> !it.config().path("id").asText().equals(id)).count()
+        >= MAX_RECEIVERS) {
+      throw RefusalException.invalid("A task can have at most " + MAX_RECEIVERS + " receivers.")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    update(
+        "insert into a2a_push (tenant, task, id, push) values (?, ?, ?, ?) on conflict (tenant,"
+            + " task, id) do update set push = excluded.push",
+        task.tenant(),
+        task.id(),
+        id,
+        Json.tree(push).toString());
+  }
+
+  @Override
+  public List<PushConfig> list(RunId task) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                "select push from a2a_push where tenant = ? and task = ? order by id",
+                row -> Sql.parseJson(row.getString(1), PushConfig.class),
+                task.tenant(),
+                task.id()));
+  }
+
+  @Override
+  public void delete(RunId task, String id) {
+    update("delete from a2a_push" + WHERE_ID, task.tenant(), task.id(), id);
+  }
+
+  /**
+   * Starts sending the due notifications. Also deletes receivers and their credentials an hour
+   * after their tasks end.
+   */
+  public void sendDue() {
+    update(
+        "delete from a2a_push p where due_at < now() - interval '1 h' and (done or not exists"
+            + " (select 1 from run_view r where r.tenant = p.tenant and r.id = p.task))");
+    database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    DUE,
+                    row ->
+                        new Due(
+                            new RunId(row.getString(1), row.getString(2)),
+                            row.getString(3),
+                            Sql.parseJson(row.getString(4), PushConfig.class),
+                            row.getInt(5),
+                            RunStatus.parse(row.getString(6)),
+                            row.getString(7))))
+        .forEach(it -> Thread.startVirtualThread(() -> send(it)));
+  }
+
+  private void send(Due it) {
+    try {
+      boolean accepted = sender.test(it.push(), A2a.state(it.status(), !it.news().isEmpty()));
+      if (!accepted && it.attempts() < ATTEMPTS) {
+        update(
+            "update a2a_push set due_at = now() + ? * interval '1 s'" + WHERE_ID,
+            1 << (it.attempts() - 1),
+            it.task().tenant(),
+            it.task().id(),
+            it.id());
+        return;
+      }
+      if (!accepted) {
+        LOG.warn(
+            "Receiver {} of task {} was not notified after {} failed attempts.",
+            it.id(),
+            it.task(),
+            ATTEMPTS);
+      }
+      update(
+          "update a2a_push set told = ?, done = ?, attempts = 0, due_at = now()" + WHERE_ID,
+          it.news(),
+          it.status().ended(),
+          it.task().tenant(),
+          it.task().id(),
+          it.id());
+    } catch (RefusalException e) {
+      LOG.warn("The notification for task {} will be retried: {}", it.task(), e.getMessage());
+    }
+  }
+
+  private void update(String sql, Object... parameters) {
+    database.callOrRefuse(connection -> Sql.update(connection, sql, parameters));
+  }
+}

@@ -1,0 +1,195 @@
+package io.signalbox.runtime.notify;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.storage.FairQueueSql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The table of notifications. A claimed row belongs to one node until its lease expires, and a
+ * notification that fails too often becomes a dead letter. Only the database's clock is used.
+ */
+final class NotificationOutbox {
+  private NotificationOutbox() {}
+
+  /** A due notification, with its approval as the views have it. */
+  record Due(
+      String tenant,
+      String id,
+      String run,
+      String approvalId,
+      String channelName,
+      String recipient,
+      Topic what,
+      int attempts,
+      Optional<ApprovalView> approval,
+      Optional<NotificationChannel> channel,
+      Optional<JsonNode> asked,
+      boolean askedPending) {}
+
+  /** Claims the due notifications. Each attempt is counted before it is made. */
+  static List<Due> claimDue(Connection connection, int max, Duration lease) throws SQLException {
+    List<Due> due = new ArrayList<>();
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            FairQueueSql.due("notification", "state = 'due'")
+                + """
+                , taken as (
+                  update notification set attempts = attempts + 1,
+                         next_try = now() + ? * interval '1 millisecond'
+                   where (tenant, id) in (select tenant, id from due)
+                  returning *)
+                select t.tenant, t.id, t.run, t.approval, t.channel, t.recipient, t.what, t.attempts,
+                       v.body, r.body,
+                       (select a.reference from notification a
+                         where a.tenant = t.tenant and a.approval = t.approval
+                           and a.channel = t.channel and a.recipient = t.recipient
+                           and a.step = t.step and a.what <> 'settled' limit 1),
+                       exists (select 1 from notification a
+                         where a.tenant = t.tenant and a.approval = t.approval
+                           and a.channel = t.channel and a.recipient = t.recipient
+                           and a.step = t.step and a.what <> 'settled' and a.state = 'due')
+                  from taken t
+                  left join approval_view v on v.tenant = t.tenant and v.id = t.approval
+                  left join lateral (
+                    select body from resource r
+                     where r.tenant = t.tenant and r.kind = 'channel' and r.namespace = ''
+                       and r.name = t.channel and r.deleted_at is null
+                     order by r.ordinal desc limit 1) r on true
+                """)) {
+      statement.setInt(1, max);
+      statement.setInt(2, max);
+      statement.setLong(3, lease.toMillis());
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          due.add(
+              new Due(
+                  row.getString(1),
+                  row.getString(2),
+                  row.getString(3),
+                  row.getString(4),
+                  row.getString(5),
+                  row.getString(6),
+                  Topic.valueOf(row.getString(7).toUpperCase(Locale.ROOT)),
+                  row.getInt(8),
+                  read(row.getString(9), ApprovalView.class),
+                  read(row.getString(10), NotificationChannel.class),
+                  read(row.getString(11), JsonNode.class),
+                  row.getBoolean(12)));
+        }
+      }
+    }
+    return due;
+  }
+
+  /** Replaces a notification for a whole channel with one per recipient. */
+  static void splitByRecipient(Connection connection, Due due, List<String> recipients)
+      throws SQLException {
+    for (String recipient : recipients) {
+      update(
+          connection,
+          "insert into notification (tenant, run, approval, channel, recipient, what, step)"
+              + " select tenant, run, approval, channel, ?, what, step from notification"
+              + " where tenant = ? and id = ? on conflict do nothing",
+          recipient,
+          due.tenant(),
+          due.id());
+    }
+    update(
+        connection, "delete from notification where tenant = ? and id = ?", due.tenant(), due.id());
+  }
+
+  static void markDone(
+      Connection connection, String tenant, String id, Optional<JsonNode> reference)
+      throws SQLException {
+    update(
+        connection,
+        "update notification set state = 'done', reason = null,"
+            + " reference = coalesce(?::json, reference) where tenant = ? and id = ?",
+        reference.map(JsonNode::toString).orElse(null),
+        tenant,
+        id);
+  }
+
+  static void reschedule(Connection connection, Due due, String reason, Duration pause)
+      throws SQLException {
+    update(
+        connection,
+        "update notification set reason = ?, next_try = now() + ? * interval '1 millisecond'"
+            + " where tenant = ? and id = ? and state = 'due'",
+        reason,
+        pause.toMillis(),
+        due.tenant(),
+        due.id());
+  }
+
+  /** Gives up on a notification and records it as a dead letter. */
+  static void moveToDeadLetters(Connection connection, Due due, String reason) throws SQLException {
+    update(
+        connection,
+        """
+        with gone as (
+          update notification set state = 'dead', reason = ?
+           where tenant = ? and id = ? and state = 'due' returning *)
+        insert into dead_letter
+               (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
+        select tenant, gen_random_uuid()::text, 'notification', attempts, reason, run, channel,
+               'urn:signalbox:notification', id,
+               json_build_object('approval', approval, 'channel', channel,
+                                 'recipient', recipient, 'what', what)
+          from gone
+        """,
+        reason,
+        due.tenant(),
+        due.id());
+  }
+
+  /** Deletes old notifications and expired links. */
+  static void trim(Connection connection, Duration retention) throws SQLException {
+    update(
+        connection,
+        "delete from notification where (tenant, id) in (select tenant, id from notification where"
+            + " state = 'done' and made_at < now() - ? * interval '1 millisecond' limit 5000)",
+        retention.toMillis());
+    update(
+        connection,
+        "delete from decision_link where id in (select id from decision_link"
+            + " where expires_at < now() - ? * interval '1 millisecond' limit 5000)",
+        retention.toMillis());
+  }
+
+  private static void update(
+      Connection connection, String sql, @org.jspecify.annotations.Nullable Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      statement.executeUpdate();
+    }
+  }
+
+  private static <T> Optional<T> read(
+      @org.jspecify.annotations.Nullable String json, Class<T> type) {
+    if (json == null) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Json.MAPPER.readValue(json, type));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("A stored value is not a valid " + type + ".", e);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.signalbox.runtime.notify;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.approval.NotificationChannel.Kind;
+import io.signalbox.protocol.approval.NotificationChannel.Person;
+import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
+import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.run.ApprovalView;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Turns due notifications into delivery requests, and immediately closes those that are no longer
+ * needed.
+ */
+final class NotificationPreparer {
+  private final NotifySettings settings;
+  private final ApprovalLinks links;
+  private final ActorRef<DeliveryResult> reports;
+
+  NotificationPreparer(
+      NotifySettings settings, ApprovalLinks links, ActorRef<DeliveryResult> reports) {
+    this.settings = settings;
+    this.links = links;
+    this.reports = reports;
+  }
+
+  /** A notification that is ready to be sent. */
+  record Ready(NotificationOutbox.Due due, NotificationRequest errand) {}
+
+  List<Ready> prepare(Connection connection, List<NotificationOutbox.Due> all, Instant now)
+      throws SQLException {
+    List<Ready> ready = new ArrayList<>();
+    for (NotificationOutbox.Due due : all) {
+      Optional<NotificationRequest> request = toRequest(connection, due, now);
+      request.ifPresent(it -> ready.add(new Ready(due, it)));
+    }
+    return ready;
+  }
+
+  private Optional<NotificationRequest> toRequest(
+      Connection connection, NotificationOutbox.Due due, Instant now) throws SQLException {
+    if (due.channel().isEmpty()) {
+      NotificationOutbox.moveToDeadLetters(
+          connection, due, "there is no channel named " + due.channelName());
+      return Optional.empty();
+    }
+    if (due.approval().isEmpty()) {
+      // Its run has been deleted.
+      NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
+      return Optional.empty();
+    }
+    ApprovalView approval = due.approval().get();
+    NotificationChannel channel = due.channel().get();
+    boolean open = approval.status().equals("open");
+    if (due.what() == Topic.SETTLED ? !shouldAnnounceClosure(connection, due, channel) : !open) {
+      if (due.what() != Topic.SETTLED) {
+        NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
+      }
+      return Optional.empty();
+    }
+    if (channel.kind() == Kind.EMAIL && due.recipient().isEmpty()) {
+      NotificationOutbox.splitByRecipient(
+          connection, due, channel.people().stream().map(Person::address).toList());
+      return Optional.empty();
+    }
+    Optional<Person> person = person(channel, due.recipient());
+    if (channel.kind() == Kind.EMAIL && person.isEmpty()) {
+      NotificationOutbox.moveToDeadLetters(
+          connection, due, due.recipient() + " is no longer a recipient of " + channel.name());
+      return Optional.empty();
+    }
+    Optional<String> link = Optional.empty();
+    if (open && person.isPresent()) {
+      link =
+          Optional.of(
+              links.create(
+                  connection, due.tenant(), due.id(), channel.name(), person.get(), approval, now));
+    }
+    return Optional.of(
+        new NotificationRequest(
+            due.id(),
+            channel,
+            person,
+            due.what(),
+            approval,
+            summarize(approval),
+            link,
+            due.asked(),
+            now.plus(settings.lease()),
+            reports));
+  }
+
+  /**
+   * Returns whether the channel has a message to update, or is notified whenever an approval
+   * closes.
+   */
+  private boolean shouldAnnounceClosure(
+      Connection connection, NotificationOutbox.Due due, NotificationChannel channel)
+      throws SQLException {
+    if (channel.kind() == Kind.WEBHOOK) {
+      return true;
+    }
+    if (channel.kind() == Kind.SLACK && due.asked().isPresent()) {
+      return true;
+    }
+    if (channel.kind() == Kind.SLACK && due.askedPending()) {
+      NotificationOutbox.reschedule(
+          connection,
+          due,
+          "the approval request itself has not been delivered yet",
+          settings.retryShortest());
+    } else {
+      NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
+    }
+    return false;
+  }
+
+  private static Optional<Person> person(NotificationChannel channel, String recipient) {
+    return switch (channel.kind()) {
+      case EMAIL -> channel.person(recipient);
+      case TEAMS, WEBHOOK -> channel.people().stream().findFirst();
+      case SLACK -> Optional.empty(); // Slack's buttons identify the user who pressed them.
+    };
+  }
+
+  private String summarize(ApprovalView approval) {
+    try {
+      String text =
+          Json.MAPPER
+              .writerWithDefaultPrettyPrinter()
+              .writeValueAsString(approval.arguments().orElse(approval.details()));
+      return text.length() > settings.showMost()
+          ? text.substring(0, settings.showMost()) + " ... (shortened)"
+          : text;
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.signalbox.runtime.oidc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authenticates tokens of OpenID Connect issuers and performs single sign-on. The work runs on its
+ * own virtual threads.
+ */
+public final class OidcAuthenticator {
+  private static final Logger log = LoggerFactory.getLogger(OidcAuthenticator.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+
+  private final Map<String, OidcTokenVerifier> verifiers;
+  private final Map<String, OidcClient> clients;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  public OidcAuthenticator(TokenSettings settings, InstantSource clock) {
+    HttpClient http =
+        HttpClient.newBuilder()
+            .connectTimeout(settings.timeout())
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .executor(threads)
+            .build();
+    this.verifiers =
+        settings.issuers().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    OidcIssuer::name, it -> new OidcTokenVerifier(it, settings, http, clock)));
+    this.clients =
+        settings.issuers().stream()
+            .filter(it -> it.client().isPresent())
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    OidcIssuer::name,
+                    it -> new OidcClient(it, it.client().orElseThrow(), settings, http, clock)));
+  }
+
+  /** Returns the button labels of the issuers that offer sign-in, by issuer name. */
+  public Map<String, String> signInOptions() {
+    Map<String, String> labels = new TreeMap<>();
+    clients.forEach((name, client) -> labels.put(name, client.client().label()));
+    return labels;
+  }
+
+  /**
+   * Returns the URL to which a browser is redirected to sign in.
+   *
+   * @param redirectUri the URL to which the issuer redirects afterwards
+   */
+  public CompletionStage<URI> authorizationUri(
+      String issuer, String redirectUri, String state, String nonce, String verifier) {
+    return callClient(
+        issuer, client -> client.authorizationUri(redirectUri, state, nonce, verifier));
+  }
+
+  /** Exchanges an authorization code for the user's verified claims. */
+  public CompletionStage<JsonNode> exchangeCode(
+      String issuer, String redirectUri, String code, String nonce, String verifier) {
+    return callClient(issuer, client -> client.exchangeCode(redirectUri, code, nonce, verifier));
+  }
+
+  /**
+   * Maps verified claims to their current principal. The result is {@link Reply.Authenticated} or
+   * {@link Reply.Rejected}.
+   */
+  public Reply authenticate(JsonNode claims) {
+    try {
+      return new Reply.Authenticated(clientFor(claims.path("iss").asText()).principal(claims));
+    } catch (TokenRejectedException e) {
+      return new Reply.Rejected(e.rule(), e.reason());
+    }
+  }
+
+  private interface ClientCall<T> {
+    T apply(OidcClient client) throws IOException, TokenRejectedException, KeySourceException;
+  }
+
+  private <T> CompletionStage<T> callClient(String issuer, ClientCall<T> call) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return call.apply(clientFor(issuer));
+          } catch (TokenRejectedException | IOException | KeySourceException e) {
+            throw new CompletionException(e);
+          }
+        },
+        threads);
+  }
+
+  private OidcClient clientFor(String issuer) throws TokenRejectedException {
+    OidcClient client = clients.get(issuer);
+    if (client == null) {
+      throw new TokenRejectedException("issuer", "its issuer is not configured for sign-in");
+    }
+    return client;
+  }
+
+  /**
+   * Converts a failed sign-in to a rejection, or to a temporary refusal if the issuer is
+   * unavailable.
+   */
+  public static Reply signInFailure(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof TokenRejectedException rejected) {
+      return new Reply.Rejected(rejected.rule(), rejected.reason());
+    }
+    log.warn("Signing in at an issuer failed: {}", String.valueOf(cause));
+    return new Reply.Refused(
+        new Refusal.TooBusy(
+                "The issuer is not available for sign-in at the moment. Retry later.", RETRY_AFTER)
+            .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
+  }
+
+  /** Returns whether the credential could be a token. The gateway's own keys contain no dots. */
+  public boolean looksLikeToken(String bearer) {
+    return !verifiers.isEmpty() && bearer.indexOf('.') > 0;
+  }
+
+  /**
+   * Verifies a token. The result is {@link Reply.Authenticated}, {@link Reply.Rejected} with a
+   * reason, or a temporary {@link Reply.Refused}.
+   */
+  public CompletionStage<Reply> authenticate(String bearer) {
+    return CompletableFuture.supplyAsync(() -> verify(bearer), threads);
+  }
+
+  private Reply verify(String bearer) {
+    try {
+      SignedJWT token = parseSigned(bearer);
+      OidcTokenVerifier verifier = verifiers.get(issuerOf(token));
+      if (verifier == null) {
+        throw new TokenRejectedException("issuer", "its issuer is not known here");
+      }
+      return new Reply.Authenticated(verifier.principal(token));
+    } catch (TokenRejectedException e) {
+      return new Reply.Rejected(e.rule(), e.reason());
+    } catch (KeySourceException e) {
+      log.warn("Tokens cannot be verified at the moment: {}", e.getMessage());
+      return new Reply.Refused(
+          new Refusal.TooBusy(
+                  "The keys of the token's issuer are unreachable. Retry later.", RETRY_AFTER)
+              .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
+    }
+  }
+
+  private static String issuerOf(SignedJWT token) throws TokenRejectedException {
+    try {
+      return Optional.ofNullable(token.getJWTClaimsSet().getIssuer()).orElse("");
+    } catch (ParseException e) {
+      log.debug("The claims of a token cannot be parsed.", e);
+      throw new TokenRejectedException("unreadable", "its claims cannot be read");
+    }
+  }
+
+  private static SignedJWT parseSigned(String bearer) throws TokenRejectedException {
+    try {
+      if (JWTParser.parse(bearer) instanceof SignedJWT signed && signed.getJWTClaimsSet() != null) {
+        return signed;
+      }
+    } catch (ParseException e) {
+      log.debug("A bearer credential cannot be parsed as a token.", e);
+      throw new TokenRejectedException("unreadable", "it cannot be read");
+    }
+    throw new TokenRejectedException("unsigned", "it must be signed, and not encrypted");
+  }
+}

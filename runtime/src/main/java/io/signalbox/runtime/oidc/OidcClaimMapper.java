@@ -1,0 +1,106 @@
+package io.signalbox.runtime.oidc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Maps the claims of a valid token to a principal. All methods are pure. */
+final class OidcClaimMapper {
+  private static final Pattern ID = Pattern.compile("[!-~]{1,255}");
+  private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,127}");
+
+  private OidcClaimMapper() {}
+
+  /**
+   * Returns the principal with exactly the roles to which its claims are mapped.
+   *
+   * @throws TokenRejectedException if the claims do not identify the principal or its tenant
+   */
+  static Principal principal(OidcIssuer issuer, JsonNode claims) throws TokenRejectedException {
+    String id = claimValue(claims, issuer.principalClaim()).asText();
+    if (!ID.matcher(id).matches()) {
+      throw new TokenRejectedException(
+          "principal",
+          "its claim "
+              + issuer.principalClaim()
+              + " must have 1 to 255 characters of ASCII, without spaces");
+    }
+    Set<String> roles = new HashSet<>(mappedValues(issuer.roles(), claims));
+    roles.add(Role.EXTERNAL);
+    return new Principal(
+        tenant(issuer, claims),
+        issuer.principalKind() + ":" + id,
+        roles,
+        false,
+        issuer.namespaces().claim().isPresent()
+            ? Optional.of(namespacePermissions(issuer.namespaces(), claims))
+            : Optional.empty(),
+        Optional.empty());
+  }
+
+  private static String tenant(OidcIssuer issuer, JsonNode claims) throws TokenRejectedException {
+    if (issuer.tenant().isPresent()) {
+      return issuer.tenant().get();
+    }
+    Set<String> tenants = mappedValues(issuer.tenants(), claims);
+    if (tenants.size() != 1) {
+      throw new TokenRejectedException(
+          "tenant", "its tenant claim maps to no tenant or to several");
+    }
+    return tenants.iterator().next();
+  }
+
+  /** Without a mapping, the claim's values are used as namespace names. */
+  private static Permissions namespacePermissions(OidcIssuer.Mapping mapping, JsonNode claims) {
+    Set<Grant> grants = new HashSet<>();
+    Set<String> names =
+        mapping.values().isEmpty()
+            ? new HashSet<>(values(mapping, claims))
+            : mappedValues(mapping, claims);
+    for (String name : names) {
+      // Patterns are not accepted, because a token must not widen its own scope.
+      if (!mapping.values().isEmpty() || NAMESPACE.matcher(name).matches()) {
+        grants.add(new Grant(name, "*"));
+        grants.add(new Grant(name, "admin:*"));
+      }
+    }
+    return new Permissions(List.of(grants));
+  }
+
+  private static Set<String> mappedValues(OidcIssuer.Mapping mapping, JsonNode claims) {
+    Set<String> all = new HashSet<>();
+    values(mapping, claims).forEach(it -> all.addAll(mapping.values().getOrDefault(it, Set.of())));
+    return all;
+  }
+
+  /** Reads a claim that is a list, or a space-separated string as used for scopes. */
+  private static List<String> values(OidcIssuer.Mapping mapping, JsonNode claims) {
+    JsonNode claim =
+        mapping.claim().map(it -> claimValue(claims, it)).orElseGet(MissingNode::getInstance);
+    if (claim.isTextual()) {
+      return List.of(claim.textValue().split(" +"));
+    }
+    List<String> values = new ArrayList<>();
+    if (claim.isArray()) {
+      claim.forEach(it -> values.add(it.asText()));
+    }
+    return values;
+  }
+
+  /**
+   * A claim name can itself be a URL, so it is treated as a JSON pointer only if it starts with a
+   * slash.
+   */
+  private static JsonNode claimValue(JsonNode claims, String claim) {
+    return claim.startsWith("/") ? claims.at(claim) : claims.path(claim);
+  }
+}

@@ -1,0 +1,148 @@
+package io.signalbox.runtime.oidc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.runtime.oidc.OidcIssuer.Client;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.text.ParseException;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Implements single sign-on at one issuer with OpenID Connect (authorization code flow with PKCE).
+ * The browser holds the state of a sign-in. Methods block while they call the issuer.
+ */
+final class OidcClient {
+  private final OidcIssuer issuer;
+  private final Client client;
+  private final OidcDiscovery discovery;
+  private final OidcTokenVerifier tokenVerifier;
+
+  OidcClient(
+      OidcIssuer issuer,
+      Client client,
+      TokenSettings settings,
+      HttpClient http,
+      InstantSource clock) {
+    this.issuer = issuer;
+    this.client = client;
+    this.discovery = new OidcDiscovery(issuer, settings, http);
+    // An ID token's audience is the client, regardless of the audiences of the issuer's other
+    // tokens.
+    this.tokenVerifier =
+        new OidcTokenVerifier(issuer.withAudiences(Set.of(client.id())), settings, http, clock);
+  }
+
+  Client client() {
+    return client;
+  }
+
+  /** Returns the URL to which the browser is redirected. */
+  URI authorizationUri(String redirectUri, String state, String nonce, String verifier)
+      throws IOException {
+    Map<String, String> query = new LinkedHashMap<>();
+    query.put("response_type", "code");
+    query.put("client_id", client.id());
+    query.put("redirect_uri", redirectUri);
+    query.put("scope", String.join(" ", client.scopes()));
+    query.put("state", state);
+    query.put("nonce", nonce);
+    query.put("code_challenge", challenge(verifier));
+    query.put("code_challenge_method", "S256");
+    URI endpoint = discovery.endpoint("authorization_endpoint");
+    return URI.create(endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + encodeForm(query));
+  }
+
+  /**
+   * Exchanges an authorization code for an ID token and verifies it.
+   *
+   * @return the verified claims, which need no signature from now on
+   */
+  JsonNode exchangeCode(String redirectUri, String code, String nonce, String verifier)
+      throws IOException, TokenRejectedException, KeySourceException {
+    Map<String, String> form = new LinkedHashMap<>();
+    form.put("grant_type", "authorization_code");
+    form.put("code", code);
+    form.put("redirect_uri", redirectUri);
+    form.put("code_verifier", verifier);
+    URI endpoint = discovery.endpoint("token_endpoint");
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(endpoint)
+            .header("Content-Type", "application/x-www-form-urlencoded");
+    if (client.secret().isEmpty()) {
+      form.put("client_id", client.id());
+    } else {
+      request.header("Authorization", "Basic " + basicCredentials());
+    }
+    JsonNode response =
+        OidcDiscovery.parseJson(
+            discovery.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))),
+            endpoint);
+    JsonNode claims = tokenVerifier.claims(parseIdToken(response.path("id_token").asText()));
+    if (!constantTimeEquals(claims.path("nonce").asText(), nonce)) {
+      throw new TokenRejectedException("nonce", "it was issued for another sign-in");
+    }
+    return claims;
+  }
+
+  /** Returns the principal for the claims under the current mapping. */
+  Principal principal(JsonNode claims) throws TokenRejectedException {
+    return OidcClaimMapper.principal(issuer, claims);
+  }
+
+  private static SignedJWT parseIdToken(String token) throws TokenRejectedException {
+    try {
+      return SignedJWT.parse(token);
+    } catch (ParseException malformed) {
+      throw new TokenRejectedException("unreadable", "the issuer's ID token cannot be read");
+    }
+  }
+
+  /** Both parts are form-encoded before they are joined (RFC 6749, section 2.3.1). */
+  private String basicCredentials() {
+    return Base64.getEncoder()
+        .encodeToString(
+            (urlEncode(client.id()) + ":" + urlEncode(client.secret()))
+                .getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String challenge(String verifier) {
+    try {
+      return Base64.getUrlEncoder()
+          .withoutPadding()
+          .encodeToString(
+              MessageDigest.getInstance("SHA-256")
+                  .digest(verifier.getBytes(StandardCharsets.US_ASCII)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
+    }
+  }
+
+  private static boolean constantTimeEquals(String one, String other) {
+    return MessageDigest.isEqual(
+        one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String encodeForm(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .map(it -> it.getKey() + "=" + urlEncode(it.getValue()))
+        .collect(Collectors.joining("&"));
+  }
+
+  private static String urlEncode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+}

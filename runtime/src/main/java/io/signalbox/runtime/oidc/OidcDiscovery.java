@@ -1,0 +1,91 @@
+package io.signalbox.runtime.oidc;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Reads an issuer's discovery document and sends requests to the issuer. Requests are limited in
+ * time and size, and go to no other party.
+ */
+record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http) {
+  private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
+
+  /** Returns an endpoint that the discovery document names. */
+  URI endpoint(String name) throws IOException {
+    URI uri = URI.create(issuer.name().replaceAll("/+$", "") + DISCOVERY_PATH);
+    JsonNode document = parseJson(get(uri), uri);
+    if (!document.path("issuer").asText().equals(issuer.name())) {
+      throw new IOException(uri + " is the document of another issuer");
+    }
+    URI endpoint = URI.create(document.path(name).asText());
+    if (!OidcIssuer.isSecure(endpoint)) {
+      throw new IOException(name + " in " + uri + " must be https, or http on loopback");
+    }
+    return endpoint;
+  }
+
+  static JsonNode parseJson(String text, URI uri) throws IOException {
+    try {
+      return Json.MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      throw new IOException("the response from " + uri + " is not JSON", e);
+    }
+  }
+
+  String get(URI uri) throws IOException {
+    return send(HttpRequest.newBuilder(uri));
+  }
+
+  /** Returns the body of a successful response, and throws for any other. */
+  String send(HttpRequest.Builder builder) throws IOException {
+    HttpRequest request =
+        builder.timeout(settings.timeout()).header("Accept", "application/json").build();
+    URI uri = request.uri();
+    CompletableFuture<String> pending =
+        http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
+            .thenApplyAsync(it -> readBody(uri, it), http.executor().orElseThrow());
+    try {
+      // This timeout covers the whole exchange. The request's own timeout ends when the headers
+      // arrive.
+      return pending.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new IOException(String.valueOf(e.getCause()), e);
+    } catch (TimeoutException e) {
+      throw new IOException(uri + " does not answer within " + settings.timeout(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
+  private String readBody(URI uri, HttpResponse<InputStream> response) {
+    try (InputStream in = response.body()) {
+      if (response.statusCode() != 200) {
+        throw new UncheckedIOException(new IOException(uri + " answers " + response.statusCode()));
+      }
+      byte[] bytes = in.readNBytes((int) Math.min(Integer.MAX_VALUE - 8, settings.bytes() + 1));
+      if (bytes.length > settings.bytes()) {
+        throw new UncheckedIOException(
+            new IOException(uri + " answers with more than " + settings.bytes() + " bytes"));
+      }
+      return new String(bytes, StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.signalbox.runtime.oidc;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueType;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * An issuer whose tokens are accepted, and the mapping of its claims. Each key is described in
+ * tokens.conf.
+ *
+ * @param tenant the tenant of its users, unless a claim names the tenant
+ * @param client the client registration for console sign-in, if that is enabled
+ */
+public record OidcIssuer(
+    String name,
+    Set<String> audiences,
+    Optional<URI> keys,
+    Set<JWSAlgorithm> algorithms,
+    Optional<String> tenant,
+    Mapping tenants,
+    String principalClaim,
+    String principalKind,
+    Mapping roles,
+    Mapping namespaces,
+    Optional<Client> client) {
+  private static final Set<JWSAlgorithm> SUPPORTED_ALGORITHMS =
+      Set.of(
+          JWSAlgorithm.RS256,
+          JWSAlgorithm.RS384,
+          JWSAlgorithm.RS512,
+          JWSAlgorithm.PS256,
+          JWSAlgorithm.PS384,
+          JWSAlgorithm.PS512,
+          JWSAlgorithm.ES256,
+          JWSAlgorithm.ES384,
+          JWSAlgorithm.ES512,
+          JWSAlgorithm.EdDSA,
+          JWSAlgorithm.Ed25519);
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+
+  public OidcIssuer {
+    audiences = Set.copyOf(audiences);
+    algorithms = Set.copyOf(algorithms);
+    require(
+        isSecure(URI.create(name)), name, "issuer must be an https address, or http on loopback");
+    require(
+        keys.map(OidcIssuer::isSecure).orElse(true),
+        name,
+        "keys must be https, or http on loopback");
+    require(!audiences.isEmpty(), name, "audiences must name at least one accepted audience");
+    require(
+        !algorithms.isEmpty() && SUPPORTED_ALGORITHMS.containsAll(algorithms),
+        name,
+        "algorithms must be among RS, PS and ES with 256, 384 or 512, EdDSA and Ed25519");
+    require(
+        tenant.isPresent() != tenants.claim().isPresent(),
+        name,
+        "give either its tenant or a claim that names it (tenants)");
+    require(
+        tenants.claim().isEmpty() || !tenants.values().isEmpty(),
+        name,
+        "tenants.map must say which tenant each value of the claim means");
+    require(
+        client.isEmpty() || client.get().scopes().contains("openid"),
+        name,
+        "sign-in.scopes must include openid");
+    require(
+        Set.of("user", "service").contains(principalKind),
+        name,
+        "principal.kind must be user or service");
+    require(
+        tenant.stream().allMatch(it -> it.matches(NAME))
+            && List.of(tenants, roles).stream()
+                .flatMap(it -> it.values().values().stream())
+                .flatMap(Set::stream)
+                .allMatch(it -> it.matches(NAME)),
+        name,
+        "tenants and roles have 1 to 63 letters, digits, '.', '_' and '-'");
+  }
+
+  /**
+   * The console's client registration at the issuer.
+   *
+   * @param secret empty for a public client
+   * @param label the text of the sign-in button
+   */
+  public record Client(String id, String secret, String label, List<String> scopes) {
+    public Client {
+      scopes = List.copyOf(scopes);
+    }
+
+    static Optional<Client> from(Config config, String issuer) {
+      return optionalString(config, "client")
+          .map(
+              id ->
+                  new Client(
+                      id,
+                      config.getString("secret"),
+                      optionalString(config, "label")
+                          .orElse("Sign in at " + URI.create(issuer).getHost()),
+                      config.getStringList("scopes")));
+    }
+
+    @Override
+    public String toString() {
+      return "Client[" + id + "]";
+    }
+  }
+
+  /** Returns a copy that accepts tokens for the given audiences. */
+  OidcIssuer withAudiences(Set<String> newAudiences) {
+    return new OidcIssuer(
+        name,
+        newAudiences,
+        keys,
+        algorithms,
+        tenant,
+        tenants,
+        principalClaim,
+        principalKind,
+        roles,
+        namespaces,
+        client);
+  }
+
+  /**
+   * Maps the values of a claim. Unlisted values map to nothing.
+   *
+   * @param claim the claim's name, or a JSON pointer into the claims
+   */
+  public record Mapping(Optional<String> claim, Map<String, Set<String>> values) {
+    public Mapping {
+      values = Map.copyOf(values);
+    }
+
+    static Mapping from(Config config) {
+      Map<String, Set<String>> values = new TreeMap<>();
+      config
+          .getObject("map")
+          .forEach(
+              (key, value) ->
+                  values.put(
+                      key,
+                      value.valueType() == ConfigValueType.LIST
+                          ? ((List<?>) value.unwrapped())
+                              .stream().map(String::valueOf).collect(Collectors.toSet())
+                          : Set.of(String.valueOf(value.unwrapped()))));
+      return new Mapping(optionalString(config, "claim"), values);
+    }
+  }
+
+  static OidcIssuer from(Config config) {
+    Set<JWSAlgorithm> algorithms = new HashSet<>();
+    config.getStringList("algorithms").forEach(it -> algorithms.add(JWSAlgorithm.parse(it)));
+    return new OidcIssuer(
+        config.getString("issuer"),
+        new HashSet<>(config.getStringList("audiences")),
+        optionalString(config, "keys").map(URI::create),
+        algorithms,
+        optionalString(config, "tenant"),
+        Mapping.from(config.getConfig("tenants")),
+        config.getString("principal.claim"),
+        config.getString("principal.kind"),
+        Mapping.from(config.getConfig("roles")),
+        Mapping.from(config.getConfig("namespaces")),
+        Client.from(config.getConfig("sign-in"), config.getString("issuer")));
+  }
+
+  private static Optional<String> optionalString(Config config, String key) {
+    return Optional.of(config.getString(key)).filter(it -> !it.isBlank());
+  }
+
+  /** Requires HTTPS or loopback, because keys fetched without TLS could be forged. */
+  static boolean isSecure(URI uri) {
+    return "https".equals(uri.getScheme())
+        || ("http".equals(uri.getScheme())
+            && uri.getHost() != null
+            && Set.of("127.0.0.1", "localhost", "[::1]").contains(uri.getHost()));
+  }
+
+  private static void require(boolean condition, String name, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(
+          "signalbox.runtime.tokens.issuers: '" + name + "': " + message);
+    }
+  }
+}

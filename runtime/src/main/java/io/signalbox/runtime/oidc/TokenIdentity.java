@@ -1,0 +1,33 @@
+package io.signalbox.runtime.oidc;
+
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Optional;
+
+/**
+ * Identifies a token for revocation. It does not imply that the token is valid.
+ *
+ * @param subject {@code token:} followed by the digest of the signed part, so the same content with
+ *     another signature is the same token
+ */
+public record TokenIdentity(String subject, Optional<Instant> issuedAt, Optional<Instant> expires) {
+  public static TokenIdentity of(String bearer) {
+    String subject =
+        "token:" + DefinitionDigests.sha256(bearer.substring(0, bearer.lastIndexOf('.') + 1));
+    try {
+      JWTClaimsSet claims = SignedJWT.parse(bearer).getJWTClaimsSet();
+      return new TokenIdentity(
+          subject, time(claims.getIssueTime()), time(claims.getExpirationTime()));
+    } catch (ParseException e) {
+      throw new IllegalArgumentException("The text is not a token.", e);
+    }
+  }
+
+  private static Optional<Instant> time(@org.jspecify.annotations.Nullable Date date) {
+    return Optional.ofNullable(date).map(Date::toInstant);
+  }
+}

@@ -1,0 +1,55 @@
+package io.signalbox.runtime.oidc;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The accepted token issuers and the settings for fetching their keys. Each key is described in
+ * tokens.conf.
+ */
+public record TokenSettings(
+    List<OidcIssuer> issuers,
+    Duration clockSkew,
+    Duration keysFor,
+    Duration refetch,
+    Duration outage,
+    Duration timeout,
+    long bytes) {
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
+
+  public TokenSettings {
+    issuers = List.copyOf(issuers);
+    Set<String> names = new HashSet<>();
+    issuers.forEach(it -> require(names.add(it.name()), it.name() + " is listed twice"));
+    require(
+        !clockSkew.isNegative() && clockSkew.compareTo(MAX_CLOCK_SKEW) <= 0,
+        "clock-skew must be from 0 s to " + MAX_CLOCK_SKEW);
+    require(refetch.isPositive() && timeout.isPositive(), "every duration must be positive");
+    require(keysFor.compareTo(refetch) > 0, "keys-for must be longer than refetch");
+    require(!outage.isNegative(), "outage must not be negative");
+    require(bytes >= 1024, "bytes must be at least 1 KiB");
+  }
+
+  /** Reads {@code signalbox.runtime.tokens}. */
+  public static TokenSettings from(Config config) {
+    return new TokenSettings(
+        config.getConfigList("issuers").stream()
+            .map(it -> OidcIssuer.from(it.withFallback(config.getConfig("issuer"))))
+            .toList(),
+        config.getDuration("clock-skew"),
+        config.getDuration("keys-for"),
+        config.getDuration("refetch"),
+        config.getDuration("outage"),
+        config.getDuration("timeout"),
+        config.getBytes("bytes"));
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException("signalbox.runtime.tokens: " + message);
+    }
+  }
+}

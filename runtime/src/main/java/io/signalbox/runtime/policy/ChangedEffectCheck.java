@@ -1,0 +1,94 @@
+package io.signalbox.runtime.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Requires approval when a restarted agent repeats an earlier side effect with different arguments,
+ * unless a policy rule applies specifically because of that change.
+ */
+public final class ChangedEffectCheck implements PolicyCheck {
+  public static final String RULE = "job-changed-effect";
+  private static final int MAX_LENGTH = 300;
+
+  @Override
+  public PolicyCheckResult evaluate(PolicyRequest request) {
+    return request
+        .definition()
+        .flatMap(tool -> requiredApproval(request, tool))
+        .<PolicyCheckResult>map(it -> it)
+        .orElse(PolicyCheckResult.NONE);
+  }
+
+  /** Decides on an agent or workflow that a job calls as a tool. */
+  public static PolicyDecision decideChildRun(PolicyRequest request) {
+    ToolDefinition tool =
+        new ToolDefinition(
+            request.tool(),
+            "run",
+            "Starts " + request.tool(),
+            Json.object(),
+            Optional.empty(),
+            ToolRisk.WRITE,
+            OnUnknownOutcome.IDEMPOTENT,
+            Duration.ZERO,
+            List.of(),
+            Json.object(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    return request.earlierCalls().isEmpty() || request.granted().contains(RULE)
+        ? new PolicyDecision.Allowed("job", tool, List.of())
+        : new PolicyDecision.Held(RULE, tool, List.of(approvalRequest(request, tool)), List.of());
+  }
+
+  private static Optional<PolicyCheckResult.RequireApproval> requiredApproval(
+      PolicyRequest request, ToolDefinition tool) {
+    return request.earlierCalls().isEmpty()
+            || !applicableRules(request.withEarlierCalls(List.of()))
+                .containsAll(applicableRules(request))
+        ? Optional.empty()
+        : Optional.of(approvalRequest(request, tool));
+  }
+
+  private static PolicyCheckResult.RequireApproval approvalRequest(
+      PolicyRequest request, ToolDefinition tool) {
+    String reason =
+        "before this restart the job called %s with %s; call it with %s too?"
+            .formatted(
+                tool.name(),
+                abbreviate(request.earlierCalls().getFirst()),
+                abbreviate(request.arguments()));
+    List<String> approvers =
+        tool.approvers().isEmpty()
+            ? request.rules().taint().resolve(tool, MessageOrigin.DIRECT, "").approvers()
+            : tool.approvers();
+    return new PolicyCheckResult.RequireApproval(
+        RULE,
+        approvers,
+        reason,
+        Optional.of(Json.object().set("earlier", Json.tree(request.earlierCalls()))));
+  }
+
+  private static List<String> applicableRules(PolicyRequest request) {
+    return PolicyEngine.findings(request).stream()
+        .filter(it -> it.applies() && it.enforced())
+        .map(it -> it.ruleName())
+        .toList();
+  }
+
+  private static String abbreviate(JsonNode arguments) {
+    String text = arguments.toString();
+    return text.codePointCount(0, text.length()) > MAX_LENGTH
+        ? text.substring(0, text.offsetByCodePoints(0, MAX_LENGTH)) + "…"
+        : text;
+  }
+}

@@ -1,0 +1,69 @@
+package io.signalbox.runtime.policy;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.policy.Policy.Effect;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.policy.condition.PolicySet;
+import io.signalbox.runtime.policy.condition.RuleEvaluation;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds the tools that policies always deny to a caller, so that they need not be offered. A tool
+ * stays available if a condition depends on more than the principal, the agent and the tool. All
+ * methods are pure.
+ */
+public final class DeniedTools {
+  private static final Set<String> KNOWN_VARIABLES = Set.of("principal", "agent", "tool");
+
+  private DeniedTools() {}
+
+  /** Returns those of the tools that are always denied to this caller. */
+  public static List<String> among(
+      TenantRules rules, Caller caller, PolicyRequest.Requester asker, List<String> tools) {
+    PolicyRequest.Run run =
+        new PolicyRequest.Run(
+            "", new WorkflowRef(MessageOrigin.DIRECT, "", ""), caller, Map.of(), Usage.NONE);
+    return tools.stream()
+        .filter(
+            it ->
+                isAlwaysDenied(
+                    new PolicyRequest(
+                        rules, asker, run, it, Json.object(), Set.of(), Instant.EPOCH)))
+        .toList();
+  }
+
+  /** Returns whether the tool is denied regardless of arguments, time and other variables. */
+  static boolean isAlwaysDenied(PolicyRequest request) {
+    PolicySet policies = request.rules().authority().policies();
+    List<RuleEvaluation> enforced =
+        policies
+            .evaluate(
+                request.tool(),
+                () -> {
+                  Map<String, Object> variables = new HashMap<>(PolicyVariables.of(request));
+                  variables.keySet().retainAll(KNOWN_VARIABLES);
+                  return variables;
+                })
+            .stream()
+            .filter(RuleEvaluation::enforced)
+            .toList();
+    boolean denied =
+        enforced.stream()
+            .anyMatch(
+                it -> it.rule().effect() == Effect.DENY && it.applies() && it.error().isEmpty());
+    boolean mayBeAllowed =
+        enforced.stream()
+            .anyMatch(
+                it ->
+                    it.rule().effect() == Effect.ALLOW && (it.applies() || it.error().isPresent()));
+    return denied || (policies.deniesByDefault(request.tool(), true) && !mayBeAllowed);
+  }
+}

@@ -1,0 +1,85 @@
+package io.signalbox.runtime.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.taint.TaintContext;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A requested tool call, with all the data that the policy checks may use.
+ *
+ * @param rules the tenant's current rules
+ * @param tool the tool's name as requested
+ * @param taintContext the content that an agent has read; empty for a workflow's own task
+ * @param granted the rules whose approval was already given for exactly these arguments
+ * @param at the time of the deciding event batch
+ * @param earlierCalls in a job, the arguments of earlier calls of the same tool that the requester
+ *     has not seen, newest first
+ */
+public record PolicyRequest(
+    TenantRules rules,
+    Requester requester,
+    Run run,
+    String tool,
+    JsonNode arguments,
+    Optional<TaintContext> taintContext,
+    Set<String> granted,
+    Instant at,
+    List<JsonNode> earlierCalls) {
+  public PolicyRequest {
+    granted = Set.copyOf(granted);
+    earlierCalls = List.copyOf(earlierCalls);
+  }
+
+  /** Returns a copy with the given earlier calls. */
+  public PolicyRequest withEarlierCalls(List<JsonNode> calls) {
+    return new PolicyRequest(
+        rules, requester, run, tool, arguments, taintContext, granted, at, calls);
+  }
+
+  /** Creates a request without taint context or earlier calls. */
+  public PolicyRequest(
+      TenantRules rules,
+      Requester requester,
+      Run run,
+      String tool,
+      JsonNode arguments,
+      Set<String> granted,
+      Instant at) {
+    this(rules, requester, run, tool, arguments, Optional.empty(), granted, at, List.of());
+  }
+
+  /** The source of the request. */
+  public sealed interface Requester {
+    /** A task of the workflow, whose definition an authorised principal deployed. */
+    record Workflow() implements Requester {}
+
+    /** An agent that the run has called. */
+    record Agent(String name) implements Requester {}
+  }
+
+  /**
+   * The data about the run that the checks may use.
+   *
+   * @param usage the run's consumption so far
+   */
+  public record Run(
+      String id, WorkflowRef workflow, Caller startedBy, Map<String, String> labels, Usage usage) {
+    public Run {
+      labels = Map.copyOf(labels);
+    }
+  }
+
+  /** Returns the tool's definition, if a tool of that name exists. */
+  public Optional<ToolDefinition> definition() {
+    return rules.tool(tool);
+  }
+}

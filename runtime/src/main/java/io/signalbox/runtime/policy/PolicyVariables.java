@@ -1,0 +1,94 @@
+package io.signalbox.runtime.policy;
+
+import com.google.protobuf.Timestamp;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.condition.CelValues;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Converts a tool call into the plain values that policy conditions can read. */
+final class PolicyVariables {
+  private PolicyVariables() {}
+
+  static Map<String, Object> of(PolicyRequest request) {
+    Map<String, Object> variables = new HashMap<>();
+    variables.put("principal", principal(request));
+    variables.put(
+        "agent",
+        Map.of(
+            "name",
+            request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : ""));
+    variables.put("run", run(request.run()));
+    variables.put("tool", tool(request));
+    variables.put("arguments", CelValues.of(request.arguments()));
+    variables.put("usage", usage(request));
+    variables.put(
+        "job",
+        Map.of(
+            "changed",
+            !request.earlierCalls().isEmpty(),
+            "earlier",
+            request.earlierCalls().stream().map(CelValues::of).toList()));
+    variables.put("taint", new TaintVariables(request));
+    Instant at = request.at();
+    variables.put(
+        "time",
+        Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano()).build());
+    return variables;
+  }
+
+  private static Map<String, Object> principal(PolicyRequest request) {
+    Caller caller = request.run().startedBy();
+    Set<String> credentialRoles = caller.roles().orElse(Set.of());
+    Set<String> roles = request.rules().authority().roles().rolesOf(caller.id(), credentialRoles);
+    String id = caller.id();
+    int colon = id.indexOf(':');
+    return Map.of(
+        "id",
+        id,
+        "kind",
+        colon < 0 ? "" : id.substring(0, colon),
+        "roles",
+        roles.stream().sorted().toList(),
+        "onBehalfOf",
+        caller.behalf().map(Caller.Behalf::id).orElse(""));
+  }
+
+  private static Map<String, Object> run(PolicyRequest.Run run) {
+    return Map.of(
+        "id",
+        run.id(),
+        "namespace",
+        run.workflow().namespace(),
+        "workflow",
+        run.workflow().name(),
+        "version",
+        run.workflow().version(),
+        "labels",
+        run.labels());
+  }
+
+  private static Map<String, Object> tool(PolicyRequest request) {
+    Optional<ToolDefinition> tool = request.definition();
+    return Map.of(
+        "name",
+        request.tool(),
+        "kind",
+        tool.map(ToolDefinition::kind).orElse(""),
+        "risk",
+        tool.map(it -> it.risk().text()).orElse(""));
+  }
+
+  private static Map<String, Object> usage(PolicyRequest request) {
+    var usage = request.run().usage();
+    return Map.of(
+        "calls", usage.calls(),
+        "inputTokens", usage.inputTokens(),
+        "outputTokens", usage.outputTokens(),
+        "costMicros", usage.costMicros());
+  }
+}

@@ -1,0 +1,50 @@
+package io.signalbox.runtime.policy;
+
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that the tool exists for the requester. An agent sees the tools granted to it, and a
+ * workflow sees all tools.
+ */
+final class ToolVisibilityCheck implements PolicyCheck {
+  @Override
+  public PolicyCheckResult evaluate(PolicyRequest request) {
+    return switch (request.requester()) {
+      case PolicyRequest.Requester.Workflow _ -> requireKnownTool(request, "workflow-definition");
+      case PolicyRequest.Requester.Agent(String name) -> {
+        AgentDefinition agent = request.rules().agents().get(name);
+        if (agent == null) {
+          yield new PolicyCheckResult.Refuse("agent-known", "there is no agent named " + name);
+        }
+        yield isGranted(agent, request)
+            ? requireKnownTool(request, "agent-tools")
+            : new PolicyCheckResult.Refuse(
+                "agent-tools", "agent " + name + " has no grant for tool " + request.tool());
+      }
+    };
+  }
+
+  private static PolicyCheckResult requireKnownTool(PolicyRequest request, String rule) {
+    return request.definition().isPresent()
+        ? new PolicyCheckResult.Allow(rule)
+        : new PolicyCheckResult.Refuse("tool-known", "there is no tool named " + request.tool());
+  }
+
+  /**
+   * The run checks a message's receiver and a memory scope, because only the run knows the crew.
+   */
+  private static boolean isGranted(AgentDefinition agent, PolicyRequest request) {
+    Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
+    if (builtIn.isEmpty()) {
+      return agent.allowsTool(request.tool());
+    }
+    return request.tool().startsWith(InternalTools.CREW)
+        ? agent.tools().contains(request.tool())
+        : InternalTools.sendsMessage(builtIn.get())
+            || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(request.tool());
+  }
+}

@@ -1,0 +1,105 @@
+package io.signalbox.runtime.policy.condition;
+
+import dev.cel.common.CelOptions;
+import dev.cel.common.CelValidationException;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.MapType;
+import dev.cel.common.types.SimpleType;
+import dev.cel.compiler.CelCompiler;
+import dev.cel.compiler.CelCompilerFactory;
+import dev.cel.parser.CelStandardMacro;
+import dev.cel.runtime.CelEvaluationException;
+import dev.cel.runtime.CelRuntime;
+import dev.cel.runtime.CelRuntimeFactory;
+import java.util.Map;
+
+/**
+ * A CEL condition that is compiled and type-checked once. CEL only loops over existing data, and
+ * length, nesting, iterations and regular expressions are bounded, so a condition cannot stall a
+ * run.
+ */
+final class CelCondition {
+  private static final int MAX_LENGTH = 4096;
+  private static final CelOptions OPTIONS =
+      CelOptions.current()
+          // An amount in JSON may be an integer in one call and a decimal in the next.
+          .enableHeterogeneousNumericComparisons(true)
+          .maxExpressionCodePointSize(MAX_LENGTH)
+          .maxParseRecursionDepth(64)
+          .maxParseErrorRecoveryLimit(10)
+          .comprehensionMaxIterations(10_000)
+          .maxRegexProgramSize(2_000)
+          .build();
+  private static final CelType FIELDS = MapType.create(SimpleType.STRING, SimpleType.DYN);
+  private static final CelCompiler COMPILER =
+      CelCompilerFactory.standardCelCompilerBuilder()
+          .setOptions(OPTIONS)
+          .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
+          .addVar("principal", FIELDS)
+          .addVar("agent", FIELDS)
+          .addVar("run", FIELDS)
+          .addVar("tool", FIELDS)
+          .addVar("arguments", FIELDS)
+          .addVar("usage", FIELDS)
+          .addVar("taint", FIELDS)
+          .addVar("job", FIELDS)
+          .addVar("time", SimpleType.TIMESTAMP)
+          .addFunctionDeclarations(CelMixedArithmetic.DECLARATIONS)
+          .setResultType(SimpleType.BOOL)
+          .build();
+  private static final CelRuntime RUNTIME =
+      CelRuntimeFactory.legacyCelRuntimeBuilder()
+          .setOptions(OPTIONS)
+          .addFunctionBindings(CelMixedArithmetic.BINDINGS)
+          .build();
+
+  private final CelRuntime.Program program;
+
+  private CelCondition(CelRuntime.Program program) {
+    this.program = program;
+  }
+
+  /**
+   * Compiles a condition.
+   *
+   * @throws ConditionException if it is invalid; the message names the position
+   */
+  static CelCondition compile(String text) throws ConditionException {
+    try {
+      return new CelCondition(RUNTIME.createProgram(COMPILER.compile(text).getAst()));
+    } catch (CelValidationException | CelEvaluationException e) {
+      throw new ConditionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Evaluates the condition.
+   *
+   * @throws ConditionException if it reads a missing value or exceeds a limit
+   */
+  boolean evaluate(Map<String, Object> variables) throws ConditionException {
+    try {
+      if (program.eval(variables) instanceof Boolean result) {
+        return result;
+      }
+      throw new ConditionException("it depends on a value that is not known");
+    } catch (CelEvaluationException | RuntimeException e) {
+      // The library may throw anything for unusual data. The caller treats it as an evaluation
+      // error.
+      throw new ConditionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A condition that cannot be compiled or evaluated. */
+  static final class ConditionException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    ConditionException(String reason) {
+      super(reason, null, false, false);
+    }
+
+    String reason() {
+      return String.valueOf(getMessage());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.signalbox.runtime.policy.condition;
+
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.policy.Policy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One version of a policy with its conditions compiled. */
+public final class CompiledPolicy {
+  private final Policy policy;
+  private final List<CompiledRule> rules;
+
+  private record CompiledRule(Policy.Rule rule, Optional<CelCondition> when) {}
+
+  private CompiledPolicy(Policy policy, List<CompiledRule> rules) {
+    this.policy = policy;
+    this.rules = List.copyOf(rules);
+  }
+
+  /** The compiled policy, or all of its validation errors. */
+  public record CompileResult(Optional<CompiledPolicy> policy, List<ValidationError> errors) {
+    public CompileResult {
+      errors = List.copyOf(errors);
+    }
+  }
+
+  /** Compiles all conditions. */
+  public static CompileResult compile(Policy policy) {
+    List<CompiledRule> rules = new ArrayList<>();
+    List<ValidationError> errors = new ArrayList<>();
+    for (int i = 0; i < policy.rules().size(); i++) {
+      Policy.Rule rule = policy.rules().get(i);
+      try {
+        Optional<CelCondition> when =
+            rule.when().isPresent()
+                ? Optional.of(CelCondition.compile(rule.when().get()))
+                : Optional.empty();
+        rules.add(new CompiledRule(rule, when));
+      } catch (CelCondition.ConditionException e) {
+        errors.add(new ValidationError("/rules/" + i + "/when", e.reason()));
+      }
+    }
+    return errors.isEmpty()
+        ? new CompileResult(Optional.of(new CompiledPolicy(policy, rules)), List.of())
+        : new CompileResult(Optional.empty(), errors);
+  }
+
+  public Policy policy() {
+    return policy;
+  }
+
+  /**
+   * Returns whether any rule allows this tool under some condition. Other calls of the tool are
+   * then denied.
+   */
+  boolean allows(String tool) {
+    return rules.stream()
+        .anyMatch(it -> it.rule().effect() == Policy.Effect.ALLOW && matchesTool(it.rule(), tool));
+  }
+
+  /** Evaluates each rule that matches the tool. */
+  List<RuleEvaluation> evaluate(String tool, Map<String, Object> variables) {
+    return rules.stream()
+        .filter(compiled -> matchesTool(compiled.rule(), tool))
+        .map(compiled -> evaluate(compiled, variables))
+        .toList();
+  }
+
+  private RuleEvaluation evaluate(CompiledRule compiled, Map<String, Object> variables) {
+    Policy.Rule rule = compiled.rule();
+    String ruleName = policy.qualifiedName(rule);
+    if (compiled.when().isEmpty()) {
+      return new RuleEvaluation(ruleName, rule, policy.enforced(), true, Optional.empty());
+    }
+    try {
+      boolean holds = compiled.when().get().evaluate(variables);
+      return new RuleEvaluation(ruleName, rule, policy.enforced(), holds, Optional.empty());
+    } catch (CelCondition.ConditionException e) {
+      // Fail closed: a restricting rule applies, and an allowing rule does not.
+      boolean applies = rule.effect() != Policy.Effect.ALLOW;
+      return new RuleEvaluation(
+          ruleName, rule, policy.enforced(), applies, Optional.of(e.reason()));
+    }
+  }
+
+  private static boolean matchesTool(Policy.Rule rule, String tool) {
+    return rule.tools().stream().anyMatch(pattern -> GlobPattern.matches(pattern, tool));
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.QuotaAmounts;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * The usage of one budget, for one of its values and one period.
+ *
+ * @param recovered for a rate limit, the time at which it has recovered from all calls so far
+ * @param places for a concurrency limit, the expiry of each permit, by call key
+ * @param open the number of reservations that have not ended
+ */
+public record QuotaCounter(
+    QuotaAmounts used,
+    QuotaAmounts reserved,
+    Optional<Instant> recovered,
+    Map<String, Instant> places,
+    int open) {
+  static final QuotaCounter EMPTY =
+      new QuotaCounter(
+          QuotaAmounts.NONE, QuotaAmounts.NONE, Optional.empty(), HashTreePMap.empty(), 0);
+
+  public QuotaCounter {
+    places = persistent(places);
+  }
+
+  private static PMap<String, Instant> persistent(Map<String, Instant> places) {
+    return places instanceof PMap<String, Instant> map ? map : HashTreePMap.from(places);
+  }
+
+  QuotaCounter reserve(
+      String key, QuotaAmounts max, Optional<Instant> rate, Optional<Instant> permitUntil) {
+    PMap<String, Instant> map = persistent(places);
+    return new QuotaCounter(
+        used,
+        reserved.plus(max),
+        rate.or(() -> recovered),
+        permitUntil.map(until -> map.plus(key, until)).orElse(map),
+        open + 1);
+  }
+
+  /** Ends a reservation and adds {@code consumed} to the usage. */
+  QuotaCounter settle(String key, QuotaAmounts max, QuotaAmounts consumed) {
+    return new QuotaCounter(
+        used.plus(consumed),
+        reserved.minus(max),
+        recovered,
+        persistent(places).minus(key),
+        open - 1);
+  }
+
+  /** Refunds a counted call that turned out not to have happened. */
+  QuotaCounter refund(QuotaAmounts refunded) {
+    return new QuotaCounter(used.minus(refunded), reserved, recovered, places, open);
+  }
+
+  /** Returns a copy without expired permits. */
+  QuotaCounter withoutExpiredPermits(Instant now) {
+    PMap<String, Instant> map = persistent(places);
+    for (Map.Entry<String, Instant> permit : places.entrySet()) {
+      if (permit.getValue().isBefore(now)) {
+        map = map.minus(permit.getKey());
+      }
+    }
+    return new QuotaCounter(used, reserved, recovered, map, open);
+  }
+
+  /** Returns the number of calls that currently hold a permit. */
+  long inFlight(Instant now) {
+    return places.values().stream().filter(until -> until.isAfter(now)).count();
+  }
+
+  /** Returns the sum of used and reserved amounts. */
+  QuotaAmounts committed() {
+    return used.plus(reserved);
+  }
+}

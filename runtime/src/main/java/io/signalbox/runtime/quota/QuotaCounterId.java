@@ -1,0 +1,53 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Budget;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Identifies one counter of a budget.
+ *
+ * @param value the values that are counted separately, or empty
+ * @param since the start of the period, or empty
+ */
+record QuotaCounterId(String budget, String value, String since) {
+  private static final String SEPARATOR = "\u001f";
+
+  /** Returns the counter that a call with this path is charged to at the given time. */
+  static QuotaCounterId of(Budget budget, Map<String, String> path, Instant now) {
+    String value =
+        Budget.DIMENSIONS.stream()
+            .filter(it -> Budget.EACH.equals(budget.scope().get(it)))
+            .map(it -> path.getOrDefault(it, ""))
+            .collect(Collectors.joining(","));
+    return new QuotaCounterId(
+        budget.name(),
+        value,
+        budget.period().map(it -> startOfPeriod(it, now).toString()).orElse(""));
+  }
+
+  static QuotaCounterId of(String id) {
+    String[] parts = id.split(SEPARATOR, -1);
+    return new QuotaCounterId(parts[0], parts[1], parts[2]);
+  }
+
+  String text() {
+    return String.join(SEPARATOR, budget, value, since);
+  }
+
+  Optional<Instant> periodStart() {
+    return since.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(since));
+  }
+
+  /**
+   * Returns the start of the current period. Periods follow each other without gaps from the Unix
+   * epoch.
+   */
+  static Instant startOfPeriod(Duration period, Instant now) {
+    long length = Math.max(1, period.toMillis());
+    return Instant.ofEpochMilli(Math.floorDiv(now.toEpochMilli(), length) * length);
+  }
+}

@@ -1,0 +1,190 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.runtime.quota.BudgetLimitChecker.Violation;
+import io.signalbox.runtime.quota.QuotaState.Charge;
+import io.signalbox.runtime.quota.QuotaState.Stage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides a batch of quota requests in order. Each request sees the reservations of the earlier
+ * ones.
+ */
+final class QuotaDecider {
+  private final List<Budget> budgets;
+  private final Bounds bounds;
+  private final Instant now;
+  private final List<QuotaEvent> events = new ArrayList<>();
+  private QuotaState state;
+
+  /**
+   * The limits on a tenant's quota state.
+   *
+   * @param counters the maximum number of counters; a call that needs another is refused
+   */
+  record Bounds(int counters, Duration remember) {}
+
+  QuotaDecider(List<Budget> budgets, Bounds bounds, QuotaState state, Instant now) {
+    this.budgets = budgets;
+    this.bounds = bounds;
+    this.state = state;
+    this.now = now;
+  }
+
+  List<QuotaEvent> events() {
+    return List.copyOf(events);
+  }
+
+  QuotaState state() {
+    return state;
+  }
+
+  private void record(QuotaEvent event) {
+    state = state.apply(event, now);
+    events.add(event);
+  }
+
+  QuotaReply reserve(Bill bill, Instant until) {
+    boolean replacing = chargedToOtherCounters(bill);
+    if (state.wasGranted(bill.key()) && !replacing) {
+      return new QuotaReply.Granted(bill.key());
+    }
+    QuotaEvent refund = new QuotaEvent.Returned(bill.key());
+    QuotaState baseState = replacing ? state.apply(refund, now) : state;
+    List<String> counters = new ArrayList<>();
+    Map<String, Instant> rates = new HashMap<>();
+    List<String> permits = new ArrayList<>();
+    for (Budget budget : budgets) {
+      for (QuotaCounterId id : countersFor(budget, bill, now)) {
+        QuotaCounter counter = baseState.counter(id.text());
+        Optional<Violation> violation =
+            BudgetLimitChecker.check(budget, id, counter, bill.most(), now)
+                .or(() -> checkCounterLimit(id.text()));
+        if (violation.isPresent()) {
+          return new QuotaReply.Refused(
+              new LimitExceeded("budget:" + budget.name(), budget.onLimit()),
+              violation.get().reason(),
+              violation.get().retryAfter());
+        }
+        counters.add(id.text());
+        budget
+            .rate()
+            .ifPresent(
+                it -> rates.put(id.text(), BudgetLimitChecker.recoveryTime(it, counter, now)));
+        if (budget.concurrency().isPresent()) {
+          permits.add(id.text());
+        }
+      }
+    }
+    if (replacing) {
+      record(refund);
+    }
+    if (!counters.isEmpty()) {
+      record(new QuotaEvent.Reserved(bill.key(), bill.most(), counters, rates, permits, until));
+    }
+    return new QuotaReply.Granted(bill.key());
+  }
+
+  /**
+   * Returns whether the open reservation under this key lacks one of the bill's counters. Quota is
+   * reserved while the run's event batch is written. If that batch is lost, the next one may give
+   * the key to a different call.
+   */
+  private boolean chargedToOtherCounters(Bill bill) {
+    Charge charge = state.calls().get(bill.key());
+    return charge != null
+        && charge.stage() == Stage.OPEN
+        && budgets.stream()
+            .flatMap(budget -> countersFor(budget, bill, charge.at()).stream())
+            .anyMatch(id -> !charge.counters().contains(id.text()));
+  }
+
+  /**
+   * Returns the budget's counters for a bill. There are several if an ancestor run has its own
+   * counter.
+   */
+  private static List<QuotaCounterId> countersFor(Budget budget, Bill bill, Instant at) {
+    return bill.paths()
+        .filter(budget::covers)
+        .map(path -> QuotaCounterId.of(budget, path, at))
+        .distinct()
+        .toList();
+  }
+
+  /** Refuses a call that would need too many counters, so that no call goes uncounted. */
+  private Optional<Violation> checkCounterLimit(String id) {
+    return state.counters().containsKey(id) || state.counters().size() < bounds.counters()
+        ? Optional.empty()
+        : Optional.of(
+            new Violation(
+                "the tenant has %d counters already (signalbox.runtime.quota.counters)"
+                    .formatted(bounds.counters()),
+                Duration.ofSeconds(60)));
+  }
+
+  void settle(String key, End end, Optional<QuotaAmounts> actual) {
+    Charge charge = state.calls().get(key);
+    if (charge == null || charge.stage() == Stage.MADE) {
+      return;
+    }
+    switch (end) {
+      case DONE -> {
+        if (charge.stage() == Stage.OPEN) {
+          record(new QuotaEvent.Settled(key, actual.orElse(charge.most())));
+        }
+      }
+      case FAILED -> record(new QuotaEvent.Returned(key));
+      case UNKNOWN -> {
+        if (charge.stage() == Stage.OPEN) {
+          record(new QuotaEvent.Kept(key));
+        }
+      }
+    }
+  }
+
+  void drop(String budget) {
+    if (state.counters().keySet().stream()
+        .anyMatch(it -> QuotaCounterId.of(it).budget().equals(budget))) {
+      record(new QuotaEvent.Dropped(budget));
+    }
+  }
+
+  /** Removes expired entries, so that a tenant's state stays small. */
+  void sweep() {
+    List<String> expired = new ArrayList<>();
+    for (Map.Entry<String, QuotaCounter> it : state.counters().entrySet()) {
+      QuotaCounterId id = QuotaCounterId.of(it.getKey());
+      Optional<Budget> budget =
+          budgets.stream().filter(b -> b.name().equals(id.budget())).findFirst();
+      boolean periodOver =
+          id.periodStart()
+              .flatMap(began -> budget.flatMap(Budget::period).map(began::plus))
+              .map(ended -> ended.plus(bounds.remember()).isBefore(now))
+              .orElse(false);
+      if (periodOver && it.getValue().open() == 0) {
+        expired.add(it.getKey());
+      }
+    }
+    // The caller died before it could settle, so the call stays counted.
+    Instant lostBefore = now.minus(bounds.remember().multipliedBy(24));
+    state.calls().entrySet().stream()
+        .filter(
+            it -> it.getValue().stage() == Stage.OPEN && it.getValue().at().isBefore(lostBefore))
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(key -> record(new QuotaEvent.Kept(key)));
+    record(new QuotaEvent.Swept(now.minus(bounds.remember()), expired));
+  }
+}

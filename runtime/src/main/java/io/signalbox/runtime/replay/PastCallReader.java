@@ -1,0 +1,170 @@
+package io.signalbox.runtime.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads a run's tool calls and their policy decisions from its journal. It has no side effects. */
+final class PastCallReader {
+  private final String run;
+  private final Map<Long, Call> calls = new LinkedHashMap<>();
+  private final Map<Long, String> decidingRules = new LinkedHashMap<>();
+  private RunState state = RunState.UNSTARTED;
+
+  private PastCallReader(String run) {
+    this.run = run;
+  }
+
+  /**
+   * One call with its first decision.
+   *
+   * @param decision {@code allow}, {@code ask} or {@code deny}
+   * @param rules the journalled rules that led to the decision
+   */
+  record Call(
+      PolicyRequest.Run run,
+      String task,
+      Optional<String> agent,
+      String tool,
+      JsonNode arguments,
+      Instant at,
+      String decision,
+      List<String> rules) {
+    Call withDecision(String newDecision, List<String> newRules) {
+      return new Call(run, task, agent, tool, arguments, at, newDecision, newRules);
+    }
+  }
+
+  static List<Call> of(String run, List<RunEventBatch> batches) {
+    PastCallReader reader = new PastCallReader(run);
+    for (RunEventBatch batch : batches) {
+      RunState before = reader.state;
+      reader.state = before.after(batch);
+      // The first batch starts the run. Later batches use the usage from before the batch.
+      reader.read(batch, before.begun().isPresent() ? before : reader.state);
+    }
+    return new ArrayList<>(reader.calls.values());
+  }
+
+  private void read(RunEventBatch batch, RunState known) {
+    Optional<RunStartInfo> startInfo = known.begun();
+    if (startInfo.isEmpty()) {
+      return;
+    }
+    PolicyRequest.Run runInfo =
+        new PolicyRequest.Run(
+            run,
+            startInfo.get().workflow(),
+            startInfo.get().caller().orElseGet(() -> Caller.named(startInfo.get().startedBy())),
+            startInfo.get().labels(),
+            known.usage());
+    for (RunEvent event : batch.facts()) {
+      if (event instanceof RunEvent.ToolRequested it) {
+        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
+        calls.put(
+            it.id(),
+            new Call(
+                runInfo,
+                it.task(),
+                agent,
+                it.tool(),
+                it.arguments(),
+                batch.at(),
+                "allow",
+                List.of(it.rule())));
+      } else if (event instanceof RunEvent.ToolRefused it) {
+        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
+        calls.put(
+            it.id(),
+            new Call(
+                runInfo,
+                it.task(),
+                agent,
+                it.tool(),
+                it.arguments(),
+                batch.at(),
+                "deny",
+                List.of(it.rule())));
+      } else if (event instanceof RunEvent.CallJudged it) {
+        readDecision(it, runInfo, startInfo.get(), batch.at());
+      } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {
+        readApproval(it, runInfo, batch.at());
+      } else if (event instanceof RunEvent.CallDispatched it
+          && it.kind() == CallKind.TOOL
+          && it.attempt() == 1) {
+        List<String> rules = Optional.ofNullable(decidingRules.get(it.id())).stream().toList();
+        calls.putIfAbsent(
+            it.id(),
+            new Call(
+                runInfo,
+                it.task(),
+                Optional.empty(),
+                it.target(),
+                it.arguments(),
+                batch.at(),
+                "allow",
+                rules));
+      }
+    }
+  }
+
+  /**
+   * Reads a refused call of a workflow task. Old journals only have the arguments of direct calls.
+   */
+  private void readDecision(
+      RunEvent.CallJudged it, PolicyRequest.Run runInfo, RunStartInfo startInfo, Instant at) {
+    decidingRules.putIfAbsent(it.id(), it.rule());
+    boolean direct =
+        startInfo.workflow().namespace().equals(MessageOrigin.DIRECT)
+            && startInfo.workflow().name().equals("call-tool");
+    Optional<JsonNode> arguments =
+        it.arguments()
+            .or(() -> Optional.of(startInfo.input().path("arguments")).filter(_ -> direct));
+    if (it.verdict().equals("refused") && arguments.isPresent()) {
+      calls.putIfAbsent(
+          it.id(),
+          new Call(
+              runInfo,
+              it.task(),
+              Optional.empty(),
+              it.tool(),
+              arguments.get(),
+              at,
+              "deny",
+              List.of(it.rule())));
+    }
+  }
+
+  /** Only the first approval counts, because later ones follow from its decision. */
+  private void readApproval(RunEvent.ApprovalRequested it, PolicyRequest.Run runInfo, Instant at) {
+    List<String> rules = it.terms().map(terms -> terms.rules()).orElseGet(List::of);
+    Call known = calls.get(it.id());
+    if (known == null) {
+      calls.put(
+          it.id(),
+          new Call(
+              runInfo,
+              it.task(),
+              Optional.empty(),
+              it.tool().orElseThrow(),
+              it.arguments().orElseThrow(),
+              at,
+              "ask",
+              rules));
+    } else if (known.decision().equals("allow")) {
+      calls.put(it.id(), known.withDecision("ask", rules));
+    }
+  }
+}

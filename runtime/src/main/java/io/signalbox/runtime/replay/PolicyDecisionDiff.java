@@ -1,0 +1,80 @@
+package io.signalbox.runtime.replay;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.policy.PolicyRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Evaluates one past call under the current rules. The content that an agent had read is no longer
+ * known. A call therefore stays held or refused if taint caused that, or any other rule that is
+ * neither a policy nor a permission. All methods are pure.
+ */
+final class PolicyDecisionDiff {
+  private static final List<String> STRICTNESS = List.of("allow", "ask", "deny");
+
+  private PolicyDecisionDiff() {}
+
+  /** Returns the difference, if the decision would change. */
+  static Optional<ObjectNode> difference(PastCallReader.Call call, TenantRules rules) {
+    PolicyDecision verdict =
+        PolicyEngine.decide(
+            new PolicyRequest(
+                rules,
+                call.agent()
+                    .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
+                    .orElseGet(PolicyRequest.Requester.Workflow::new),
+                call.run(),
+                call.tool(),
+                call.arguments(),
+                Set.of(),
+                call.at()));
+    String newDecision = decisionName(verdict);
+    if (newDecision.equals(call.decision())
+        || (hasNonPolicyRule(call) && isWeaker(newDecision, call.decision()))) {
+      return Optional.empty();
+    }
+    ObjectNode result = Json.object().put("run", call.run().id()).put("task", call.task());
+    result.put("at", call.at().toString()).put("tool", call.tool());
+    result.put("namespace", call.run().workflow().namespace());
+    result.put("workflow", call.run().workflow().name());
+    call.agent().ifPresent(it -> result.put("agent", it));
+    result.set("arguments", call.arguments());
+    ObjectNode oldDecision = result.putObject("was").put("decision", call.decision());
+    oldDecision.set("rules", Json.tree(call.rules()));
+    ObjectNode newNode = result.putObject("would").put("decision", newDecision);
+    newNode.set("rules", Json.tree(rules(verdict)));
+    if (verdict instanceof PolicyDecision.Refused refused) {
+      newNode.put("reason", refused.reason());
+    }
+    return Optional.of(result);
+  }
+
+  private static boolean hasNonPolicyRule(PastCallReader.Call call) {
+    return call.rules().stream()
+        .anyMatch(it -> !it.startsWith("policy:") && !it.startsWith("permission:"));
+  }
+
+  private static boolean isWeaker(String newDecision, String oldDecision) {
+    return STRICTNESS.indexOf(newDecision) < STRICTNESS.indexOf(oldDecision);
+  }
+
+  private static List<String> rules(PolicyDecision verdict) {
+    return verdict instanceof PolicyDecision.Held held
+        ? held.approvals().stream().map(it -> it.rule()).toList()
+        : List.of(verdict.rule());
+  }
+
+  private static String decisionName(PolicyDecision verdict) {
+    return switch (verdict) {
+      case PolicyDecision.Allowed _ -> "allow";
+      case PolicyDecision.Held _ -> "ask";
+      case PolicyDecision.Refused _ -> "deny";
+    };
+  }
+}

@@ -1,0 +1,117 @@
+package io.signalbox.runtime.replay;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.policy.PolicyReplayRequest;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.EntityJournalReader;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Evaluates the calls of a tenant's past runs again. The numbers of runs, rows, bytes and
+ * differences are bounded.
+ */
+public final class PolicyReplayer {
+  private static final int MAX_ROWS = 2_000;
+  private static final long MAX_BYTES = 32 << 20;
+  private static final int MAX_DIFFERENCES = 1_000;
+  private static final String SET_TIMEOUT = "set local statement_timeout = 10000";
+
+  private PolicyReplayer() {}
+
+  /** Returns the calls that would have been decided differently, newest runs first. */
+  public static ObjectNode replay(
+      DecryptingRowReader rows,
+      Connection connection,
+      String tenant,
+      PolicyReplayRequest request,
+      TenantRules rules)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SET_TIMEOUT)) {
+      statement.execute();
+    }
+    List<String> runs = findRuns(connection, tenant, request);
+    boolean more = runs.size() > request.runs();
+    int calls = 0;
+    int truncatedRuns = 0;
+    int different = 0;
+    ArrayNode changed = Json.MAPPER.createArrayNode();
+    for (String run : more ? runs.subList(0, request.runs()) : runs) {
+      List<RunEventBatch> batches = new ArrayList<>();
+      truncatedRuns += readJournal(rows, connection, new RunId(tenant, run), batches) ? 0 : 1;
+      for (PastCallReader.Call call : PastCallReader.of(run, batches)) {
+        calls++;
+        var difference = PolicyDecisionDiff.difference(call, rules);
+        different += difference.isPresent() ? 1 : 0;
+        if (changed.size() < MAX_DIFFERENCES) {
+          difference.ifPresent(changed::add);
+        }
+      }
+    }
+    ObjectNode result = Json.object().put("runs", Math.min(runs.size(), request.runs()));
+    result.put("calls", calls).put("different", different);
+    result.put("complete", !more && truncatedRuns == 0 && different <= MAX_DIFFERENCES);
+    result.set("changed", changed);
+    return result;
+  }
+
+  private static List<String> findRuns(
+      Connection connection, String tenant, PolicyReplayRequest request) throws SQLException {
+    String sql =
+        "select id from run_view where tenant = ? and started_at >= ? and started_at < ?"
+            + (request.namespace().isPresent() ? " and namespace = ?" : "")
+            + (request.workflow().isPresent() ? " and workflow = ?" : "")
+            + " order by started_at desc, id desc limit ?";
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      int index = 1;
+      statement.setString(index++, tenant);
+      statement.setTimestamp(index++, Timestamp.from(request.from()));
+      statement.setTimestamp(index++, Timestamp.from(request.to()));
+      if (request.namespace().isPresent()) {
+        statement.setString(index++, request.namespace().get());
+      }
+      if (request.workflow().isPresent()) {
+        statement.setString(index++, request.workflow().get());
+      }
+      statement.setInt(index, request.runs() + 1);
+      List<String> ids = new ArrayList<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          ids.add(row.getString(1));
+        }
+      }
+      return ids;
+    }
+  }
+
+  /** Reads a run's event batches and returns whether all of them were read. */
+  private static boolean readJournal(
+      DecryptingRowReader rows, Connection connection, RunId run, List<RunEventBatch> batches)
+      throws SQLException {
+    String id = "run|" + run.text();
+    long bytes = 0;
+    while (batches.size() < MAX_ROWS && bytes < MAX_BYTES) {
+      List<byte[]> page =
+          EntityJournalReader.readFrom(
+              connection, id, batches.size() + 1, MAX_ROWS - batches.size());
+      if (page.isEmpty()) {
+        return true;
+      }
+      for (byte[] payload : page) {
+        batches.add(rows.readBatch(id, payload, RunEventBatch.class));
+        bytes += payload.length;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,217 @@
+package io.signalbox.runtime.retention;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.temporal.IsoFields;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Moves the journals of runs that ended long ago from the live partition to the partition of the
+ * quarter in which they ended. The last row stays, so that the run remains known and its sequence
+ * number stays taken (decision 24).
+ */
+final class JournalArchiver {
+  private static final int RUNS_PER_BATCH = 200;
+
+  /**
+   * If the views lag by more than the archive age, a run that they have not seen yet would be
+   * skipped.
+   */
+  private static final String CAUGHT_UP =
+      """
+      select o.fault is null
+        and coalesce((select j.write_timestamp from event_journal_live j
+            where (j.xid, j.ordering) > (o.xid, o.ordering) order by j.xid, j.ordering limit 1)
+          >= extract(epoch from cast(? as timestamptz)) * 1000, true)
+      from view_offset o where o.name = 'views'
+      """;
+
+  private static final String PROGRESS =
+      "select status, ended_at, tenant, id from archive_progress for update skip locked";
+
+  /** The index can use only the condition on the time alone. */
+  private static final String ENDED =
+      """
+      select tenant, id, ended_at, cast(ended_at at time zone 'UTC' as date) from run_view
+      where status = ? and ended_at < ? and ended_at >= cast(? as timestamptz)
+        and (ended_at, tenant, id) > (cast(? as timestamptz), ?, ?)
+      order by ended_at, tenant, id limit ?
+      """;
+
+  /**
+   * The views have read up to the head, so the head and later rows stay. Snapshots are deleted,
+   * because a run could otherwise recover from one although its archive has been detached.
+   */
+  private static final String MOVE =
+      """
+      with rows as (
+        select j.persistence_id, j.sequence_number, run.ended
+        from unnest(cast(? as text[]), cast(? as date[])) run (id, ended)
+        join entity_head h on h.persistence_id = run.id
+        join event_journal_live j on j.persistence_id = run.id and j.sequence_number < h.seq_nr
+        order by j.persistence_id, j.sequence_number limit ?),
+        stale as (delete from snapshot s using rows where s.persistence_id = rows.persistence_id)
+      update event_journal j set live = null, ended = rows.ended from rows
+      where j.live
+        and (j.persistence_id, j.sequence_number) = (rows.persistence_id, rows.sequence_number)
+      """;
+
+  private static final String SAVE_PROGRESS =
+      "update archive_progress set ended_at = ?, tenant = ?, id = ? where status = ?";
+
+  /** The position up to which runs with this status have been archived. */
+  private record Progress(String status, String at, String tenant, String id) {}
+
+  private record Ended(String tenant, String id, Timestamp at, LocalDate day) {}
+
+  private JournalArchiver() {}
+
+  /**
+   * Moves a limited number of rows of runs that ended more than the given time ago.
+   *
+   * @return whether there may be more; false also while another node is archiving
+   */
+  static boolean archiveBatch(Connection connection, Duration after, int max) throws SQLException {
+    Timestamp before = new Timestamp(System.currentTimeMillis() - after.toMillis());
+    if (viewsCaughtUp(connection, before)) {
+      for (Progress progress : lockProgress(connection)) {
+        List<Ended> runs = findEndedRuns(connection, progress, before);
+        if (!runs.isEmpty()) {
+          archive(connection, progress.status(), runs, max);
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static void archive(Connection connection, String status, List<Ended> runs, int max)
+      throws SQLException {
+    Set<LocalDate> quarters = new LinkedHashSet<>();
+    runs.forEach(run -> quarters.add(run.day().with(IsoFields.DAY_OF_QUARTER, 1)));
+    for (LocalDate quarter : quarters) {
+      createPartition(connection, quarter);
+    }
+    if (move(connection, runs, max) < max) {
+      saveProgress(connection, status, runs.getLast());
+    }
+  }
+
+  private static boolean viewsCaughtUp(Connection connection, Timestamp before)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(CAUGHT_UP)) {
+      statement.setTimestamp(1, before);
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next() && row.getBoolean(1);
+      }
+    }
+  }
+
+  private static List<Progress> lockProgress(Connection connection) throws SQLException {
+    List<Progress> all = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(PROGRESS)) {
+      while (row.next()) {
+        all.add(
+            new Progress(row.getString(1), row.getString(2), row.getString(3), row.getString(4)));
+      }
+    }
+    return all;
+  }
+
+  private static List<Ended> findEndedRuns(Connection connection, Progress cursor, Timestamp before)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(ENDED)) {
+      statement.setString(1, cursor.status());
+      statement.setTimestamp(2, before);
+      statement.setString(3, cursor.at());
+      statement.setString(4, cursor.at());
+      statement.setString(5, cursor.tenant());
+      statement.setString(6, cursor.id());
+      statement.setInt(7, RUNS_PER_BATCH);
+      List<Ended> runs = new ArrayList<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          runs.add(
+              new Ended(
+                  row.getString(1),
+                  row.getString(2),
+                  row.getTimestamp(3),
+                  row.getObject(4, LocalDate.class)));
+        }
+      }
+      return runs;
+    }
+  }
+
+  /**
+   * Creates the partition separately and then attaches it, which does not block reads or writes of
+   * the journal.
+   */
+  private static void createPartition(Connection connection, LocalDate quarter)
+      throws SQLException {
+    String name =
+        "event_archive_%d_q%d".formatted(quarter.getYear(), quarter.get(IsoFields.QUARTER_OF_YEAR));
+    if (tableExists(connection, name)) {
+      return;
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          "set local lock_timeout = '2s'; lock table event_archive in share update exclusive mode");
+      if (tableExists(connection, name)) { // Another node created it while holding the lock.
+        return;
+      }
+      statement.execute(
+          """
+          create table %1$s (like event_journal, primary key (persistence_id, sequence_number));
+          create index on %1$s (xid, ordering);
+          alter table event_archive attach partition %1$s for values from ('%2$s') to ('%3$s')
+          """
+              .formatted(name, quarter, quarter.plusMonths(3)));
+    }
+  }
+
+  private static boolean tableExists(Connection connection, String table) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement("select to_regclass(?) is not null")) {
+      statement.setString(1, table);
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next() && row.getBoolean(1);
+      }
+    }
+  }
+
+  private static int move(Connection connection, List<Ended> runs, int max) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(MOVE)) {
+      statement.setArray(
+          1,
+          connection.createArrayOf(
+              "text", runs.stream().map(run -> "run|" + run.tenant() + "|" + run.id()).toArray()));
+      statement.setArray(
+          2,
+          connection.createArrayOf("text", runs.stream().map(r -> r.day().toString()).toArray()));
+      statement.setInt(3, max);
+      return statement.executeUpdate();
+    }
+  }
+
+  private static void saveProgress(Connection connection, String status, Ended last)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SAVE_PROGRESS)) {
+      statement.setTimestamp(1, last.at());
+      statement.setString(2, last.tenant());
+      statement.setString(3, last.id());
+      statement.setString(4, status);
+      statement.executeUpdate();
+    }
+  }
+}

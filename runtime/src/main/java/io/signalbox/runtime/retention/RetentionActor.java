@@ -1,0 +1,221 @@
+package io.signalbox.runtime.retention;
+
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import io.signalbox.runtime.blob.BlobGarbageCollector;
+import io.signalbox.runtime.blob.BlobSettings;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/**
+ * Performs the periodic cleanup. It asks expired runs to delete themselves one at a time, purges
+ * the journals of deleted runs, collects unreferenced blobs, archives old journals, prunes
+ * checkpoints, and rewraps content keys after a master key change. Every node runs one, and all of
+ * its work is idempotent.
+ */
+public final class RetentionActor {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PURGE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(10);
+
+  /** The messages that the actor sends to itself. */
+  public sealed interface Command {}
+
+  private record FindExpired() implements Command {}
+
+  private record ExpiredFound(List<ExpiredRunFinder.ExpiredRun> runs) implements Command {}
+
+  private record DeleteNext() implements Command {}
+
+  private record PurgeBatch() implements Command {}
+
+  private record Purged(int rows) implements Command {}
+
+  private record ArchiveBatch(Duration after) implements Command {}
+
+  private record Archived(Duration after, boolean more) implements Command {}
+
+  private record Collect() implements Command {}
+
+  private record Collected(int values) implements Command {}
+
+  private record PruneCheckpoints() implements Command {}
+
+  private record CheckpointsPruned() implements Command {}
+
+  private record Rewrap() implements Command {}
+
+  private record Rewrapped(int keys) implements Command {}
+
+  private record Failed(Command again, Duration pause, Throwable why) implements Command {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final Database database;
+  private final RetentionSettings settings;
+  private final BlobSettings blobs;
+  private final CheckpointSigner signer;
+  private final ContentKeyStore keys;
+  private final Deque<ExpiredRunFinder.ExpiredRun> waiting = new ArrayDeque<>();
+  private boolean batchWasFull;
+
+  private RetentionActor(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Database database,
+      RetentionSettings settings,
+      BlobSettings blobs,
+      CheckpointSigner signer) {
+    this.context = context;
+    this.timers = timers;
+    this.database = database;
+    this.settings = settings;
+    this.blobs = blobs;
+    this.signer = signer;
+    this.keys = ContentKeyStore.of(Adapter.toClassic(context.getSystem()));
+    schedule(new PruneCheckpoints(), PRUNE_INTERVAL);
+    schedule(new Rewrap(), PURGE_INTERVAL); // The master key changes only with a restart.
+    schedule(new PurgeBatch(), PURGE_INTERVAL);
+    schedule(new Collect(), blobs.collectEvery());
+    settings
+        .archiveAfter()
+        .ifPresent(after -> schedule(new ArchiveBatch(after), settings.checkEvery()));
+    if (!settings.rules().isEmpty()) {
+      schedule(new FindExpired(), settings.checkEvery());
+    }
+  }
+
+  public static Behavior<Command> create(
+      Database database, RetentionSettings settings, BlobSettings blobs, CheckpointSigner signer) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    Behaviors.receive(Command.class)
+                        .onAnyMessage(
+                            new RetentionActor(context, timers, database, settings, blobs, signer)
+                                ::onCommand)
+                        .build()));
+  }
+
+  private Behavior<Command> onCommand(Command command) {
+    switch (command) {
+      case FindExpired find -> {
+        if (waiting.isEmpty()) {
+          pipe(
+              find,
+              settings.checkEvery(),
+              connection -> new ExpiredFound(ExpiredRunFinder.find(connection, settings)));
+        }
+      }
+      case ExpiredFound found -> {
+        waiting.addAll(found.runs());
+        batchWasFull = found.runs().size() >= settings.batch();
+        deleteNext();
+      }
+      case DeleteNext _ -> deleteNext();
+      case PurgeBatch step ->
+          pipe(
+              step,
+              PURGE_INTERVAL,
+              connection -> new Purged(JournalPurger.purgeBatch(connection, settings.batch())));
+      case Purged purged ->
+          schedule(
+              new PurgeBatch(), purged.rows() < settings.batch() ? PURGE_INTERVAL : Duration.ZERO);
+      case ArchiveBatch step ->
+          pipe(
+              step,
+              settings.checkEvery(),
+              connection ->
+                  new Archived(
+                      step.after(),
+                      JournalArchiver.archiveBatch(connection, step.after(), settings.batch())));
+      case Archived moved ->
+          schedule(
+              new ArchiveBatch(moved.after()),
+              moved.more() ? Duration.ZERO : settings.checkEvery());
+      case Collect collect ->
+          pipe(
+              collect,
+              blobs.collectEvery(),
+              connection -> new Collected(BlobGarbageCollector.collect(connection, blobs)));
+      case Collected collected ->
+          schedule(
+              new Collect(),
+              collected.values() < blobs.batch() ? blobs.collectEvery() : Duration.ZERO);
+      case PruneCheckpoints prune ->
+          pipe(
+              prune,
+              PRUNE_INTERVAL,
+              connection -> {
+                signer.prune(connection);
+                return new CheckpointsPruned();
+              });
+      case CheckpointsPruned _ -> schedule(new PruneCheckpoints(), PRUNE_INTERVAL);
+      case Rewrap rewrap ->
+          pipe(
+              rewrap,
+              PRUNE_INTERVAL,
+              connection -> new Rewrapped(keys.rewrap(connection, settings.batch())));
+      case Rewrapped rewrapped -> {
+        if (rewrapped.keys() > 0) {
+          schedule(new Rewrap(), Duration.ZERO);
+        }
+      }
+      case Failed failed -> {
+        context
+            .getLog()
+            .warn("A cleanup step failed and will be retried: {}", failed.why().toString());
+        schedule(failed.again(), failed.pause());
+      }
+    }
+    return Behaviors.same();
+  }
+
+  /**
+   * Asks the next run after the previous one has replied. A run that fails is found again later.
+   */
+  private void deleteNext() {
+    Optional<ExpiredRunFinder.ExpiredRun> expired = Optional.ofNullable(waiting.poll());
+    if (expired.isEmpty()) {
+      // The views need a moment to remove the runs that were just deleted.
+      schedule(new FindExpired(), batchWasFull ? PURGE_INTERVAL : settings.checkEvery());
+      return;
+    }
+    context.pipeToSelf(
+        ClusterSharding.get(context.getSystem())
+            .entityRefFor(RunCommand.KEY, expired.get().run().text())
+            .<RunReply>ask(
+                to ->
+                    new RunCommand.Control(
+                        RunCommand.Verb.DELETE,
+                        "system:retention",
+                        Optional.of(expired.get().reason()),
+                        Optional.empty(),
+                        to),
+                TIMEOUT),
+        (_, _) -> new DeleteNext());
+  }
+
+  private void pipe(Command retry, Duration pause, Database.Work<Command> work) {
+    context.pipeToSelf(
+        database.call(work),
+        (done, failure) -> failure == null ? done : new Failed(retry, pause, failure));
+  }
+
+  private void schedule(Command command, Duration pause) {
+    timers.startSingleTimer(command.getClass(), command, pause);
+  }
+}

@@ -1,0 +1,104 @@
+package io.signalbox.runtime.run.effect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.run.interpreter.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.state.ChildRunEventApplier;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Derives the effects of events that concern child and parent runs. All methods are pure. */
+final class ChildRunEffects {
+  /** The label that identifies a run's children. */
+  static final String PARENT_LABEL = "parent";
+
+  private ChildRunEffects() {}
+
+  /** Returns the idempotent effect that a task still needs in order to run its child workflow. */
+  static RunEffect pending(
+      RunId run, RunState state, TaskExecution execution, TaskState.Calling work) {
+    JsonNode with = work.arguments();
+    return with.has("run")
+        ? start(run, state, execution, work, false)
+        : new RunEffect.FindChild(
+            work.key(),
+            with.path("namespace").asText(),
+            with.path("name").asText(),
+            with.path("version").asText());
+  }
+
+  private static RunEffect start(
+      RunId run, RunState state, TaskExecution execution, TaskState.Calling work, boolean retry) {
+    JsonNode with = work.arguments();
+    RunStartInfo startInfo =
+        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
+    JsonNode input = with.path("input");
+    ParentRun parent =
+        new ParentRun(
+            run.id(),
+            execution.task(),
+            work.key(),
+            with.path("await").asBoolean(true),
+            startInfo.parent().map(ParentRun::depth).orElse(0) + 1,
+            Optional.of(FreezeRules.namespaces(startInfo)),
+            startInfo.parent().flatMap(ParentRun::root).or(() -> Optional.of(run.id())));
+    return new RunEffect.StartChild(
+        new RunId(run.tenant(), with.path("run").asText()),
+        work.key(),
+        new StartRun(
+                new WorkflowRef(
+                    with.path("namespace").asText(),
+                    with.path("name").asText(),
+                    with.path("version").asText()),
+                with.path("digest").asText(),
+                input.isMissingNode() ? Json.object() : input,
+                Map.of(PARENT_LABEL, run.id()),
+                startInfo.startedBy(),
+                false,
+                Optional.of(parent),
+                startInfo.caller())
+            .withParentSpan(Optional.of(startInfo.span(run))),
+        retry);
+  }
+
+  /** Starts the child run once its version is pinned. */
+  static Stream<RunEffect> pinned(RunId run, long id, RunState after, boolean retry) {
+    TaskExecution execution = after.live().get(id);
+    return execution != null && execution.work() instanceof TaskState.Calling work
+        ? Stream.of(start(run, after, execution, work, retry))
+        : Stream.of();
+  }
+
+  /** Cancels the child run that an abandoned task waited for. */
+  static Optional<RunEffect> cancelAwaited(RunId run, TaskState.Calling work) {
+    return ChildRunEventApplier.awaitedChild(work).map(child -> cancel(run, work.key(), child));
+  }
+
+  static RunEffect cancel(RunId run, String key, String child) {
+    return new RunEffect.CancelChild(new RunId(run.tenant(), child), key);
+  }
+
+  /** Reports the end of the run to a waiting parent. */
+  static Stream<RunEffect> reportToParent(RunId run, RunState after) {
+    return after.begun().flatMap(RunStartInfo::parent).filter(ParentRun::awaited).stream()
+        .flatMap(
+            parent ->
+                ChildRunHandler.outcome(RunViews.view(run, after)).stream()
+                    .map(
+                        outcome ->
+                            new RunEffect.ReportToParent(
+                                new RunId(run.tenant(), parent.run()), parent.key(), outcome)));
+  }
+}

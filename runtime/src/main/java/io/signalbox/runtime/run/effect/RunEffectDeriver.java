@@ -1,0 +1,310 @@
+package io.signalbox.runtime.run.effect;
+
+import com.google.common.primitives.Longs;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.Perform.Mode;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.trace.SpanId;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.interpreter.GuardrailSelector;
+import io.signalbox.runtime.run.interpreter.ModelCallHandler;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Derives the external effects of an event batch. All methods are pure. */
+public final class RunEffectDeriver {
+  private RunEffectDeriver() {}
+
+  /** Returns the effects of newly journalled events, given the state before and after them. */
+  public static List<RunEffect> of(
+      RunId run, TenantRules rules, List<RunEvent> events, RunState before, RunState after) {
+    List<RunEffect> effects = new ArrayList<>();
+    for (RunEvent event : events) {
+      of(run, rules, event, before, after).forEach(effects::add);
+    }
+    return effects;
+  }
+
+  /** Returns the effects that must be repeated after recovery. All of them are idempotent. */
+  public static List<RunEffect> pending(RunId run, TenantRules rules, RunState state) {
+    return state.live().values().stream()
+        .sorted(Comparator.comparingLong(TaskExecution::id))
+        .flatMap(execution -> pending(run, rules, state, execution))
+        .toList();
+  }
+
+  private static Stream<RunEffect> pending(
+      RunId run, TenantRules rules, RunState state, TaskExecution execution) {
+    return switch (execution.work()) {
+      case TaskState.Listening work ->
+          Stream.of(new RunEffect.Subscribe(work.subscription(), List.of(work.filter())));
+      case TaskState.Consuming work -> ListenEventApplier.subscribe(work).stream();
+      case TaskState.Emitting work ->
+          Stream.of(new RunEffect.Publish(key(run, execution), work.event()));
+      case TaskState.Calling work when work.kind() == CallKind.AGENT ->
+          AgentMessageBuilder.messageEffect(run, rules, state, execution.id());
+      case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
+          Stream.of(ChildRunEffects.pending(run, state, execution, work));
+      case TaskState.Leaving work -> Stream.of(ChildRunEffects.cancel(run, work.key(), work.run()));
+      case TaskState.Fresh _,
+          TaskState.Sequence _,
+          TaskState.Loop _,
+          TaskState.Forking _,
+          TaskState.Trying _ ->
+          Stream.of();
+      case TaskState.Extending _ -> Stream.of();
+      case TaskState.Returned _ -> answerAgent(run, rules, execution.id(), state).stream();
+      case TaskState.Waiting _, TaskState.Approving _, TaskState.Calling _, TaskState.Held _ ->
+          Stream.of();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          Stream.of();
+    };
+  }
+
+  private static String key(RunId run, TaskExecution execution) {
+    return run.id() + "-" + execution.id();
+  }
+
+  private static Stream<RunEffect> of(
+      RunId run, TenantRules rules, RunEvent event, RunState before, RunState after) {
+    return switch (event) {
+      case RunEvent.CallDispatched f when f.kind() == CallKind.AGENT ->
+          AgentMessageBuilder.messageEffect(run, rules, after, f.id());
+      case RunEvent.CallDispatched f
+          when f.kind() == CallKind.WORKFLOW && f.arguments().has("run") ->
+          ChildRunEffects.pinned(run, f.id(), after, true);
+      case RunEvent.CallDispatched f when f.kind() == CallKind.WORKFLOW ->
+          Stream.of(
+              new RunEffect.FindChild(
+                  f.key(),
+                  f.arguments().path("namespace").asText(),
+                  f.arguments().path("name").asText(),
+                  f.arguments().path("version").asText()));
+      case RunEvent.CallDispatched f when f.kind() == CallKind.JOB -> Stream.of();
+      case RunEvent.CallDispatched f ->
+          Stream.of(
+              new RunEffect.SendCall(
+                  new Perform(
+                          run,
+                          f.key(),
+                          f.attempt(),
+                          Mode.SEND,
+                          f.kind(),
+                          f.kind() == CallKind.MODEL
+                              ? ModelCallHandler.executorArguments(f, after.startInfo())
+                              : f.arguments(),
+                          f.kind() == CallKind.TOOL
+                              ? Optional.ofNullable(after.tools().get(f.target()))
+                              : Optional.empty(),
+                          f.leaseUntil())
+                      .withParentSpan(callerSpan(run, after, f.id()))
+                      .doubted(mayHaveTakenEffect(after, f.id()))
+                      .withBill(CallBilling.billFor(run, rules, after, f))
+                      .withGuards(
+                          GuardrailSelector.forCall(
+                              rules,
+                              after,
+                              f.id(),
+                              f.kind() == CallKind.MODEL ? "" : f.target(),
+                              f.cleared().isPresent()))));
+      case RunEvent.CallProbed f -> probe(run, f, after).stream();
+      case RunEvent.EventEmitted f ->
+          Stream.of(new RunEffect.Publish(run.id() + "-" + f.id(), f.event()));
+      case RunEvent.ListenStarted f -> ListenEventApplier.effect(f).stream();
+      case RunEvent.EventReceived f -> ListenEventApplier.effect(run, f, after).stream();
+      case RunEvent.EventProcessed f when f.last() ->
+          Stream.of(new RunEffect.Unsubscribe(run.id() + "-" + f.id()));
+      case RunEvent.EventProcessed _ -> Stream.of();
+      case RunEvent.RunFaulted _ ->
+          Stream.concat(
+              ListenEventApplier.activeListeners(after).map(ListenEventApplier::unsubscribe),
+              ChildRunEffects.reportToParent(run, after));
+      case RunEvent.RunRetried _ ->
+          ListenEventApplier.activeListeners(after)
+              .flatMap(work -> ListenEventApplier.subscribe(work).stream());
+      case RunEvent.CallSettled f -> settled(run, rules, f, before, after);
+      case RunEvent.ToolRefused f -> answerAgent(run, rules, f.id(), after).stream();
+      case RunEvent.RunFrozen _, RunEvent.CallHeld _ -> Stream.of();
+      // Deliver the tool results that were withheld from agents during the freeze.
+      case RunEvent.RunThawed _ ->
+          after.live().keySet().stream().flatMap(id -> answerAgent(run, rules, id, after).stream());
+      case RunEvent.TaskFaulted f -> abandon(run, f.id(), before).stream();
+      case RunEvent.TaskCancelled f -> abandon(run, f.id(), before).stream();
+      case RunEvent.ChildPinned f -> ChildRunEffects.pinned(run, f.id(), after, false);
+      case RunEvent.RunCompleted _, RunEvent.RunCancelled _ ->
+          ChildRunEffects.reportToParent(run, after);
+      case RunEvent.RunStarted _, RunEvent.RunSuspended _, RunEvent.RunResumed _ -> Stream.of();
+      case RunEvent.RunDeleted _, RunEvent.RunErased _ -> Stream.of();
+      case RunEvent.TaskStarted _, RunEvent.TaskSkipped _ -> Stream.of();
+      case RunEvent.TaskCompleted _, RunEvent.IterationStarted _, RunEvent.ChildReleased _ ->
+          Stream.of();
+      case RunEvent.ErrorCaught _,
+          RunEvent.RetryScheduled _,
+          RunEvent.TaskRetried _,
+          RunEvent.WaitStarted _ ->
+          Stream.of();
+      case RunEvent.TaskExtended _,
+          RunEvent.ExtensionStarted _,
+          RunEvent.TaskEntered _,
+          RunEvent.TaskReturned _ ->
+          Stream.of();
+      case RunEvent.ToolRequested _, RunEvent.CallUnknown _, RunEvent.CallResolved _ -> Stream.of();
+      case RunEvent.CallGuarded _, RunEvent.JobAsked _, RunEvent.JobRecalled _ -> Stream.of();
+      case RunEvent.ApprovalRequested _, RunEvent.ApprovalEscalated _, RunEvent.ApprovalDecided _ ->
+          Stream.of();
+      case RunEvent.ApprovalExpired _, RunEvent.ApprovalClaimed _, RunEvent.ApprovalReleased _ ->
+          Stream.of();
+      case RunEvent.ApprovalDelegated _, RunEvent.GrantUsed _ -> Stream.of();
+      case RunEvent.ItemStarted _, RunEvent.ItemCompleted _, RunEvent.ItemFaulted _ -> Stream.of();
+      case RunEvent.CallJudged _ -> Stream.of();
+      case RunEvent.RunLabelled _, RunEvent.RunCompensating _, RunEvent.CompensationStarted _ ->
+          Stream.of();
+      case RunEvent.CompensationCompleted _, RunEvent.CompensationFaulted _ -> Stream.of();
+      case RunEvent.RunMigrated _, RunEvent.RunForked _ -> Stream.of();
+    };
+  }
+
+  /** Returns the idempotent effect that sends a tool call's outcome to the agent's session. */
+  public static Optional<RunEffect> answerAgent(
+      RunId run, TenantRules rules, long id, RunState state) {
+    TaskExecution execution = state.live().get(id);
+    if (execution == null
+        || execution.asked().isEmpty()
+        || AgentMessageTree.isOneWay(execution)
+        || JobEventApplier.delivery(execution).isPresent()
+        || !(execution.work() instanceof TaskState.Returned returned)
+        || FreezeRules.withholdsResult(rules, state, execution)) {
+      return Optional.empty();
+    }
+    TaskExecution.ToolCallOrigin asked = execution.asked().get();
+    return Optional.of(
+        new RunEffect.SendToSession(
+            asked.session(),
+            new SessionCommand.ToolSettled(
+                run.id() + "-" + execution.parent(), asked.callId(), returned.outcome())));
+  }
+
+  private static Optional<RunEffect> abandon(RunId run, long id, RunState before) {
+    TaskExecution execution = before.live().get(id);
+    if (execution == null) {
+      return Optional.empty();
+    }
+    return switch (execution.work()) {
+      case TaskState.Listening work -> Optional.of(new RunEffect.Unsubscribe(work.subscription()));
+      case TaskState.Consuming work when !work.closed() ->
+          Optional.of(ListenEventApplier.unsubscribe(work));
+      case TaskState.Consuming _ -> Optional.empty();
+      case TaskState.Calling work when work.kind() == CallKind.AGENT ->
+          Optional.of(
+              new RunEffect.SendToSession(
+                  AgentMessageBuilder.session(run, id, work),
+                  new SessionCommand.Abandon(work.key())));
+      case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
+          ChildRunEffects.cancelAwaited(run, work);
+      case TaskState.Fresh _,
+          TaskState.Sequence _,
+          TaskState.Loop _,
+          TaskState.Forking _,
+          TaskState.Trying _ ->
+          Optional.empty();
+      case TaskState.Extending _ -> Optional.empty();
+      case TaskState.Waiting _,
+          TaskState.Emitting _,
+          TaskState.Approving _,
+          TaskState.Calling _,
+          TaskState.Returned _ ->
+          Optional.empty();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          Optional.empty();
+      case TaskState.Leaving _, TaskState.Held _ -> Optional.empty();
+    };
+  }
+
+  /** Returns the span of the caller, which is an agent's message or the run itself. */
+  private static SpanId callerSpan(RunId run, RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    TaskExecution parent = execution == null ? null : state.live().get(execution.parent());
+    return parent != null
+            && parent.work() instanceof TaskState.Calling message
+            && message.kind() != CallKind.JOB
+        ? state.startInfo().span(run, message.key())
+        : state.startInfo().span(run);
+  }
+
+  private static boolean mayHaveTakenEffect(RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    return execution != null
+        && execution.work() instanceof TaskState.Calling call
+        && call.doubts() > 0;
+  }
+
+  private static Optional<RunEffect> probe(RunId run, RunEvent.CallProbed event, RunState after) {
+    TaskExecution execution = after.live().get(event.id());
+    return execution != null && execution.work() instanceof TaskState.Calling work
+        ? Optional.of(
+            new RunEffect.SendCall(
+                new Perform(
+                        run,
+                        event.key(),
+                        event.attempt(),
+                        Mode.PROBE,
+                        work.kind(),
+                        work.arguments(),
+                        work.tool(),
+                        event.leaseUntil())
+                    .withParentSpan(callerSpan(run, after, event.id()))
+                    .sentUntil(work.sentUntil())))
+        : Optional.empty();
+  }
+
+  private static Stream<RunEffect> settled(
+      RunId run, TenantRules rules, RunEvent.CallSettled event, RunState before, RunState after) {
+    TaskExecution execution = after.live().get(event.id());
+    if (execution == null
+        || execution.asked().isEmpty()
+        || JobEventApplier.delivery(execution).isPresent()) {
+      return Stream.empty();
+    }
+    List<RunEffect> effects = new ArrayList<>();
+    if (event.settledBy().equals("deadline")) {
+      abandon(run, event.id(), before).ifPresent(effects::add);
+    }
+    answerAgent(run, rules, event.id(), after).ifPresent(effects::add);
+    // Resend the next message, because a session ignores one that overtook this message.
+    AgentMessageTree.openBetweenSameAgents(after, execution)
+        .filter(it -> before.live().containsKey(it.id()))
+        .limit(1)
+        .flatMap(it -> AgentMessageBuilder.messageEffect(run, rules, after, it.id()))
+        .forEach(effects::add);
+    return effects.stream();
+  }
+
+  /**
+   * Stops a session that still works on a call which its run has abandoned. It missed the notice
+   * and would wait forever.
+   */
+  public static Optional<RunEffect> abandonOrphan(RunState state, SessionId session, String key) {
+    Long id = Longs.tryParse(key.substring(key.lastIndexOf('-') + 1));
+    return id != null
+            && id < state.nextSeq()
+            && Optional.ofNullable(state.live().get(id)).filter(AgentMessageTree::isOpen).isEmpty()
+        ? Optional.of(new RunEffect.SendToSession(session, new SessionCommand.Abandon(key)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,120 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Bounds;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Decides the queued inputs as one event batch, bounded in events, bytes and time. Remaining inputs
+ * form the next batch. It does not change the run, so it may run on any thread while the run waits.
+ */
+record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blobCache) {
+  private static final long MAX_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** An input and the caller that waits for its result, if any. */
+  record PendingInput(RunInput input, Optional<ActorRef<RunReply>> replyTo) {}
+
+  /**
+   * A decided batch that is not yet journalled.
+   *
+   * @param written absent if there are no events
+   * @param state the resulting state, with all blobs resolved
+   * @param weight the size of its events, in bytes
+   * @param goOn whether more work can be done at once
+   */
+  record DecidedBatch(
+      Optional<RunBlobCache.PreparedRow> written,
+      TenantRules rules,
+      RunState state,
+      long weight,
+      List<RunInput> heeded,
+      List<RunResponder.PendingReply> owed,
+      boolean goOn) {}
+
+  DecidedBatch decide(
+      RunEntity.PersistedRun persisted, WorkflowDefinition definition, List<PendingInput> queue) {
+    dependencies.crashLoopDetector().begin(run);
+    try {
+      return decideAll(persisted, definition, queue);
+    } finally {
+      dependencies.crashLoopDetector().end(run);
+    }
+  }
+
+  private DecidedBatch decideAll(
+      RunEntity.PersistedRun persisted, WorkflowDefinition definition, List<PendingInput> queue) {
+    long startNanos = System.nanoTime();
+    BooleanSupplier timeExceeded = () -> System.nanoTime() - startNanos > MAX_NANOS;
+    Bounds bounds = dependencies.interpreter().bounds();
+    Instant now = dependencies.clock().instant();
+    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    List<RunEvent> events = new ArrayList<>();
+    List<RunInput> handled = new ArrayList<>();
+    List<RunResponder.PendingReply> replies = new ArrayList<>();
+    JsonMemoryEstimator weight = new JsonMemoryEstimator();
+    RunState state = blobCache.resolve(persisted);
+    long bytes = 0;
+    boolean unfinished = false;
+    for (PendingInput pending : queue) {
+      var input = blobCache.resolve(pending.input());
+      var decision =
+          dependencies
+              .interpreter()
+              .decide(run, definition, rules, state, input, now, timeExceeded);
+      for (RunEvent event : decision.events()) {
+        state = state.after(event, now);
+      }
+      events.addAll(decision.events());
+      handled.add(pending.input());
+      unfinished |= decision.unfinished();
+      pending
+          .replyTo()
+          .ifPresent(
+              replyTo ->
+                  replies.add(
+                      new RunResponder.PendingReply(replyTo, pending.input(), decision.refusal())));
+      bytes = weight.add(decision.events());
+      if (timeExceeded.getAsBoolean()
+          || events.size() >= bounds.eventsPerBatch()
+          || bytes >= bounds.limits().batchBytes()) {
+        break;
+      }
+    }
+    return new DecidedBatch(
+        events.isEmpty()
+            ? Optional.empty()
+            : Optional.of(blobCache.prepareRow(newBatch(persisted, events, state, now))),
+        rules,
+        state,
+        bytes,
+        handled,
+        replies,
+        unfinished);
+  }
+
+  RunEventBatch newBatch(
+      RunEntity.PersistedRun persisted, List<RunEvent> events, RunState state, Instant now) {
+    return new RunEventBatch(
+        persisted.state().nextSeq(),
+        now,
+        persisted.head(),
+        events,
+        RunViews.status(state),
+        RunViews.nextWakeUp(state, now, dependencies.settings().lookAgain()));
+  }
+}

@@ -1,0 +1,165 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.run.interpreter.ChildRunHandler;
+import io.signalbox.runtime.run.state.RunEffect;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+
+/**
+ * Sends a run's commands to its child runs. The run's entity repeats a command that gets no answer.
+ */
+final class ChildRunClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  private final RunId run;
+  private final DefinitionCache definitions;
+  private final ActorContext<RunCommand> context;
+  private final ClusterSharding sharding;
+
+  ChildRunClient(
+      RunId run,
+      DefinitionCache definitions,
+      ActorContext<RunCommand> context,
+      ClusterSharding sharding) {
+    this.run = run;
+    this.definitions = definitions;
+    this.context = context;
+    this.sharding = sharding;
+  }
+
+  void find(RunEffect.FindChild childEffect) {
+    context.pipeToSelf(
+        definitions.resolve(
+            run.tenant(), childEffect.namespace(), childEffect.name(), childEffect.version()),
+        (found, failure) ->
+            failure == null
+                ? new InternalRunCommand.ChildFound(childEffect.key(), found)
+                : retryLater(childEffect.key(), childEffect));
+  }
+
+  /**
+   * Starts the child, or gets its status if it has already started.
+   *
+   * @param catalog the catalog version that this run uses
+   */
+  void start(RunEffect.StartChild childEffect, long catalog) {
+    EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, childEffect.child().text());
+    CompletionStage<RunReply> response =
+        child
+            .<RunReply>ask(
+                replyTo ->
+                    childEffect.retry() ? retry(replyTo) : start(childEffect, catalog, replyTo),
+                TIMEOUT)
+            .thenCompose(
+                reply ->
+                    reply instanceof RunReply.Refused(Refusal.Conflict _)
+                        ? child
+                            .<RunReply>ask(RunCommand.Get::new, TIMEOUT)
+                            .thenApply(it -> childEffect.retry() ? notFoundIfFailed(it) : it)
+                        : CompletableFuture.completedStage(reply));
+    context.pipeToSelf(
+        response,
+        (reply, failure) ->
+            switch (reply) {
+              case RunReply.Is(RunView view) when failure == null -> onChildView(childEffect, view);
+              case RunReply.Refused(Refusal.NotFound _) when childEffect.retry() ->
+                  performed(childEffect, new Outcome.Absent());
+              case null, default -> retryLater(childEffect.key(), childEffect);
+            });
+  }
+
+  /** Treats a failed child that cannot be retried, because it was compensated, as missing. */
+  private static RunReply notFoundIfFailed(RunReply reply) {
+    return reply instanceof RunReply.Is(RunView view)
+            && ChildRunHandler.outcome(view).map(it -> it instanceof Outcome.Failed).orElse(false)
+        ? new RunReply.Refused(new Refusal.NotFound("Run " + view.id() + " cannot continue."))
+        : reply;
+  }
+
+  private static RunCommand start(
+      RunEffect.StartChild childEffect, long catalog, ActorRef<RunReply> replyTo) {
+    return new RunCommand.Start(childEffect.order().withMinCatalogVersion(catalog), replyTo);
+  }
+
+  private RunCommand retry(ActorRef<RunReply> replyTo) {
+    return new RunCommand.Control(
+        RunCommand.Verb.RETRY,
+        "run:" + run.id(),
+        Optional.of("the parent run is being retried"),
+        Optional.empty(),
+        replyTo);
+  }
+
+  private RunCommand onChildView(RunEffect.StartChild childEffect, RunView child) {
+    Optional<ParentRun> expectedParent = childEffect.order().parent();
+    boolean isOwnChild =
+        child.parent().map(ParentRun::key).equals(expectedParent.map(ParentRun::key))
+            && child.parent().map(ParentRun::run).equals(Optional.of(run.id()));
+    if (!isOwnChild) {
+      return performed(
+          childEffect,
+          new Outcome.Failed(
+                  "runtime",
+                  409,
+                  "the id " + child.id() + " belongs to another run",
+                  Optional.empty())
+              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+    }
+    if (!expectedParent.map(ParentRun::awaited).orElse(false)) {
+      return performed(childEffect, new Outcome.Succeeded(Json.object(), Usage.NONE));
+    }
+    return ChildRunHandler.outcome(child)
+        .map(o -> performed(childEffect, o))
+        .orElseGet(InternalRunCommand.Noted::new);
+  }
+
+  private static RunCommand performed(RunEffect.StartChild childEffect, Outcome outcome) {
+    return new RunCommand.Performed(childEffect.key(), 1, outcome);
+  }
+
+  void cancel(RunEffect.CancelChild childEffect) {
+    context.ask(
+        RunReply.class,
+        sharding.entityRefFor(RunCommand.KEY, childEffect.child().text()),
+        TIMEOUT,
+        replyTo ->
+            new RunCommand.Control(
+                RunCommand.Verb.CANCEL,
+                "run:" + run.id(),
+                Optional.of("the task that waited for this run was cancelled"),
+                Optional.empty(),
+                replyTo),
+        (reply, failure) ->
+            switch (reply) {
+              case RunReply.Is(RunView view) ->
+                  new InternalRunCommand.ChildGone(childEffect.key(), view.status().text());
+              case RunReply.Refused(Refusal.Conflict _) ->
+                  new InternalRunCommand.ChildGone(childEffect.key(), "ended");
+              case RunReply.Refused(Refusal.NotFound _) ->
+                  new InternalRunCommand.ChildGone(childEffect.key(), "unknown");
+              case null, default -> retryLater(childEffect.key(), childEffect);
+            });
+  }
+
+  private static RunCommand retryLater(String key, RunEffect effect) {
+    return new InternalRunCommand.AgainLater(key, effect, RETRY_DELAY);
+  }
+}

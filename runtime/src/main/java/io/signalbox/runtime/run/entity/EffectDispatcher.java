@@ -1,0 +1,200 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.cluster.UnjournalledCalls;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.RunEffect;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Executes a run's effects, and retries those that fail because the database is unavailable. */
+final class EffectDispatcher {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  private final RunId run;
+  private final RunDependencies dependencies;
+  private final ActorContext<RunCommand> context;
+  private final TimerScheduler<RunCommand> timers;
+  private final UnjournalledCalls.RunCalls unjournalled;
+  private final ClusterSharding sharding;
+  private final Map<String, RunEffect.Subscribe> subscribed = new HashMap<>();
+  private final List<Perform> prefetched = new ArrayList<>();
+  private final ChildRunClient children;
+
+  EffectDispatcher(
+      RunId run,
+      RunDependencies dependencies,
+      ActorContext<RunCommand> context,
+      TimerScheduler<RunCommand> timers,
+      UnjournalledCalls.RunCalls unjournalled) {
+    this.run = run;
+    this.dependencies = dependencies;
+    this.context = context;
+    this.timers = timers;
+    this.unjournalled = unjournalled;
+    this.sharding = ClusterSharding.get(context.getSystem());
+    this.children = new ChildRunClient(run, dependencies.definitions(), context, sharding);
+  }
+
+  /** Starts reserving quota for the calls of a batch that is not written yet. Nothing is sent. */
+  void prefetchQuota(List<RunEffect> effects, TenantRules rules) {
+    for (RunEffect effect : effects) {
+      if (effect instanceof RunEffect.SendCall(Perform request)
+          && request.mode() == Perform.Mode.SEND
+          && request.attempt() == 1
+          && request.bill().filter(rules.curbs()::fullyRefundable).isPresent()) {
+        prefetched.add(request);
+        dependencies.quotaPrefetcher().prefetch(request);
+      }
+    }
+  }
+
+  /** Forgets the prefetched calls after the write, because their executors now settle them. */
+  void onBatchWritten() {
+    prefetched.clear();
+  }
+
+  /** Releases the quota of a batch that was never written, when the entity restarts or stops. */
+  void releasePrefetchedQuota() {
+    prefetched.forEach(dependencies.quotaPrefetcher()::release);
+    prefetched.clear();
+  }
+
+  /**
+   * Executes an effect. Blobs are resolved for local effects, and messages to sessions keep their
+   * references.
+   */
+  void execute(RunEffect effect) {
+    if (effect instanceof RunEffect.SendToSession
+        || BlobExternalizer.findReferences(effect).isEmpty()) {
+      execute(effect, effect);
+    } else {
+      context.pipeToSelf(
+          dependencies.blobs().resolve(run.tenant(), effect),
+          (resolved, failure) ->
+              failure == null
+                  ? new InternalRunCommand.Act(resolved, effect)
+                  : new InternalRunCommand.ActLater(effect));
+    }
+  }
+
+  void executeLater(RunEffect effect) {
+    timers.startSingleTimer(effect, new InternalRunCommand.Act(effect, effect), RETRY_DELAY);
+  }
+
+  /**
+   * Executes an effect whose blobs are resolved.
+   *
+   * @param effect the effect as it was journalled
+   */
+  void execute(RunEffect resolved, RunEffect effect) {
+    switch (resolved) {
+      case RunEffect.SendCall e ->
+          dependencies
+              .inlineExecutor()
+              .apply(e.perform())
+              .ifPresentOrElse(
+                  outcome -> deliverOutcome(performed(e.perform(), outcome)),
+                  () -> {
+                    unjournalled.markSent(e.perform().key());
+                    dependencies.callDispatcher().tell(e.perform());
+                  });
+      case RunEffect.SendToSession e ->
+          sharding.entityRefFor(SessionCommand.KEY, e.session().text()).tell(e.command());
+      case RunEffect.Publish e -> publish(e, effect);
+      case RunEffect.Subscribe e -> subscribe(e);
+      case RunEffect.Unsubscribe e -> {
+        subscribed.remove(e.subscription());
+        dependencies.events().tell(new EventCommand.Unsubscribe(run, e.subscription()));
+      }
+      case RunEffect.FindChild e -> children.find(e);
+      case RunEffect.StartChild e ->
+          children.start(e, dependencies.rulebooks().current(run.tenant()).version());
+      case RunEffect.CancelChild e -> children.cancel(e);
+      case RunEffect.ReportToParent e ->
+          sharding
+              .entityRefFor(RunCommand.KEY, e.parent().text())
+              .tell(new RunCommand.Performed(e.key(), 1, e.outcome()));
+    }
+  }
+
+  private void deliverOutcome(RunCommand.Performed performed) {
+    unjournalled.record(performed);
+    context.getSelf().tell(performed);
+  }
+
+  private static RunCommand.Performed performed(Perform request, Outcome outcome) {
+    return new RunCommand.Performed(request.key(), request.attempt(), outcome);
+  }
+
+  private void publish(RunEffect.Publish e, RunEffect effect) {
+    context.ask(
+        EventCommand.Reply.class,
+        dependencies.events(),
+        TIMEOUT,
+        replyTo -> new EventCommand.Publish(run.tenant(), List.of(e.event()), replyTo),
+        (reply, failure) ->
+            reply instanceof EventCommand.Reply.Accepted
+                ? new RunCommand.Performed(
+                    e.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE))
+                : retryLater(e.key(), effect));
+  }
+
+  private void subscribe(RunEffect.Subscribe e) {
+    if (e.equals(subscribed.get(e.subscription()))) {
+      return;
+    }
+    context.ask(
+        EventCommand.Reply.class,
+        dependencies.events(),
+        TIMEOUT,
+        replyTo -> new EventCommand.Subscribe(run, e.subscription(), e.filters(), replyTo),
+        (reply, failure) ->
+            new InternalRunCommand.Subscribed(e, reply instanceof EventCommand.Reply.Accepted));
+  }
+
+  /** Handles the database's answer to a subscription. */
+  void onSubscribed(InternalRunCommand.Subscribed result) {
+    if (result.kept()) {
+      subscribed.put(result.effect().subscription(), result.effect());
+    } else {
+      timers.startSingleTimer(
+          result.effect().subscription(),
+          new InternalRunCommand.Again(result.effect()),
+          RETRY_DELAY);
+    }
+  }
+
+  private RunCommand retryLater(String key, RunEffect effect) {
+    return new InternalRunCommand.AgainLater(key, effect, RETRY_DELAY);
+  }
+
+  /**
+   * Hides a wait for an event until its subscription is stored, so that a caller cannot publish too
+   * early.
+   */
+  RunView visibleView(RunView view) {
+    List<RunView.WaitingFor> confirmed =
+        view.waitingFor().stream()
+            .filter(
+                w -> !w.kind().equals("event") || w.id().map(subscribed::containsKey).orElse(true))
+            .toList();
+    return view.waitingFor(confirmed);
+  }
+}

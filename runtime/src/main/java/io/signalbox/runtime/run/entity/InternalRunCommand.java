@@ -1,0 +1,121 @@
+package io.signalbox.runtime.run.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.blob.JsonBlob;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.state.RunEffect;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The commands that a run's entity sends to itself. They never leave the node. */
+sealed interface InternalRunCommand extends RunCommand {
+  /** Decides on the queued inputs. */
+  record Flush() implements InternalRunCommand {}
+
+  /** The definition and the tenant's rules are loaded. */
+  record Ready(WorkflowDefinition definition, TenantRules rules) implements InternalRunCommand {}
+
+  record NotReady(Throwable why) implements InternalRunCommand {}
+
+  /**
+   * The run's journal was replayed against the target definition of a migration.
+   *
+   * @param rows the number of rows read
+   * @param rounds the number of times that reading continued
+   */
+  record Checked(Migrate order, MigrationChecker replay, long rows, int rounds)
+      implements InternalRunCommand {}
+
+  /** The migration check could not be made. */
+  record Unchecked(Migrate order, Throwable why) implements InternalRunCommand {}
+
+  /** The event batches of a fork's source run, or the reason that it cannot be forked. */
+  record Copied(
+      Fork order,
+      List<RunEventBatch> prefix,
+      Optional<WorkflowDefinition> definition,
+      Optional<Refusal> refusal)
+      implements InternalRunCommand {}
+
+  /** The blobs that the copied batches refer to. */
+  record CopiedWhole(Copied copied, Map<BlobReference, JsonNode> values)
+      implements InternalRunCommand {}
+
+  /** All rows of a fork. The blobs of its first own row are stored. */
+  record Copy(
+      Fork order,
+      WorkflowDefinition definition,
+      List<JournalRow<RunEventBatch>> rows,
+      List<RunEvent> facts,
+      boolean unfinished,
+      Set<JsonBlob> values)
+      implements InternalRunCommand {}
+
+  /** The source run could not be read. */
+  record Uncopied(Fork order, Throwable why) implements InternalRunCommand {}
+
+  /** An event batch was decided on another thread. */
+  record Reached(BatchProcessor.DecidedBatch decided) implements InternalRunCommand {}
+
+  /** A decision on another thread failed. */
+  record Broken(Throwable why) implements InternalRunCommand {}
+
+  /** The blobs that the run needs in order to decide. */
+  record Fetched(Map<BlobReference, JsonNode> values) implements InternalRunCommand {}
+
+  /** The result of storing the blobs of the decided batch. */
+  record Stored(Optional<Throwable> failure) implements InternalRunCommand {}
+
+  /** Retries storing the blobs. */
+  record StoreAgain() implements InternalRunCommand {}
+
+  /** One of the run's timers is due. */
+  record Due() implements InternalRunCommand {}
+
+  /** The runs of this node hold too much memory, and this one is the largest. */
+  record Evicted(RunInput.MemoryExceeded why) implements InternalRunCommand {}
+
+  /** The idle timer fired. */
+  record Idle() implements InternalRunCommand {}
+
+  /** Retries an effect that failed. */
+  record Again(RunEffect effect) implements InternalRunCommand {}
+
+  /** Executes an effect, given both with its blobs resolved and as it was journalled. */
+  record Act(RunEffect whole, RunEffect effect) implements InternalRunCommand {}
+
+  /** The blobs of an effect could not be fetched. */
+  record ActLater(RunEffect effect) implements InternalRunCommand {}
+
+  /** Schedules the retry of an effect after a delay. */
+  record AgainLater(String key, RunEffect effect, Duration pause) implements InternalRunCommand {}
+
+  /** A subscription was stored or refused. */
+  record Subscribed(RunEffect.Subscribe effect, boolean kept) implements InternalRunCommand {}
+
+  /** The result of looking up a child workflow in the catalog. */
+  record ChildFound(String key, Optional<DefinitionCache.ResolvedVersion> workflow)
+      implements InternalRunCommand {}
+
+  /** A child run was cancelled or had already ended. */
+  record ChildGone(String key, String how) implements InternalRunCommand {}
+
+  /** A reply that requires no action. */
+  record Noted() implements InternalRunCommand {}
+
+  /** The shard asks the entity to stop. */
+  record Stop() implements InternalRunCommand {}
+}

@@ -1,0 +1,164 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Sends the replies of a run's entity, and holds the callers that wait for the run to settle. */
+final class RunResponder {
+  private final RunId run;
+  private final EffectDispatcher dispatcher;
+  private final int maxWaiters;
+  private final int listed;
+  private final List<ActorRef<RunReply>> waiters = new ArrayList<>();
+  private Optional<ActorRef<RunReply>> deferredStarter = Optional.empty();
+
+  RunResponder(RunId run, EffectDispatcher dispatcher, int maxWaiters, int listed) {
+    this.run = run;
+    this.dispatcher = dispatcher;
+    this.maxWaiters = maxWaiters;
+    this.listed = listed;
+  }
+
+  /** A reply to send once the event batch is stored. */
+  record PendingReply(ActorRef<RunReply> to, RunInput stimulus, Optional<Refusal> refusal) {}
+
+  /** Returns the current view of the run as a reply. */
+  RunReply viewReply(RunState state) {
+    if (state.begun().isEmpty()) {
+      return new RunReply.Refused(
+          new Refusal.NotFound("There is no run " + run.id() + ".")
+              .withCode(ErrorCode.RUN_NOT_FOUND));
+    }
+    return new RunReply.Is(dispatcher.visibleView(RunViews.view(run, state, listed)));
+  }
+
+  RunReply approval(RunState state, String id) {
+    return RunViews.approval(run, state, id)
+        .<RunReply>map(RunReply.IsApproval::new)
+        .orElseGet(
+            () ->
+                new RunReply.Refused(
+                    new Refusal.NotFound("Approval " + id + " is not open.")
+                        .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
+  }
+
+  /** Replies to the inputs that an event batch has handled. */
+  void replyToBatch(
+      List<PendingReply> replies, RunState before, List<RunEvent> events, RunState state) {
+    for (PendingReply pending : replies) {
+      boolean deferred = deferredStarter.filter(pending.to()::equals).isPresent();
+      if (deferred) {
+        deferredStarter = Optional.empty();
+      }
+      if (deferred && pending.refusal().isEmpty()) {
+        await(pending.to());
+      } else {
+        pending
+            .to()
+            .tell(
+                pending
+                    .refusal()
+                    .<RunReply>map(RunReply.Refused::new)
+                    .orElseGet(() -> replyFor(pending.stimulus(), before, events, state)));
+      }
+    }
+    notifyWaiters(state);
+  }
+
+  private RunReply replyFor(
+      RunInput input, RunState before, List<RunEvent> events, RunState state) {
+    return switch (input) {
+      case RunInput.Delivered d ->
+          ListenEventApplier.wasConsumed(d.subscription(), d.event(), before, events)
+              ? new RunReply.Done()
+              : new RunReply.Refused(
+                  new Refusal.Conflict("The run does not wait for this event.")
+                      .withCode(ErrorCode.RUN_STATE_CONFLICT));
+      case RunInput.Decided d ->
+          RunViews.decidedApproval(run, before, events, d.approvalId())
+              .<RunReply>map(RunReply.IsApproval::new)
+              .orElseGet(() -> viewReply(state));
+      case RunInput.Handled h ->
+          RunViews.decidedApproval(run, before, events, h.approvalId())
+              .or(() -> RunViews.approval(run, state, h.approvalId()))
+              .<RunReply>map(RunReply.IsApproval::new)
+              .orElseGet(() -> viewReply(state));
+      case RunInput.Control _ when state.phase() instanceof RunPhase.Deleted -> new RunReply.Done();
+      case RunInput.Start _, RunInput.Control _, RunInput.Resolved _, RunInput.Performed _ ->
+          viewReply(state);
+      case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
+      case RunInput.JobRequested d -> jobCallReply(d.ticket(), events, state);
+      case RunInput.Forked _, RunInput.GuardrailFindings _ -> viewReply(state);
+      case RunInput.ChildFound _, RunInput.ChildStopped _, RunInput.MemoryExceeded _ ->
+          viewReply(state);
+    };
+  }
+
+  private RunReply jobCallReply(String ticket, List<RunEvent> events, RunState state) {
+    for (RunEvent event : events) {
+      if (event instanceof RunEvent.JobAsked it && it.ticket().equals(ticket)) {
+        return JobEventApplier.callStatus(run, state, it.id(), false, "");
+      }
+      if (event instanceof RunEvent.JobRecalled it && it.ticket().equals(ticket)) {
+        return JobEventApplier.callStatus(run, state, it.id(), true, "");
+      }
+    }
+    return viewReply(state);
+  }
+
+  /** Defers the reply to the run's starter until the run has settled. */
+  void deferUntilSettled(ActorRef<RunReply> starter) {
+    deferredStarter = Optional.of(starter);
+  }
+
+  /** Adds a caller that waits for the run to settle. At the limit the oldest one is dropped. */
+  void await(ActorRef<RunReply> waiter) {
+    if (waiters.size() >= maxWaiters) {
+      waiters.removeFirst();
+    }
+    waiters.add(waiter);
+  }
+
+  void notifyWaiters(RunState state) {
+    if (!waiters.isEmpty() && isSettled(state)) {
+      waiters.forEach(w -> w.tell(viewReply(state)));
+      waiters.clear();
+    }
+  }
+
+  private static boolean hasHeldCall(RunState state) {
+    return state.census().outside() > 0
+        && state.live().values().stream()
+            .anyMatch(execution -> execution.work() instanceof TaskState.Held);
+  }
+
+  /**
+   * Returns whether the run has ended, is suspended, or waits for something other than time or a
+   * child run.
+   */
+  boolean isSettled(RunState state) {
+    RunStatus status = RunViews.status(state);
+    if (status.ended() || status == RunStatus.SUSPENDED) {
+      return true;
+    }
+    return (status == RunStatus.WAITING || (status == RunStatus.RUNNING && hasHeldCall(state)))
+        && state.census().outside() > 0
+        && dispatcher.visibleView(RunViews.view(run, state)).waitingFor().stream()
+            .anyMatch(w -> !w.kind().equals("timer") && !w.kind().equals("run"));
+  }
+}

@@ -1,0 +1,64 @@
+package io.signalbox.runtime.run.entity;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.signalbox.protocol.blob.StorageJson;
+import io.signalbox.protocol.journal.JsonSnapshotSerializer;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.TaskState;
+
+/**
+ * Serializes run snapshots as JSON under a logical name. The state classes need no JSON
+ * annotations.
+ */
+public final class RunSnapshotSerializer extends JsonSnapshotSerializer {
+
+  private static final ObjectMapper MAPPER =
+      StorageJson.MAPPER
+          .copy()
+          .addMixIn(TaskState.class, TaskStateMixin.class)
+          .addMixIn(RunPhase.class, RunPhaseMixin.class);
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "work")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(name = "fresh", value = TaskState.Fresh.class),
+    @JsonSubTypes.Type(name = "sequence", value = TaskState.Sequence.class),
+    @JsonSubTypes.Type(name = "loop", value = TaskState.Loop.class),
+    @JsonSubTypes.Type(name = "forking", value = TaskState.Forking.class),
+    @JsonSubTypes.Type(name = "extending", value = TaskState.Extending.class),
+    @JsonSubTypes.Type(name = "trying", value = TaskState.Trying.class),
+    @JsonSubTypes.Type(name = "waiting", value = TaskState.Waiting.class),
+    @JsonSubTypes.Type(name = "listening", value = TaskState.Listening.class),
+    @JsonSubTypes.Type(name = "consuming", value = TaskState.Consuming.class),
+    @JsonSubTypes.Type(name = "emitting", value = TaskState.Emitting.class),
+    @JsonSubTypes.Type(name = "approving", value = TaskState.Approving.class),
+    @JsonSubTypes.Type(name = "calling", value = TaskState.Calling.class),
+    @JsonSubTypes.Type(name = "held", value = TaskState.Held.class),
+    @JsonSubTypes.Type(name = "returned", value = TaskState.Returned.class),
+    @JsonSubTypes.Type(name = "mapping", value = TaskState.Mapping.class),
+    @JsonSubTypes.Type(name = "item", value = TaskState.Item.class),
+    @JsonSubTypes.Type(name = "undoing", value = TaskState.Undoing.class),
+    @JsonSubTypes.Type(name = "undo", value = TaskState.Undo.class),
+    @JsonSubTypes.Type(name = "leaving", value = TaskState.Leaving.class),
+  })
+  private interface TaskStateMixin {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "phase")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(name = "unstarted", value = RunPhase.Unstarted.class),
+    @JsonSubTypes.Type(name = "running", value = RunPhase.Running.class),
+    @JsonSubTypes.Type(name = "suspended", value = RunPhase.Suspended.class),
+    @JsonSubTypes.Type(name = "frozen", value = RunPhase.Frozen.class),
+    @JsonSubTypes.Type(name = "cancelled", value = RunPhase.Cancelled.class),
+    @JsonSubTypes.Type(name = "faulted", value = RunPhase.Faulted.class),
+    @JsonSubTypes.Type(name = "deleted", value = RunPhase.Deleted.class),
+    @JsonSubTypes.Type(name = "erased", value = RunPhase.Erased.class),
+    @JsonSubTypes.Type(name = "completed", value = RunPhase.Completed.class),
+  })
+  private interface RunPhaseMixin {}
+
+  public RunSnapshotSerializer() {
+    super(7002, "run-state/1", MAPPER, RunSnapshot.class);
+  }
+}

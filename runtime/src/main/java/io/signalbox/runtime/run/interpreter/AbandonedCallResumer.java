@@ -1,0 +1,107 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.UnsettledCall;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Resumes an abandoned call when its task runs again. The call may have taken effect, so its policy
+ * settles it first. It is not made again under a new key.
+ */
+final class AbandonedCallResumer {
+  private final DecisionContext context;
+
+  AbandonedCallResumer(DecisionContext context) {
+    this.context = context;
+  }
+
+  /**
+   * Resumes an earlier call if it matches the one that the task is about to make, and returns
+   * whether it did.
+   */
+  boolean tryResume(TaskExecution execution, CallKind kind, String target, JsonNode arguments) {
+    Optional<UnsettledCall> found =
+        UnsettledCall.find(context.state(), execution)
+            .filter(it -> it.call().kind() == kind && it.call().target().equals(target))
+            .filter(it -> isSameCall(kind, it.call().arguments(), arguments));
+    found.ifPresent(it -> resume(execution, it));
+    return found.isPresent();
+  }
+
+  private void resume(TaskExecution execution, UnsettledCall unsettled) {
+    TaskState.Calling call = unsettled.call();
+    if (unsettled.result().isPresent()) {
+      context.complete(execution, unsettled.result().get(), false, Optional.empty());
+    } else if (call.kind() == CallKind.WORKFLOW) {
+      context.calls.resend(execution, call, "the run was retried, and its child run with it");
+    } else if (call.stage() == TaskState.Stage.TOLD) {
+      if (!context.heldCalls.holdIfFrozen(
+          execution,
+          call.kind(),
+          call.target(),
+          call.arguments(),
+          call.tool(),
+          call.onUnknownOutcome(),
+          Optional.empty(),
+          call.cleared())) {
+        context.calls.resend(execution, call, "the workflow retried it");
+      }
+    } else {
+      context.heldCalls.holdUnknown(
+          execution, call, "its task was cancelled before the outcome was known", Duration.ZERO);
+      context.schedule(execution.id());
+    }
+  }
+
+  /**
+   * Arguments may contain the current time. If the workflow has no jumps, the call is the same even
+   * with other arguments.
+   */
+  private boolean isSameCall(CallKind kind, JsonNode before, JsonNode now) {
+    return kind == CallKind.WORKFLOW
+        ? before.path("input").equals(now.path("input"))
+        : before.equals(now) || context.definition.steps().values().stream().noneMatch(this::jumps);
+  }
+
+  private boolean jumps(WorkflowStep step) {
+    return step.then() instanceof FlowDirective.Goto
+        || (step.task() instanceof WorkflowTask.Switch choice
+            && choice.cases().stream().anyMatch(it -> it.then() instanceof FlowDirective.Goto));
+  }
+
+  /** Records a late answer to an abandoned call, which is used if the task runs again. */
+  void onLateOutcome(RunInput.Performed answer) {
+    Optional<TaskState.Calling> unsettled =
+        UnsettledCall.findByKey(context.state(), answer.key()).map(UnsettledCall::call);
+    if (unsettled.isEmpty()
+        || unsettled.get().kind() == CallKind.WORKFLOW
+        || answer.guarded().isPresent()) {
+      return;
+    }
+    TaskState.Calling call = unsettled.get();
+    boolean conclusive =
+        switch (answer.outcome()) {
+          case Outcome.Succeeded _ -> true;
+          // A failure is only conclusive if no other attempt may have taken effect.
+          case Outcome.Failed failure ->
+              call.doubts() <= 1
+                  && answer.attempt() == call.attempt()
+                  && !UnknownOutcomeHandler.isInconclusive(failure);
+          case Outcome.Unknown _, Outcome.Absent _ -> false;
+        };
+    if (conclusive) {
+      UnsettledCall it = UnsettledCall.findByKey(context.state(), answer.key()).orElseThrow();
+      context.record(
+          new RunEvent.CallSettled(it.id(), it.task(), answer.key(), answer.outcome(), "answer"));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Queries the messages that agents sent each other within one task, which form a tree of task
+ * executions. All methods are pure.
+ */
+public final class AgentMessageTree {
+  /** The argument that marks an agent call made by another agent. */
+  static final String HOP = "hop";
+
+  /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
+  static final String RECEIVER_SEPARATOR = ">";
+
+  private AgentMessageTree() {}
+
+  /** Returns the workflow's own task at the root of the tree. */
+  static TaskExecution rootTask(RunState state, TaskExecution execution) {
+    TaskExecution current = execution;
+    while (current.asked().isPresent()) {
+      current = state.get(current.parent());
+    }
+    return current;
+  }
+
+  /** Returns all calls that agents requested within that task, oldest first. */
+  static List<TaskExecution> callsInTask(RunState state, TaskExecution execution) {
+    return state.descendants(rootTask(state, execution).id()).stream()
+        .sorted()
+        .map(state::get)
+        .toList();
+  }
+
+  public static boolean isOpen(TaskExecution execution) {
+    return !(execution.work() instanceof TaskState.Returned);
+  }
+
+  public static boolean isOneWay(TaskExecution execution) {
+    return execution.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
+  }
+
+  /** Returns the receiver of a message that is not answered yet. */
+  static Optional<String> receiver(TaskExecution execution) {
+    return execution
+        .asked()
+        .filter(it -> isOpen(execution) && InternalTools.isMessage(it.tool()))
+        .map(it -> it.arguments().path("to").asText());
+  }
+
+  /** Returns the open messages with the same sender and receiver, oldest first. */
+  public static Stream<TaskExecution> openBetweenSameAgents(
+      RunState state, TaskExecution execution) {
+    String to = execution.asked().map(it -> it.arguments().path("to").asText()).orElse("");
+    return callsInTask(state, execution).stream()
+        .filter(
+            it ->
+                FreezeRules.requestingAgent(it).equals(FreezeRules.requestingAgent(execution))
+                    && receiver(it).equals(Optional.of(to)));
+  }
+
+  /**
+   * Returns whether {@code to} waits for {@code from} anywhere in the run, directly or indirectly.
+   */
+  static boolean wouldDeadlock(RunState state, String from, String to) {
+    Map<String, List<String>> waitsFor = new HashMap<>();
+    for (TaskExecution execution : state.live().values()) {
+      if (!isOneWay(execution)) {
+        receiver(execution)
+            .ifPresent(
+                it ->
+                    waitsFor
+                        .computeIfAbsent(
+                            FreezeRules.requestingAgent(execution), _ -> new ArrayList<>())
+                        .add(it));
+      }
+    }
+    Set<String> reached = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(List.of(to));
+    while (!queue.isEmpty()) {
+      String agent = queue.poll();
+      if (reached.add(agent)) {
+        queue.addAll(waitsFor.getOrDefault(agent, List.of()));
+      }
+    }
+    return reached.contains(from);
+  }
+
+  /** Returns the time at which the sender stops waiting. */
+  static Optional<Instant> deadline(TaskState.Calling call) {
+    JsonNode until = call.arguments().path(HOP).path("until");
+    return call.kind() == CallKind.AGENT && until.isTextual()
+        ? Optional.of(Instant.parse(until.textValue()))
+        : Optional.empty();
+  }
+}

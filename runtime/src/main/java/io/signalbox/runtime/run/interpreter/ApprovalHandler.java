@@ -1,0 +1,213 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Escalation;
+import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Requests approvals and continues their tasks once they are decided. */
+public final class ApprovalHandler {
+  private final DecisionContext context;
+
+  ApprovalHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  /** Starts a {@code call: approval} task. */
+  void request(TaskExecution execution, JsonNode with) {
+    // A question grants no permission, so the principal that started the run may answer it.
+    boolean isQuestion = with.path("question").asBoolean(false);
+    List<Escalation> steps = new ArrayList<>();
+    for (JsonNode step : with.path("escalate")) {
+      steps.add(
+          new Escalation(
+              context.now.plus(context.durationFromNow(step.path("after"))),
+              texts(step.path("to")),
+              Optional.of(texts(step.path("notify")))));
+    }
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            approvalId(execution),
+            with.path("title").asText("Approval of " + execution.task()),
+            with.path("details").isMissingNode() ? Json.object() : with.path("details"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            isQuestion ? "run:" + context.run.id() : requester(),
+            texts(with.path("approvers")),
+            Math.max(1, with.path("quorum").asInt(1)),
+            with.hasNonNull("expires")
+                ? Optional.of(context.now.plus(context.durationFromNow(with.get("expires"))))
+                : Optional.empty(),
+            steps,
+            texts(with.path("notify")),
+            Optional.of(
+                new ApprovalTerms(
+                    List.of("workflow-definition"),
+                    List.of(),
+                    with.path("reasonRequired").asBoolean(isQuestion),
+                    isQuestion
+                        ? texts(with.path("neverBy"))
+                        : excludedApprovers(texts(with.path("neverBy"))),
+                    with.path("delegable").asBoolean(true),
+                    Optional.empty()))));
+  }
+
+  /** Returns the id of the approval that a task execution requests. */
+  String approvalId(TaskExecution execution) {
+    return context.run.id() + "-" + execution.id();
+  }
+
+  /** Returns the principal on whose behalf the run acts. */
+  String requester() {
+    return context.state().begun().map(RunStartInfo::startedBy).orElse("unknown");
+  }
+
+  /**
+   * Returns the excluded approvers. A principal that the caller acts for counts as a requester too.
+   */
+  List<String> excludedApprovers(List<String> others) {
+    return Stream.concat(
+            others.stream(),
+            context.state().begun().flatMap(RunStartInfo::caller).flatMap(Caller::behalf).stream()
+                .map(Caller.Behalf::id))
+        .distinct()
+        .toList();
+  }
+
+  private static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(node -> texts.add(node.asText()));
+    return texts;
+  }
+
+  /** Continues after a decision: the task completes, or the held call is sent or refused. */
+  void onDecided(TaskExecution execution, ApprovalView approval) {
+    if (approval.status().equals("open")) {
+      return;
+    }
+    if (approval.tool().isPresent()) {
+      continueHeldCall(execution, approval);
+      return;
+    }
+    Optional<Vote> last =
+        approval.decisions().isEmpty()
+            ? Optional.empty()
+            : Optional.of(approval.decisions().getLast());
+    var output =
+        Json.object()
+            .put("decision", last.map(Vote::decision).orElse("expire"))
+            .put("by", last.map(Vote::by).orElse("system"))
+            .put("reason", last.flatMap(Vote::reason).orElse(""))
+            .put("at", last.map(Vote::at).orElse(context.now).toString());
+    output.set("decisions", Json.tree(approval.decisions()));
+    context.complete(execution, output, false, Optional.empty());
+  }
+
+  private void continueHeldCall(TaskExecution execution, ApprovalView approval) {
+    if (approval.status().equals("approved") && GuardrailHoldHandler.isGuardrailHold(approval)) {
+      context.guards.release(execution, approval);
+      return;
+    }
+    if (context.guards.withholdResult(execution, approval, rejectionReason(approval))) {
+      return;
+    }
+    JsonNode arguments = approval.arguments().orElse(Json.object());
+    boolean argumentsMatch = approval.argumentsHash().equals(Optional.of(JsonHashes.of(arguments)));
+    if (!approval.status().equals("approved") || !argumentsMatch) {
+      refuse(execution, rejectionReason(approval), "tool-approvers");
+      return;
+    }
+    // The rules may have changed while the approval was open, and approvers may have edited the
+    // arguments.
+    Set<String> granted = new TreeSet<>(approval.termsOrDefault().rules());
+    granted.addAll(approval.termsOrDefault().granted());
+    switch (context.policy.decideAgain(
+        execution, approval.tool().orElseThrow(), arguments, granted)) {
+      case PolicyDecision.Allowed allowed ->
+          context.calls.dispatch(execution, allowed.tool(), arguments, granted);
+      case PolicyDecision.Held heldAgain ->
+          context.toolApprovals.hold(execution, heldAgain, arguments, granted);
+      case PolicyDecision.Refused refusal -> refuse(execution, refusal);
+    }
+  }
+
+  private static String rejectionReason(ApprovalView approval) {
+    return approval.decisions().isEmpty()
+        ? "the approval " + approval.id() + " is " + approval.status()
+        : approval.decisions().getLast().by()
+            + " decided: "
+            + approval.decisions().getLast().decision()
+            + approval.decisions().getLast().reason().map(r -> " (" + r + ")").orElse("");
+  }
+
+  /** Refuses a held call because the rules have changed. */
+  void refuse(TaskExecution execution, PolicyDecision.Refused refusal) {
+    refuse(execution, refusal.reason() + " (rule " + refusal.rule() + ")", refusal.rule());
+  }
+
+  /**
+   * Returns the gateway's own refusal for an agent. It names its rule, which distinguishes it from
+   * a remote error.
+   */
+  public static Outcome.Failed refusal(String reason, String task, String rule) {
+    return new Outcome.Failed(
+        "authorization",
+        403,
+        reason,
+        Optional.empty(),
+        Optional.of(
+            WorkflowError.standard("authorization", 403, "Not allowed", reason, task)
+                .withRule(rule)));
+  }
+
+  private void refuse(TaskExecution execution, String reason, String rule) {
+    Optional<TaskState.Calling> unknownCall =
+        execution.work() instanceof TaskState.Approving work
+            ? GuardrailHoldHandler.heldUnknownCall(context.state(), work.approval())
+            : Optional.empty();
+    if (unknownCall.isPresent()) {
+      context.unknownOutcomes.referToPerson(
+          execution,
+          unknownCall.get().key(),
+          UnknownOutcomeHandler.EARLIER_ATTEMPT_PREFIX + reason);
+      return;
+    }
+    if (execution.asked().isPresent()) {
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(),
+              execution.task(),
+              approvalId(execution),
+              refusal(reason, execution.task(), rule),
+              "person"));
+      context.schedule(execution.id());
+    } else {
+      context.faults.raise(
+          execution,
+          WorkflowError.standard("authorization", 403, "Not allowed", reason, execution.task())
+              .withRule(rule),
+          Optional.empty());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Computes how long an executor has for a call. After the lease, the run stops waiting for an
+ * answer.
+ */
+final class CallLeases {
+  /** The allowance for the round trip between run and executor. */
+  private static final Duration SLACK = Duration.ofSeconds(5);
+
+  /** The lease of durable calls. They are sent again, and their outcome never becomes unknown. */
+  private static final Duration DURABLE = Duration.ofDays(365);
+
+  private CallLeases() {}
+
+  static Instant expiry(DecisionContext context, CallKind kind, Optional<ToolDefinition> tool) {
+    Duration timeout =
+        switch (kind) {
+          case TOOL -> tool.map(ToolDefinition::timeout).orElse(context.bounds.httpTimeout());
+          case HTTP, OPENAPI -> context.bounds.httpTimeout();
+          case PROCESS -> context.bounds.processTimeout();
+          case MODEL, A2A -> ChatFormat.MAX_CALL_DURATION;
+          case AGENT, WORKFLOW, APPROVAL, JOB -> DURABLE;
+        };
+    return context.now.plus(timeout).plus(SLACK);
+  }
+}

@@ -1,0 +1,190 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Executes {@code run: workflow} tasks as child runs. The child's id is derived from this run's id
+ * and the task execution's number, so starting it twice is harmless.
+ */
+public final class ChildRunHandler {
+  /** The {@code settledBy} value of a call that a child run settled by ending. */
+  public static final String SETTLED_BY_CHILD = "child";
+
+  /** The maximum length of a run id that can be stored. */
+  private static final int MAX_ID_LENGTH = 120;
+
+  private final DecisionContext context;
+
+  ChildRunHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  void begin(TaskExecution execution, JsonNode with) {
+    int depth =
+        context.state().begun().flatMap(RunStartInfo::parent).map(ParentRun::depth).orElse(0);
+    if (depth >= context.bounds.nesting() && execution.asked().isPresent()) {
+      context.approvals.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "nesting", "crews are already nested " + depth + " deep", List.of()));
+      return;
+    }
+    if (depth >= context.bounds.nesting()) {
+      context.faults.raise(
+          execution,
+          context
+              .faults
+              .runtimeError(
+                  "Runs are already nested "
+                      + depth
+                      + " deep, which is the limit"
+                      + " (signalbox.runtime.runs.nesting).",
+                  execution.task())
+              .withCode(ErrorCode.LIMIT_EXCEEDED),
+          Optional.empty());
+      return;
+    }
+    context.calls.dispatch(
+        execution,
+        CallKind.WORKFLOW,
+        "%s/%s:%s"
+            .formatted(
+                with.path("namespace").asText(),
+                with.path("name").asText(),
+                with.path("version").asText()),
+        with,
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  Decision onWorkflowFound(RunInput.ChildFound input) {
+    Optional<TaskExecution> found = context.calls.find(input.key());
+    if (found.isPresent()
+        && found.get().work() instanceof TaskState.Calling call
+        && call.kind() == CallKind.WORKFLOW
+        && !call.arguments().has("run")) {
+      TaskExecution execution = found.get();
+      input
+          .workflow()
+          .ifPresentOrElse(
+              workflow ->
+                  context.record(
+                      new RunEvent.ChildPinned(
+                          execution.id(),
+                          execution.task(),
+                          input.key(),
+                          childRunId(call),
+                          workflow,
+                          input.digest())),
+              () ->
+                  settle(
+                      execution,
+                      call,
+                      new Outcome.Failed(
+                              "configuration",
+                              400,
+                              "there is no workflow " + call.target(),
+                              Optional.empty())
+                          .withCode(ErrorCode.WORKFLOW_NOT_FOUND)));
+    }
+    return context.runScheduled();
+  }
+
+  /** Handles the end of a child run, or its start if it is not awaited. */
+  void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    if (outcome instanceof Outcome.Absent) {
+      ObjectNode arguments = call.arguments().deepCopy();
+      arguments.remove(List.of("run", "digest"));
+      context.calls.resend(
+          execution, call.withArguments(arguments), "its child run cannot continue");
+    } else if (outcome instanceof Outcome.Succeeded ok) {
+      boolean awaited = call.arguments().path("await").asBoolean(true);
+      boolean returnsNothing = call.arguments().path("return").asText().equals("none");
+      JsonNode result =
+          returnsNothing ? NullNode.getInstance() : awaited ? ok.result() : execution.input();
+      settle(execution, call, new Outcome.Succeeded(result, Usage.NONE));
+    } else {
+      settle(execution, call, outcome);
+    }
+  }
+
+  private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(), execution.task(), call.key(), outcome, SETTLED_BY_CHILD));
+    context.schedule(execution.id());
+  }
+
+  Decision onChildGone(RunInput.ChildStopped input) {
+    Optional<TaskExecution> found = context.calls.find(input.key());
+    if (found.isPresent() && found.get().work() instanceof TaskState.Leaving leaving) {
+      context.record(
+          new RunEvent.ChildReleased(
+              found.get().id(), found.get().task(), input.key(), leaving.run(), input.how()));
+    }
+    return context.runScheduled();
+  }
+
+  /** A child that replaces one that cannot continue needs a new id. */
+  private static String childRunId(TaskState.Calling call) {
+    String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
+    return key.length() <= MAX_ID_LENGTH
+        ? key
+        : "run-" + JsonHashes.of(TextNode.valueOf(key)).substring(7, 47);
+  }
+
+  /** Returns another run's error as the error of a task in this run. */
+  static WorkflowError relocateError(WorkflowError error, String task) {
+    return new WorkflowError(
+        error.type(),
+        error.status(),
+        error.title(),
+        error.detail(),
+        task,
+        error.retryAfter(),
+        error.rule(),
+        error.code());
+  }
+
+  /** Returns the outcome of a run for the task that awaits it; empty until the run has ended. */
+  public static Optional<Outcome> outcome(RunView run) {
+    return switch (run.status()) {
+      case COMPLETED ->
+          Optional.of(new Outcome.Succeeded(run.output().orElse(Json.object()), Usage.NONE));
+      case FAULTED -> {
+        String detail =
+            run.error().flatMap(WorkflowError::detail).orElse("run " + run.id() + " faulted");
+        int status = run.error().map(WorkflowError::status).orElse(500);
+        yield Optional.of(
+            new Outcome.Failed("runtime", status, detail, Optional.empty(), run.error()));
+      }
+      case CANCELLED ->
+          Optional.of(
+              new Outcome.Failed(
+                      "runtime", 500, "run " + run.id() + " was cancelled", Optional.empty())
+                  .withCode(ErrorCode.RUN_CANCELLED));
+      case PENDING, RUNNING, WAITING, SUSPENDED -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,226 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Records guardrail findings, and requests approval for content that a guardrail held. A call that
+ * was held before sending is sent after approval and marked as cleared. A held result is never
+ * fetched again.
+ */
+public final class GuardrailHoldHandler {
+  private static final String HELD_FIELD = "heldByGuardrail";
+
+  private final DecisionContext context;
+
+  GuardrailHoldHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  /** Records the findings and returns whether the call now waits for approval. */
+  boolean hold(
+      TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
+    context.record(new RunEvent.CallGuarded(execution.id(), execution.task(), call.key(), guarded));
+    if (guarded.verdict() != GuardrailReport.Verdict.HELD) {
+      return false;
+    }
+    requestApproval(execution, call, guarded, outcome);
+    return true;
+  }
+
+  /** Records findings in a message that was allowed to continue. */
+  Decision onFindings(RunInput.GuardrailFindings input) {
+    context
+        .calls
+        .find(input.key())
+        .filter(execution -> execution.work() instanceof TaskState.Calling)
+        .ifPresent(
+            execution ->
+                context.record(
+                    new RunEvent.CallGuarded(
+                        execution.id(), execution.task(), input.key(), input.guarded())));
+    return context.runScheduled();
+  }
+
+  private void requestApproval(
+      TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
+    ObjectNode held =
+        Json.object()
+            .put("kind", call.kind().name())
+            .put("target", call.target())
+            .put("onUnknownOutcome", call.onUnknownOutcome().name());
+    if (call.doubts() > 0) {
+      held.put("key", call.key()).put("attempt", call.attempt()).put("doubts", call.doubts());
+    }
+    if (outcome instanceof Outcome.Succeeded(JsonNode result, Usage usage, var _)) {
+      held.set("result", result);
+      held.set("usage", Json.tree(usage));
+    }
+    ObjectNode details = Json.object();
+    details.set("findings", Json.tree(guarded.findings()));
+    details.set(HELD_FIELD, held);
+    List<String> rules =
+        guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
+    String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            context.approvals.approvalId(execution),
+            "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules),
+            details,
+            Optional.of(call.target()),
+            Optional.of(call.arguments()),
+            Optional.of(JsonHashes.of(call.arguments())),
+            call.tool().map(it -> it.risk().text()),
+            context.approvals.requester(),
+            guarded.approvers(),
+            1,
+            Optional.empty(),
+            List.of(),
+            List.of()));
+  }
+
+  static boolean isGuardrailHold(ApprovalView approval) {
+    return approval.details().path(HELD_FIELD).isObject();
+  }
+
+  /** Returns the held call if an earlier attempt of it may have taken effect. */
+  public static Optional<TaskState.Calling> heldUnknownCall(RunState state, ApprovalView approval) {
+    JsonNode held = approval.details().path(HELD_FIELD);
+    if (!held.has("doubts") || held.has("result")) {
+      return Optional.empty();
+    }
+    CallKind kind = CallKind.valueOf(held.path("kind").asText());
+    String target = held.path("target").asText();
+    return Optional.of(
+        new TaskState.Calling(
+            held.path("key").asText(),
+            held.path("attempt").asInt(),
+            TaskState.Stage.SENT,
+            kind,
+            target,
+            approval.arguments().orElseGet(Json::object),
+            kind == CallKind.TOOL
+                ? Optional.ofNullable(state.tools().get(target))
+                : Optional.empty(),
+            OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+            approval.requestedAt(),
+            Optional.of(approval.id()).filter(_ -> approval.status().equals("approved")),
+            held.path("doubts").asInt(),
+            Optional.of(approval.requestedAt())));
+  }
+
+  /** Continues a held call after approval. */
+  void release(TaskExecution execution, ApprovalView approval) {
+    JsonNode held = approval.details().path(HELD_FIELD);
+    if (held.has("result")) {
+      Outcome outcome = new Outcome.Succeeded(held.get("result"), usage(held.path("usage")));
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(),
+              execution.task(),
+              context.approvals.approvalId(execution),
+              outcome,
+              "person"));
+      context.schedule(execution.id());
+      return;
+    }
+    CallKind kind = CallKind.valueOf(held.path("kind").asText());
+    String target = held.path("target").asText();
+    Optional<ToolDefinition> tool =
+        kind == CallKind.TOOL ? context.rules.tool(target) : Optional.empty();
+    if (kind == CallKind.TOOL && tool.isEmpty()) {
+      context.approvals.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "tool-known", "there is no tool named " + target + " any more", List.of()));
+      return;
+    }
+    // The rules may have changed while the approval was open.
+    if (kind == CallKind.TOOL
+        && context.policy.decideAgain(
+                execution,
+                target,
+                approval.arguments().orElseGet(Json::object),
+                Set.copyOf(approval.termsOrDefault().rules()))
+            instanceof PolicyDecision.Refused refusal) {
+      context.approvals.refuse(execution, refusal);
+      return;
+    }
+    Optional<TaskState.Calling> unknownCall = heldUnknownCall(context.state(), approval);
+    if (unknownCall.isPresent()) {
+      context.calls.resend(execution, unknownCall.get(), "an approver released it");
+      return;
+    }
+    JsonNode arguments = approval.arguments().orElseGet(Json::object);
+    // An approver who edits the arguments must not be able to choose scopes or trust.
+    tool.filter(InternalTools::isInternal)
+        .map(it -> BuiltInToolCalls.prepare(context, execution, it, arguments))
+        .orElse(Optional.of(arguments))
+        .ifPresent(
+            it ->
+                context.calls.dispatch(
+                    execution,
+                    kind,
+                    target,
+                    it,
+                    tool,
+                    OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+                    Optional.of(approval.id())));
+  }
+
+  /**
+   * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
+   * call is not reported as failed, because it would then be repeated.
+   */
+  boolean withholdResult(TaskExecution execution, ApprovalView approval, String reason) {
+    JsonNode held = approval.details().path(HELD_FIELD);
+    if (!held.has("result")
+        || CallKind.valueOf(held.path("kind").asText()).durable()
+        || held.path("kind").asText().equals(CallKind.MODEL.name())
+        || approval.risk().equals(Optional.of(ToolRisk.READ.text()))) {
+      return false;
+    }
+    Outcome outcome =
+        new Outcome.Succeeded(Json.object().put("withheld", reason), usage(held.path("usage")));
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(),
+            execution.task(),
+            context.approvals.approvalId(execution),
+            outcome,
+            "person"));
+    context.schedule(execution.id());
+    return true;
+  }
+
+  private static Usage usage(JsonNode it) {
+    return new Usage(
+        it.path("calls").asLong(),
+        it.path("inputTokens").asLong(),
+        it.path("outputTokens").asLong(),
+        it.path("costMicros").asLong());
+  }
+}

@@ -1,0 +1,282 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.definition.EventConsumption;
+import io.signalbox.protocol.definition.EventConsumption.Mode;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.EventReadMode;
+import io.signalbox.protocol.definition.SubscriptionIterator;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.ListenMatch;
+import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.match.EventFilterResolver;
+import io.signalbox.runtime.match.EventMatcher;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Executes listen tasks. It matches incoming events, runs the tasks for each event, and decides
+ * when listening ends.
+ */
+final class ListenHandler {
+  private final DecisionContext turn;
+
+  ListenHandler(DecisionContext context) {
+    this.turn = context;
+  }
+
+  void begin(TaskExecution execution, WorkflowTask.Listen task, Map<String, JsonNode> variables) {
+    EventConsumption to = EventFilterResolver.resolve(task.to(), execution.input(), variables);
+    turn.record(
+        new RunEvent.ListenStarted(
+            execution.id(),
+            execution.task(),
+            turn.run.id() + "-" + execution.id(),
+            to.filters().getFirst(),
+            Optional.of(new ListenSpec(to, task.read(), task.foreach().isPresent()))));
+  }
+
+  Decision onDelivered(RunInput.Delivered delivery) {
+    if (turn.state().phase() instanceof RunPhase.Faulted) {
+      return turn.runScheduled();
+    }
+    for (TaskExecution execution : List.copyOf(turn.state().live().values())) {
+      switch (execution.work()) {
+        case TaskState.Listening work when work.subscription().equals(delivery.subscription()) -> {
+          turn.record(
+              new RunEvent.EventReceived(
+                  execution.id(), execution.task(), delivery.event(), Optional.empty()));
+          turn.schedule(execution.id());
+        }
+        case TaskState.Consuming work
+            when work.subscription().equals(delivery.subscription()) && !work.closed() -> {
+          if (work.queue().size() >= turn.bounds.eventsQueued()) {
+            return Decision.refused(
+                new Refusal.TooBusy(
+                        "Task " + execution.task() + " has too many events to process.",
+                        Duration.ofSeconds(1))
+                    .withCode(ErrorCode.OVERLOADED));
+          }
+          receive(execution, work, delivery.event());
+        }
+        default -> {} // This execution does not listen for the event.
+      }
+    }
+    return turn.runScheduled();
+  }
+
+  /**
+   * Delivers one of the run's own events to every listener that started before the emitting task
+   * and has not received it.
+   */
+  void deliverOwnEvent(long emitter, CloudEvent event) {
+    for (long id : new TreeSet<>(turn.state().live().keySet()).headSet(emitter)) {
+      TaskExecution execution = turn.state().live().get(id);
+      if (execution != null
+          && execution.work() instanceof TaskState.Consuming work
+          && !work.closed()) {
+        receive(execution, work, event);
+      }
+    }
+  }
+
+  private void receive(TaskExecution execution, TaskState.Consuming work, CloudEvent event) {
+    if (work.seen().contains(ListenEventApplier.eventKey(event))) {
+      return;
+    }
+    Map<String, JsonNode> variables =
+        ExpressionVariables.of(turn.run, turn.definition, turn.state(), execution);
+    JsonNode envelope = event.toJson();
+    try {
+      Optional<ListenMatch> matched = match(work, event, envelope, variables);
+      if (matched.isPresent()) {
+        if (work.seen().size() >= turn.bounds.eventsPerListen()) {
+          turn.faults.raise(
+              execution,
+              turn.faults
+                  .runtimeError(tooManyEventsMessage(), execution.task())
+                  .withCode(ErrorCode.LIMIT_EXCEEDED),
+              Optional.empty());
+          return;
+        }
+        turn.record(new RunEvent.EventReceived(execution.id(), execution.task(), event, matched));
+        turn.schedule(execution.id());
+      }
+    } catch (ExpressionException e) {
+      turn.faults.raise(execution, turn.toWorkflowError(e, execution.task()), Optional.empty());
+    }
+  }
+
+  private String tooManyEventsMessage() {
+    return "A listen task consumes at most %d events (signalbox.runtime.runs.events-per-listen). End it earlier and start it again."
+        .formatted(turn.bounds.eventsPerListen());
+  }
+
+  /** Finds the filter that matches the event. Filters that end the listening take precedence. */
+  private Optional<ListenMatch> match(
+      TaskState.Consuming work,
+      CloudEvent event,
+      JsonNode envelope,
+      Map<String, JsonNode> variables) {
+    List<EventFilter> filters = ListenEventApplier.allFilters(work.listening());
+    int filterCount = work.listening().to().filters().size();
+    List<Integer> slots = new ArrayList<>();
+    for (int slot = filterCount; slot < filters.size(); slot++) {
+      slots.add(slot);
+    }
+    for (int slot = 0; slot < filterCount; slot++) {
+      slots.add(slot);
+    }
+    for (int slot : slots) {
+      if (acceptsMore(work, slot) && EventMatcher.matches(filters.get(slot), envelope, variables)) {
+        var correlated = EventMatcher.correlate(filters.get(slot), envelope, work.learnt());
+        if (correlated.isPresent()) {
+          Map<String, String> learnt = new HashMap<>(correlated.get());
+          learnt.keySet().removeAll(work.learnt().keySet());
+          EventReadMode as = work.listening().read();
+          return Optional.of(
+              new ListenMatch(
+                  slot,
+                  learnt,
+                  isLastEvent(work, slot, event, variables),
+                  as == EventReadMode.RAW && slot < filterCount
+                      ? Optional.of(ListenEventApplier.read(event, as))
+                      : Optional.empty()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** In mode ALL, a filter that has matched one event accepts no other. */
+  private static boolean acceptsMore(TaskState.Consuming work, int slot) {
+    EventConsumption to = work.listening().to();
+    Mode mode =
+        slot < to.filters().size()
+            ? to.mode()
+            : to.untilHeard().map(EventConsumption::mode).orElse(Mode.ANY);
+    return mode != Mode.ALL || !work.heard().contains(slot);
+  }
+
+  private boolean isLastEvent(
+      TaskState.Consuming work, int slot, CloudEvent event, Map<String, JsonNode> variables) {
+    EventConsumption to = work.listening().to();
+    int filterCount = to.filters().size();
+    Set<Integer> matched = new HashSet<>(work.heard());
+    matched.add(slot);
+    if (slot >= filterCount) {
+      EventConsumption until = to.untilHeard().orElseThrow();
+      return until.mode() != Mode.ALL
+          || matched.stream().filter(it -> it >= filterCount).count() == until.filters().size();
+    }
+    return switch (to.mode()) {
+      case ONE -> true;
+      case ALL -> matched.stream().filter(it -> it < filterCount).count() == filterCount;
+      case ANY -> {
+        if (to.single()) {
+          yield true;
+        }
+        List<JsonNode> done = new ArrayList<>(work.done());
+        done.add(ListenEventApplier.read(event, work.listening().read()));
+        // With tasks for each event, an event only counts as consumed after they finish.
+        yield !work.listening().each() && untilHolds(work, done, variables);
+      }
+    };
+  }
+
+  private static boolean untilHolds(
+      TaskState.Consuming work, List<JsonNode> done, Map<String, JsonNode> variables) {
+    return work.listening()
+        .to()
+        .untilHolds()
+        .map(
+            until ->
+                Expressions.isTrue(
+                    until, JsonNodeFactory.instance.arrayNode().addAll(done), variables))
+        .orElse(false);
+  }
+
+  /** Continues with the current event, starts the next one, or completes the task. */
+  void advance(TaskExecution execution, TaskState.Consuming work) {
+    if (!execution.children().isEmpty()) {
+      return;
+    }
+    if (work.index() >= 0) {
+      SubscriptionIterator each = foreach(execution);
+      if (each.body().isPresent()) {
+        turn.composites.advanceList(
+            execution,
+            each.body().get(),
+            work.cursor(),
+            exited -> processed(execution, work, each, exited));
+      } else {
+        processed(execution, work, each, false);
+      }
+    } else if (!work.queue().isEmpty()) {
+      turn.record(
+          new RunEvent.IterationStarted(execution.id(), execution.task(), work.done().size()));
+      turn.schedule(execution.id());
+    } else if (work.closed()) {
+      turn.complete(execution, ListenEventApplier.output(work), true, Optional.empty());
+    }
+  }
+
+  private SubscriptionIterator foreach(TaskExecution execution) {
+    return ((WorkflowTask.Listen) turn.step(execution.task()).task())
+        .foreach()
+        .orElseThrow(() -> new IllegalStateException(execution.task() + " has no 'foreach'"));
+  }
+
+  /**
+   * Finishes the processing of one event.
+   *
+   * @param exited whether its tasks ended with {@code exit}, which also ends the listening, as in a
+   *     loop
+   */
+  private void processed(
+      TaskExecution execution,
+      TaskState.Consuming work,
+      SubscriptionIterator each,
+      boolean exited) {
+    JsonNode raw = work.cursor().value();
+    Map<String, JsonNode> variables =
+        ExpressionVariables.of(turn.run, turn.definition, turn.state(), execution);
+    try {
+      variables.put("output", raw);
+      Optional<JsonNode> transformed =
+          each.outputAs().map(as -> turn.transform(as, raw, variables));
+      JsonNode output = transformed.orElse(raw);
+      variables.put("output", output);
+      Optional<JsonNode> context = each.exportAs().map(as -> turn.transform(as, output, variables));
+      context.ifPresent(it -> variables.put("context", it));
+      List<JsonNode> done = new ArrayList<>(work.done());
+      done.add(output);
+      boolean last = exited || (!work.closed() && untilHolds(work, done, variables));
+      turn.record(
+          new RunEvent.EventProcessed(
+              execution.id(), execution.task(), work.index(), transformed, context, last));
+      turn.schedule(execution.id());
+    } catch (ExpressionException e) {
+      turn.faults.raise(execution, turn.toWorkflowError(e, execution.task()), Optional.empty());
+    }
+  }
+}

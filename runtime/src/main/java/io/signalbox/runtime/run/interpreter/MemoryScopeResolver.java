@@ -1,0 +1,111 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Resolves the memory scopes of a call and checks access to them. All methods are pure. */
+final class MemoryScopeResolver {
+  private MemoryScopeResolver() {}
+
+  static List<String> readableScopes(AgentCapabilities agent) {
+    return Stream.concat(
+            agent.memory().stream(),
+            agent.knowledge().stream().map(it -> MemoryScope.KNOWLEDGE + it))
+        .toList();
+  }
+
+  /** Resolves a scope. A bare kind stands for the run's own scope of that kind. */
+  static String resolve(RunStartInfo startInfo, Optional<SessionId> session, String scope) {
+    return switch (scope) {
+      case "session" ->
+          session.map(it -> "session:" + it.agent() + ":" + it.session()).orElse(scope);
+      case "agent" -> session.map(it -> "agent:" + it.agent()).orElse(scope);
+      case "crew" -> "crew:" + startInfo.workflow().namespace() + "." + startInfo.workflow().name();
+      case "namespace" -> "namespace:" + startInfo.workflow().namespace();
+      case "person" -> MemoryScope.personalScopeOf(person(startInfo));
+      default -> scope;
+    };
+  }
+
+  private static String person(RunStartInfo startInfo) {
+    return startInfo
+        .caller()
+        .flatMap(Caller::behalf)
+        .map(Caller.Behalf::id)
+        .orElse(startInfo.startedBy());
+  }
+
+  /**
+   * Returns the scopes that the call may use; empty if access is denied. An agent has the scopes of
+   * its definition.
+   */
+  static List<String> allowedScopes(
+      DecisionContext context, TaskExecution execution, JsonNode arguments, boolean writes) {
+    RunStartInfo startInfo = context.state().startInfo();
+    Optional<SessionId> session = execution.asked().map(TaskExecution.ToolCallOrigin::session);
+    Optional<String> requested =
+        Optional.ofNullable(arguments.path("scope").textValue())
+            .map(it -> resolve(startInfo, session, it));
+    if (session.isEmpty()) {
+      return requested
+          .filter(MemoryScope::isValidName)
+          .filter(
+              it ->
+                  isPermitted(
+                      context,
+                      new MemoryScope(context.run.tenant(), it),
+                      writes ? "write" : "read"))
+          .stream()
+          .toList();
+    }
+    return Optional.ofNullable(context.rules.agents().get(session.get().agent())).stream()
+        .map(AgentDefinition::abilities)
+        .flatMap(it -> (writes ? it.memory() : readableScopes(it)).stream())
+        .map(it -> resolve(startInfo, session, it))
+        .filter(it -> requested.map(it::equals).orElse(true))
+        .distinct()
+        .toList();
+  }
+
+  /** A workflow may use the scopes of its namespace and those of the principal that started it. */
+  private static boolean isPermitted(DecisionContext context, MemoryScope scope, String action) {
+    RunStartInfo startInfo = context.state().startInfo();
+    String namespace = startInfo.workflow().namespace();
+    if (!namespace.equals(MessageOrigin.DIRECT)
+        && scope.namespace().equals(Optional.of(namespace))) {
+      return true;
+    }
+    TenantRoles roleBook = context.rules.authority().roles();
+    return startInfo
+        .caller()
+        .flatMap(
+            caller ->
+                caller
+                    .roles()
+                    .map(
+                        roles -> {
+                          Permissions own = roleBook.rights(roleBook.rolesOf(caller.id(), roles));
+                          return caller
+                              .behalf()
+                              .map(
+                                  it ->
+                                      own.intersect(
+                                          roleBook.rights(roleBook.rolesOf(it.id(), it.roles()))))
+                              .orElse(own);
+                        }))
+        .filter(rights -> scope.missingPermission(person(startInfo), rights, action).isEmpty())
+        .isPresent();
+  }
+}

@@ -1,0 +1,431 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.CatchClause;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.SagaEventApplier;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays a run's journal against another definition, event by event, and finds the first point
+ * where that definition would have behaved differently (decision 10). Data values are not compared.
+ * Not thread-safe.
+ *
+ * <p>Longer than 300 lines because it checks every event that depends on the definition in one
+ * place, where an omission is easy to see.
+ */
+public final class MigrationChecker {
+  private final WorkflowDefinition was;
+  private final WorkflowDefinition now;
+  private final ControlFlowEvaluator steering;
+  private RunState state = RunState.UNSTARTED;
+  private boolean hasBlobs;
+  private Optional<Difference> found = Optional.empty();
+
+  /**
+   * A point where the new definition differs from the history.
+   *
+   * @param pointer the task's JSON pointer
+   * @param was what happened
+   * @param now what the new definition would have done
+   */
+  public record Difference(String pointer, String was, String now) {}
+
+  /**
+   * Creates a checker that has not read any events.
+   *
+   * @param was the definition that the run has followed
+   */
+  public MigrationChecker(RunId run, WorkflowDefinition was, WorkflowDefinition now) {
+    this.was = was;
+    this.now = now;
+    this.steering = new ControlFlowEvaluator(run, now);
+  }
+
+  public RunState state() {
+    return state;
+  }
+
+  public WorkflowDefinition definition() {
+    return now;
+  }
+
+  public void apply(RunEventBatch batch) {
+    hasBlobs |= batch.claims().isPresent();
+    for (RunEvent event : batch.facts()) {
+      if (found.isEmpty()) {
+        found = Expressions.withNow(batch.at(), () -> check(event));
+        state = state.after(event, batch.at());
+      }
+    }
+  }
+
+  /** Returns the difference at which the replay stopped, if any. */
+  public Optional<Difference> firstMismatch() {
+    return found;
+  }
+
+  /** Returns the first difference after all batches were applied. */
+  public Optional<Difference> difference() {
+    return found.or(this::checkActiveForks);
+  }
+
+  private Optional<Difference> check(RunEvent event) {
+    return switch (event) {
+      case RunEvent.TaskStarted f -> started(f);
+      case RunEvent.TaskSkipped f -> skipped(f);
+      case RunEvent.TaskExtended f -> extended(f);
+      case RunEvent.TaskCompleted f -> completed(f);
+      case RunEvent.TaskFaulted f -> checkCatchFilters(f.id());
+      case RunEvent.ItemFaulted f -> checkCatchFilters(f.id());
+      case RunEvent.IterationStarted f -> iterated(f);
+      case RunEvent.ItemCompleted f -> checkListEnded(state.get(f.id()), "the item was done");
+      case RunEvent.ErrorCaught f -> caught(f);
+      case RunEvent.RetryScheduled f -> retried(f);
+      case RunEvent.CompensationStarted f -> checkCompensation(f);
+      case RunEvent.CompensationCompleted f ->
+          checkListEnded(state.get(f.id()), "the compensation was done");
+      default -> Optional.empty(); // No other event depends on the definition alone.
+    };
+  }
+
+  // Control flow
+
+  private Optional<Difference> started(RunEvent.TaskStarted event) {
+    WorkflowStep step = now.steps().get(event.task());
+    if (step == null) {
+      return differs(event.task(), "a task began here", "there is no task here");
+    }
+    WorkflowStep before = was.steps().get(event.task());
+    if (before != null && !kind(before).equals(kind(step))) {
+      return differs(event.task(), kind(before), kind(step));
+    }
+    return checkNextTask(event.parent(), event.task(), "this task began")
+        .or(() -> checkCondition(before, step, event.parent(), true));
+  }
+
+  private Optional<Difference> extended(RunEvent.TaskExtended event) {
+    boolean same = was.source().at("/use/extensions").equals(now.source().at("/use/extensions"));
+    return same
+        ? Optional.empty()
+        : differs(event.task(), "extensions applied to it", "there are other extensions");
+  }
+
+  private Optional<Difference> skipped(RunEvent.TaskSkipped event) {
+    WorkflowStep step = now.steps().get(event.task());
+    if (step == null) {
+      return differs(event.task(), "a task was skipped here", "there is no task here");
+    }
+    return checkNextTask(event.parent(), event.task(), "this task was skipped")
+        .or(() -> checkCondition(was.steps().get(event.task()), step, event.parent(), false));
+  }
+
+  /** Checks that control also reaches this task under the new definition. */
+  private Optional<Difference> checkNextTask(long parent, String task, String happened) {
+    TaskExecution enclosing = state.get(parent);
+    if (enclosing.work().stepCursor().isEmpty()
+        || enclosing.work() instanceof TaskState.Extending
+        || enclosing.work() instanceof TaskState.Consuming) {
+      return Optional
+          .empty(); // Branches, extensions and event handlers are outside the run's main sequence.
+    }
+    CompositeTaskHandler.Next next = steering.next(state, enclosing);
+    return next instanceof CompositeTaskHandler.Next.Run(WorkflowStep step)
+            && step.pointer().equals(task)
+        ? Optional.empty()
+        : differs(task, happened, ControlFlowEvaluator.text(next));
+  }
+
+  /** Checks that the task's {@code if} still gives the same result. */
+  private Optional<Difference> checkCondition(
+      @Nullable WorkflowStep before, WorkflowStep step, long parent, boolean ran) {
+    if (before != null && before.when().equals(step.when())) {
+      return Optional.empty();
+    }
+    if (hasBlobs) {
+      return notComparable(step.pointer());
+    }
+    try {
+      boolean runs = steering.conditionHolds(state, state.get(parent), step);
+      return runs == ran
+          ? Optional.empty()
+          : differs(
+              step.pointer(),
+              ran ? "this task began" : "this task was skipped",
+              runs ? "its condition holds" : "its condition does not hold");
+    } catch (ExpressionException e) {
+      return differs(step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
+    }
+  }
+
+  private Optional<Difference> completed(RunEvent.TaskCompleted event) {
+    WorkflowStep step = now.steps().get(event.task());
+    TaskExecution execution = state.get(event.id());
+    if (step == null) {
+      return differs(event.task(), "a task was done here", "there is no task here");
+    }
+    if (event.compensable().isPresent() != step.beyond().compensation().isPresent()) {
+      return differs(
+          event.task(),
+          event.compensable().isPresent() ? "it declared a compensation" : "it had no compensation",
+          event.compensable().isPresent() ? "it declares none" : "it has one");
+    }
+    if (execution.work() instanceof TaskState.Extending) {
+      return Optional.empty(); // The task itself finished before its extensions ran.
+    }
+    return switch (step.task()) {
+      case WorkflowTask.Do _, WorkflowTask.Try _ ->
+          checkListEnded(execution, "its last task was done");
+      case WorkflowTask.For loop -> checkLoopEnded(execution, loop);
+      case WorkflowTask.Fork fork -> checkForkJoined(execution, fork);
+      case WorkflowTask.Switch choice -> checkSwitch(execution, step, choice, event.then());
+      // These tasks have no subtasks, or their items were already checked.
+      case WorkflowTask.Set _,
+          WorkflowTask.Raise _,
+          WorkflowTask.Wait _,
+          WorkflowTask.Emit _,
+          WorkflowTask.Listen _,
+          WorkflowTask.Call _ ->
+          Optional.empty();
+      case WorkflowTask.Mapping _, WorkflowTask.Compensate _ -> Optional.empty();
+    };
+  }
+
+  /** Checks that the execution's task list has no further task. */
+  private Optional<Difference> checkListEnded(TaskExecution execution, String happened) {
+    CompositeTaskHandler.Next next = steering.next(state, execution);
+    return next instanceof CompositeTaskHandler.Next.Run
+        ? differs(execution.task(), happened, ControlFlowEvaluator.text(next))
+        : Optional.empty();
+  }
+
+  private Optional<Difference> checkLoopEnded(TaskExecution execution, WorkflowTask.For loop) {
+    TaskState.Loop work = (TaskState.Loop) execution.work();
+    if (work.index() >= 0) {
+      CompositeTaskHandler.Next next = steering.next(state, execution);
+      if (next instanceof CompositeTaskHandler.Next.Run) {
+        return differs(execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
+      }
+      if (next instanceof CompositeTaskHandler.Next.Done(boolean exited) && exited) {
+        return Optional.empty();
+      }
+    }
+    boolean more = work.index() + 1 < work.items().size();
+    if (more && hasBlobs && !loop.whilst().equals(oldWhileCondition(execution))) {
+      return notComparable(execution.task());
+    }
+    return more
+            && !loop.whilst().equals(oldWhileCondition(execution))
+            && steering.loopContinues(state, execution, loop, work.index() + 1)
+        ? differs(execution.task(), "the loop was done", "it goes on")
+        : Optional.empty();
+  }
+
+  private Optional<Difference> iterated(RunEvent.IterationStarted event) {
+    TaskExecution execution = state.get(event.id());
+    WorkflowStep step = now.steps().get(event.task());
+    if (step == null || !(step.task() instanceof WorkflowTask.For loop)) {
+      return differs(event.task(), "a loop", "there is none");
+    }
+    if (event.index() > 0) {
+      CompositeTaskHandler.Next next = steering.next(state, execution);
+      boolean iterationEnded =
+          next instanceof CompositeTaskHandler.Next.Done(boolean exited) && !exited;
+      if (!iterationEnded) {
+        return differs(event.task(), "the next round began", ControlFlowEvaluator.text(next));
+      }
+    }
+    if (loop.whilst().equals(oldWhileCondition(execution))) {
+      return Optional.empty();
+    }
+    if (hasBlobs) {
+      return notComparable(event.task());
+    }
+    return steering.loopContinues(state, execution, loop, event.index())
+        ? Optional.empty()
+        : differs(event.task(), "the next round began", "its condition does not hold");
+  }
+
+  private Optional<Difference> checkForkJoined(TaskExecution execution, WorkflowTask.Fork fork) {
+    Set<String> done = ((TaskState.Forking) execution.work()).results().keySet();
+    return fork.compete()
+        ? Optional.empty()
+        : fork.branches().stream()
+            .map(WorkflowStep::pointer)
+            .filter(branch -> !done.contains(branch))
+            .findFirst()
+            .flatMap(branch -> differs(branch, "the fork was done", "this branch is part of it"));
+  }
+
+  private Optional<Difference> checkSwitch(
+      TaskExecution execution,
+      WorkflowStep step,
+      WorkflowTask.Switch choice,
+      Optional<FlowDirective> then) {
+    WorkflowStep before = was.steps().get(step.pointer());
+    if (before != null && before.task().equals(choice)) {
+      return Optional.empty();
+    }
+    if (hasBlobs) {
+      return notComparable(step.pointer());
+    }
+    try {
+      Optional<FlowDirective> flow = steering.choose(state, execution, choice);
+      return flow.equals(then)
+          ? Optional.empty()
+          : differs(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
+    } catch (ExpressionException e) {
+      return differs(step.pointer(), "it chose " + text(then), "it fails: " + e.getMessage());
+    }
+  }
+
+  private Optional<String> oldWhileCondition(TaskExecution execution) {
+    WorkflowStep step = was.steps().get(execution.task());
+    return step != null && step.task() instanceof WorkflowTask.For loop
+        ? loop.whilst()
+        : Optional.empty();
+  }
+
+  /** Blobs are not loaded for a comparison, so a possible difference counts as a difference. */
+  private static Optional<Difference> notComparable(String pointer) {
+    return differs(
+        pointer,
+        "a choice",
+        "another condition, which cannot be compared because the run has values stored as blobs");
+  }
+
+  private static String text(Optional<FlowDirective> flow) {
+    return flow.map(FlowDirective::text).orElse("nothing");
+  }
+
+  // Errors
+
+  /** Checks that the tries which an error passed through have the same filters. */
+  private Optional<Difference> checkCatchFilters(long failed) {
+    TaskExecution first = state.live().get(failed);
+    for (TaskExecution execution = first == null ? null : state.live().get(first.parent());
+        execution != null;
+        execution = state.live().get(execution.parent())) {
+      if (execution.work() instanceof TaskState.Trying
+          && !filter(was, execution).equals(filter(now, execution))) {
+        return differs(execution.task(), "an error came to this try", "it catches other errors");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Difference> caught(RunEvent.ErrorCaught event) {
+    return checkCatchFilters(state.get(event.id()), event.task())
+        .or(
+            () ->
+                limits(was, event.task()).equals(limits(now, event.task()))
+                    ? Optional.empty()
+                    : differs(
+                        event.task(), "its retries were used up", "it has another retry policy"));
+  }
+
+  private Optional<Difference> checkCatchFilters(TaskExecution execution, String task) {
+    return filter(was, execution).equals(filter(now, execution))
+        ? Optional.empty()
+        : differs(task, "the error was caught", "it catches other errors");
+  }
+
+  private Optional<Difference> retried(RunEvent.RetryScheduled event) {
+    return caughtBy(now, event.task()).flatMap(CatchClause::retry).isPresent()
+        ? checkCatchFilters(state.get(event.id()), event.task())
+        : differs(event.task(), "it tried again", "it does not retry");
+  }
+
+  private static Optional<CatchClause> caughtBy(WorkflowDefinition definition, String task) {
+    WorkflowStep step = definition.steps().get(task);
+    return step != null && step.task() instanceof WorkflowTask.Try it
+        ? Optional.of(it.caught())
+        : Optional.empty();
+  }
+
+  private static Object filter(WorkflowDefinition definition, TaskExecution execution) {
+    return caughtBy(definition, execution.task())
+        .<Object>map(c -> List.of(c.with(), c.as(), c.when(), c.exceptWhen()))
+        .orElse("");
+  }
+
+  private static Object limits(WorkflowDefinition definition, String task) {
+    return caughtBy(definition, task)
+        .flatMap(CatchClause::retry)
+        .<Object>map(r -> List.of(r.when(), r.exceptWhen(), r.maxAttempts(), r.maxDuration()))
+        .orElse("");
+  }
+
+  private Optional<Difference> checkCompensation(RunEvent.CompensationStarted event) {
+    String task =
+        event
+            .task()
+            .substring(0, event.task().length() - SagaEventApplier.COMPENSATE_POINTER.length());
+    WorkflowStep step = now.steps().get(task);
+    return step != null && step.beyond().compensation().isPresent()
+        ? Optional.empty()
+        : differs(task, "it was undone", "it has no compensation");
+  }
+
+  // Active tasks
+
+  /** Checks that the new definition adds no branch to an active fork. */
+  private Optional<Difference> checkActiveForks() {
+    return state.live().values().stream()
+        .filter(execution -> execution.work() instanceof TaskState.Forking)
+        .flatMap(this::unstartedBranches)
+        .findFirst();
+  }
+
+  private Stream<Difference> unstartedBranches(TaskExecution execution) {
+    Set<String> started =
+        Stream.concat(
+                ((TaskState.Forking) execution.work()).results().keySet().stream(),
+                execution.children().stream().map(id -> state.get(id).task()))
+            .collect(Collectors.toSet());
+    // A faulted run cancelled branches that continue when it is retried.
+    WorkflowStep step = now.steps().get(execution.task());
+    if (state.phase() instanceof RunPhase.Faulted
+        || step == null
+        || !(step.task() instanceof WorkflowTask.Fork fork)) {
+      return Stream.empty();
+    }
+    return fork.branches().stream()
+        .map(WorkflowStep::pointer)
+        .filter(branch -> !started.contains(branch))
+        .map(branch -> new Difference(branch, "the fork began without it", "a branch of it"));
+  }
+
+  private static Optional<Difference> differs(String pointer, String was, String now) {
+    return Optional.of(new Difference(pointer, was, now));
+  }
+
+  /** What a task is, as far as what is under way of it depends on that. */
+  static String kind(WorkflowStep step) {
+    return switch (step.task()) {
+      case WorkflowTask.Call call -> "a call of " + call.kind().text();
+      case WorkflowTask.Mapping map ->
+          "a map that on failure does " + map.onFailure().name().toLowerCase(Locale.ROOT);
+      case WorkflowTask.Fork fork -> fork.compete() ? "a fork that competes" : "a fork";
+      case WorkflowTask other ->
+          "a '" + other.getClass().getSimpleName().toLowerCase(Locale.ROOT) + "' task";
+    };
+  }
+}

@@ -1,0 +1,123 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.TaskDeadlines;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Handles the commands that suspend, resume, cancel, retry, delete and erase a run. */
+final class RunControlHandler {
+  private RunControlHandler() {}
+
+  static Decision decide(DecisionContext context, RunInput.Control control) {
+    boolean running = context.state().phase() instanceof RunPhase.Running;
+    boolean suspended = context.state().phase() instanceof RunPhase.Suspended;
+    boolean frozen = context.state().phase() instanceof RunPhase.Frozen;
+    boolean allowed =
+        switch (control.verb()) {
+          case SUSPEND -> running || frozen;
+          case RESUME -> suspended;
+          case CANCEL -> running || suspended || frozen;
+          case RETRY -> context.state().phase() instanceof RunPhase.Faulted;
+          case DELETE -> isFinished(context.state());
+          case ERASE ->
+              isFinished(context.state()) && !(context.state().phase() instanceof RunPhase.Erased);
+        };
+    if (!allowed) {
+      return Decision.refused(
+          new Refusal.Conflict(
+                  "A run that is "
+                      + RunViews.status(context.state()).text()
+                      + " cannot be asked to "
+                      + control.verb().name().toLowerCase(Locale.ROOT)
+                      + ".")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    if (control.verb() == Verb.RETRY
+        && control.task().isPresent()
+        && !wasUnfinished(context.state(), control.task().get())) {
+      return Decision.refused(
+          new Refusal.Conflict("Task " + control.task().get() + " is not where the run failed.")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    Optional<String> conflict = compensationConflict(context.state(), control.verb());
+    if (conflict.isPresent()) {
+      return Decision.refused(
+          new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    switch (control.verb()) {
+      case SUSPEND -> context.record(new RunEvent.RunSuspended(control.by(), control.reason()));
+      case RESUME ->
+          context.record(
+              new RunEvent.RunResumed(control.by(), context.state().phase().pausedSince()));
+      case CANCEL -> cancel(context, control);
+      case RETRY ->
+          context.record(
+              new RunEvent.RunRetried(
+                  control.by(),
+                  control.task(),
+                  Optional.of(TaskDeadlines.restartedDeadlines(context))));
+      case DELETE ->
+          context.record(
+              new RunEvent.RunDeleted(
+                  control.by(), control.reason(), RunViews.status(context.state())));
+      case ERASE ->
+          context.record(new RunEvent.RunErased(control.by(), control.reason().orElse("")));
+    }
+    context.scheduleAll();
+    return context.runScheduled();
+  }
+
+  /** Returns whether the run has ended and has no child runs left to cancel. */
+  private static boolean isFinished(RunState state) {
+    return RunViews.status(state).ended()
+        && state.census().children() == 0
+        && !(state.phase() instanceof RunPhase.Deleted);
+  }
+
+  /** Returns whether the task had started but not finished when the run faulted. */
+  private static boolean wasUnfinished(RunState state, String task) {
+    return state.live().values().stream()
+        .flatMap(execution -> execution.work().stepCursor().stream())
+        .anyMatch(control -> !control.settled() && control.current().equals(Optional.of(task)));
+  }
+
+  /** Returns the reason that a compensating or compensated run refuses the command, if it does. */
+  private static Optional<String> compensationConflict(RunState state, Verb verb) {
+    if (state.saga().cause().isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (verb) {
+      case SUSPEND, RESUME, DELETE, ERASE -> Optional.empty();
+      case CANCEL -> Optional.of("The run is already compensating and will end afterwards.");
+      case RETRY ->
+          Optional.of(
+              "The run has compensated its tasks. Start a new run, or fork this one from an earlier"
+                  + " point.");
+    };
+  }
+
+  private static void cancel(DecisionContext context, RunInput.Control control) {
+    if (context.compensations.isRequired()) {
+      context.compensations.cancel(control.by(), control.reason());
+      return;
+    }
+    context.state().live().values().stream()
+        .sorted(Comparator.comparingLong(TaskExecution::id).reversed())
+        .filter(
+            execution ->
+                execution.id() != RunState.ROOT && !(execution.work() instanceof TaskState.Leaving))
+        .forEach(execution -> context.cancel(execution, "the run was cancelled"));
+    context.record(new RunEvent.RunCancelled(control.by(), control.reason()));
+  }
+}

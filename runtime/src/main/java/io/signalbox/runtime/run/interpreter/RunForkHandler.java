@@ -1,0 +1,289 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.runtime.match.EventFilterResolver;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Continues a forked run from the point where it was copied, without affecting the source run.
+ * Waiting tasks get ids of the new run. The outcome of calls in flight is unknown here, so their
+ * policy decides (decision 10).
+ */
+final class RunForkHandler {
+  private final DecisionContext context;
+
+  RunForkHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  Decision onForked(RunInput.Forked input) {
+    Optional<String> conflict = conflict(context.state());
+    if (conflict.isPresent()) {
+      return Decision.refused(
+          new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    Optional<JsonNode> value = Optional.empty();
+    try {
+      value = input.order().input().filter(_ -> isAtFirstTask()).map(this::transformInput);
+    } catch (ExpressionException e) {
+      return Decision.refused(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
+    }
+    context.record(
+        new RunEvent.RunForked(
+            input.order().from(),
+            input.order().atSeq(),
+            input.order().by(),
+            context.definition.ref(),
+            context.definition.digest(),
+            input.order().input(),
+            value,
+            input.order().context(),
+            Optional.of(input.since()),
+            input.order().caller()));
+    if (value.isPresent()) {
+      context.cancelBelow(RunState.ROOT, "the run was forked with another input");
+    } else {
+      input.emitted().stream()
+          .filter(it -> emitting(it.id()).isEmpty())
+          .forEach(it -> context.listeners.deliverOwnEvent(it.id(), it.event()));
+      renewAll();
+      // These events could be published before the new subscriptions exist.
+      input
+          .emitted()
+          .forEach(
+              it ->
+                  emitting(it.id())
+                      .ifPresent(event -> context.listeners.deliverOwnEvent(it.id(), event)));
+    }
+    context.scheduleAll();
+    return context.runScheduled();
+  }
+
+  private static Optional<String> conflict(RunState state) {
+    boolean compensating =
+        state.saga().cause().isPresent()
+            || state.live().values().stream()
+                .anyMatch(execution -> execution.work() instanceof TaskState.Undo);
+    if (compensating) {
+      return Optional.of("The run was compensating at that point. Fork from an earlier point.");
+    }
+    return switch (state.phase()) {
+      case RunPhase.Running _, RunPhase.Suspended _, RunPhase.Frozen _, RunPhase.Faulted _ ->
+          Optional.empty();
+      case RunPhase.Completed _, RunPhase.Cancelled _ ->
+          Optional.of("The run had ended at that point. Fork from an earlier point.");
+      case RunPhase.Unstarted _, RunPhase.Deleted _, RunPhase.Erased _ ->
+          Optional.of("There is nothing to fork.");
+    };
+  }
+
+  /**
+   * Returns whether the first task has not completed, so that the current value is still the run's
+   * input.
+   */
+  private boolean isAtFirstTask() {
+    TaskExecution root = context.state().get(RunState.ROOT);
+    return root.work()
+        .stepCursor()
+        .map(
+            cursor ->
+                !cursor.settled()
+                    && cursor.value().equals(root.input())
+                    && cursor
+                        .current()
+                        .map(context.definition.root().list().getFirst().pointer()::equals)
+                        .orElse(true))
+        .orElse(false);
+  }
+
+  private JsonNode transformInput(JsonNode input) {
+    return context
+        .definition
+        .inputFrom()
+        .map(from -> context.transform(from, input, Map.of("input", input)))
+        .orElse(input);
+  }
+
+  private void renewAll() {
+    List<TaskExecution> waiting =
+        context.state().live().values().stream()
+            .sorted(Comparator.comparingLong(TaskExecution::id))
+            .toList();
+    for (TaskExecution snapshot : waiting) {
+      TaskExecution execution = context.state().live().get(snapshot.id());
+      // One-way messages between agents are delivered here too, unless their sender restarts.
+      if (execution != null
+          && (execution.asked().isEmpty() || AgentMessageTree.isOneWay(execution))) {
+        renew(execution);
+      }
+    }
+  }
+
+  private void renew(TaskExecution execution) {
+    switch (execution.work()) {
+      case TaskState.Listening work ->
+          context.record(
+              new RunEvent.ListenStarted(
+                  execution.id(),
+                  execution.task(),
+                  ownKey(execution),
+                  work.filter(),
+                  Optional.empty()));
+      case TaskState.Consuming work when work.closed() -> {}
+      case TaskState.Consuming work ->
+          context.record(
+              new RunEvent.ListenStarted(
+                  execution.id(),
+                  execution.task(),
+                  ownKey(execution),
+                  new EventFilter(Map.of()),
+                  Optional.of(listening(execution, work.listening()))));
+      case TaskState.Emitting work ->
+          context.record(
+              new RunEvent.EventEmitted(
+                  execution.id(), execution.task(), event(execution, work.event())));
+      case TaskState.Approving work -> requestApprovalAgain(execution, work.approval());
+      case TaskState.Calling work when work.kind().durable() -> restart(execution, work);
+      case TaskState.Calling work when work.stage() != Stage.ASKING ->
+          context.unknownOutcomes.applyPolicy(
+              execution, work, "the call was in flight where the run was forked");
+      case TaskState.Held work ->
+          context.heldCalls.holdInFork(
+              execution, work, work.doubts() > 0 ? work.key() : ownKey(execution));
+      case TaskState.Calling _, TaskState.Fresh _, TaskState.Waiting _, TaskState.Returned _ -> {}
+      case TaskState.Sequence _, TaskState.Loop _, TaskState.Forking _, TaskState.Trying _ -> {}
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ -> {}
+      case TaskState.Extending _, TaskState.Leaving _ -> {}
+    }
+  }
+
+  /** Restarts an agent call or a child run under a key of this run. */
+  private void restart(TaskExecution execution, TaskState.Calling work) {
+    context.cancelBelow(execution.id(), "the run was forked");
+    context.record(
+        new RunEvent.CallDispatched(
+            execution.id(),
+            execution.task(),
+            ownKey(execution),
+            1,
+            work.kind(),
+            work.target(),
+            work.kind() == CallKind.AGENT
+                ? AgentMessageBuilder.withResolvedSession(
+                    context.run, context.state(), work.arguments())
+                : unpinned(work),
+            Optional.empty(),
+            work.onUnknownOutcome(),
+            work.leaseUntil(),
+            Optional.of("the run was forked while this call was in progress"),
+            Optional.empty()));
+  }
+
+  /** Returns the arguments without the child run that the source run waits for. */
+  private static JsonNode unpinned(TaskState.Calling work) {
+    if (work.kind() != CallKind.WORKFLOW) {
+      return work.arguments();
+    }
+    ObjectNode arguments = work.arguments().deepCopy();
+    arguments.remove(List.of("run", "digest"));
+    return arguments;
+  }
+
+  /** Requests the approval again, because earlier votes were for the source run. */
+  private void requestApprovalAgain(TaskExecution execution, ApprovalView approval) {
+    Duration elapsed = Duration.between(approval.requestedAt(), context.now);
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            ownKey(execution),
+            approval.title(),
+            approval.details(),
+            approval.tool(),
+            approval.arguments(),
+            approval.argumentsHash(),
+            approval.risk(),
+            approval.requestedBy().startsWith("run:")
+                ? "run:" + context.run.id()
+                : context.state().startInfo().startedBy(),
+            approval.approvers(),
+            approval.quorum(),
+            approval.expires().map(at -> at.plus(elapsed)),
+            approval.escalate().stream()
+                .map(e -> new ApprovalView.Escalation(e.at().plus(elapsed), e.to(), e.channels()))
+                .toList(),
+            List.of(),
+            approval.terms()));
+  }
+
+  private String ownKey(TaskExecution execution) {
+    return context.run.id() + "-" + execution.id();
+  }
+
+  private ListenSpec listening(TaskExecution execution, ListenSpec original) {
+    return context.step(execution.task()).task() instanceof WorkflowTask.Listen task
+        ? reevaluate(
+            execution,
+            original,
+            variables ->
+                new ListenSpec(
+                    EventFilterResolver.resolve(task.to(), execution.input(), variables),
+                    original.read(),
+                    original.each()))
+        : original;
+  }
+
+  private CloudEvent event(TaskExecution execution, CloudEvent original) {
+    return context.step(execution.task()).task() instanceof WorkflowTask.Emit task
+        ? reevaluate(
+            execution,
+            original,
+            variables ->
+                CloudEventBuilder.build(context.run, execution, task, variables, context.now))
+        : original;
+  }
+
+  /** Evaluates a value again if it depends on the run's id. */
+  private <T> T reevaluate(
+      TaskExecution execution, T original, Function<Map<String, JsonNode>, T> make) {
+    try {
+      return context.step(execution.task()).source().toString().contains("$workflow.id")
+          ? make.apply(
+              ExpressionVariables.of(context.run, context.definition, context.state(), execution))
+          : original;
+    } catch (ExpressionException | IllegalArgumentException _) {
+      return original; // The context that the expression needs no longer exists.
+    }
+  }
+
+  private Optional<CloudEvent> emitting(long id) {
+    return Optional.ofNullable(context.state().live().get(id))
+        .flatMap(
+            execution ->
+                execution.work() instanceof TaskState.Emitting work
+                    ? Optional.of(work.event())
+                    : Optional.empty());
+  }
+}

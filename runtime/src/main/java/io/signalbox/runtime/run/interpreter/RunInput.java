@@ -1,0 +1,171 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecalledMessage;
+import io.signalbox.protocol.run.RunCommand.Handling;
+import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.StartRun;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** An input that the interpreter decides on. */
+public sealed interface RunInput {
+  /**
+   * Starts the run.
+   *
+   * @param tag the random tag of the run's secret markers
+   */
+  record Start(StartRun order, String tag) implements RunInput {
+    /** Starts a run without a tag. If its definition had secrets, none would be sent. */
+    public Start(StartRun request) {
+      this(request, "");
+    }
+  }
+
+  record Control(Verb verb, String by, Optional<String> reason, Optional<String> task)
+      implements RunInput {}
+
+  record Performed(String key, int attempt, Outcome outcome, Optional<GuardrailReport> guarded)
+      implements RunInput {
+    /** Creates an answer without guardrail findings. */
+    public Performed(String key, int attempt, Outcome outcome) {
+      this(key, attempt, outcome, Optional.empty());
+    }
+  }
+
+  /** Guardrails reported findings in a message that was allowed to continue. */
+  record GuardrailFindings(String key, GuardrailReport guarded) implements RunInput {}
+
+  record Delivered(String subscription, CloudEvent event) implements RunInput {}
+
+  /**
+   * A person's decision.
+   *
+   * @param arguments the edited arguments, if any
+   * @param argumentsHash the hash of the arguments that the person saw
+   * @param via the channel that delivered the decision, unless it was the API
+   */
+  record Decided(
+      String approvalId,
+      String decision,
+      Principal by,
+      Optional<String> reason,
+      Optional<JsonNode> arguments,
+      Optional<String> argumentsHash,
+      Optional<String> via)
+      implements RunInput {
+    /** Creates a decision that came through the API and leaves the arguments unchanged. */
+    public Decided(String approvalId, String decision, Principal by, Optional<String> reason) {
+      this(approvalId, decision, by, reason, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
+
+  /** An approver claims, releases or delegates an approval. */
+  record Handled(
+      String approvalId, Handling how, Principal by, Optional<String> to, Optional<String> reason)
+      implements RunInput {}
+
+  /**
+   * A person resolves a call whose outcome is unknown.
+   *
+   * @param call the call's key; only needed if the task has several such calls
+   */
+  record Resolved(
+      String task,
+      Optional<String> call,
+      String outcome,
+      Optional<JsonNode> result,
+      String reason,
+      String by)
+      implements RunInput {}
+
+  record ToolRequested(
+      SessionId session,
+      String agentKey,
+      String callId,
+      String tool,
+      JsonNode arguments,
+      Optional<List<RecalledMessage>> memory)
+      implements RunInput {
+    public ToolRequested {
+      memory = memory.map(List::copyOf);
+    }
+
+    /** Creates a request without earlier messages. */
+    public ToolRequested(
+        SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
+      this(session, agentKey, callId, tool, arguments, Optional.empty());
+    }
+  }
+
+  /**
+   * The run was copied from another and now continues independently.
+   *
+   * @param since the time of the last copied event batch
+   * @param emitted its most recently emitted events, which may not have reached its own listeners
+   *     yet
+   */
+  record Forked(ForkRun order, Instant since, List<RunEvent.EventEmitted> emitted)
+      implements RunInput {
+    public Forked {
+      emitted = List.copyOf(emitted);
+    }
+  }
+
+  /**
+   * The result of looking up the workflow that a task runs.
+   *
+   * @param workflow absent if it does not exist
+   */
+  record ChildFound(String key, Optional<WorkflowRef> workflow, String digest)
+      implements RunInput {}
+
+  /** The child run of an abandoned task has stopped. {@code how} is its status. */
+  record ChildStopped(String key, String how) implements RunInput {}
+
+  /**
+   * The run's data takes {@code bytes} of memory, which exceeds the given bound and its maximum.
+   */
+  record MemoryExceeded(long bytes, Bound bound, long most) implements RunInput {
+    /** The memory limit that was exceeded. */
+    public enum Bound {
+      RUN,
+      TENANT,
+      NODE
+    }
+  }
+
+  /** A request to a job. */
+  record JobRequested(JobRequest wish, String by, Optional<String> process, String ticket)
+      implements RunInput {}
+
+  /** Time has passed, so due work is executed. */
+  record Tick() implements RunInput {}
+
+  /**
+   * The run was recovered, so the outcome of its in-flight calls is unknown.
+   *
+   * @param underWay the keys of the calls that are exempt because their executor is still alive
+   */
+  record Recovered(Set<String> underWay) implements RunInput {
+    public Recovered {
+      underWay = Set.copyOf(underWay);
+    }
+
+    /** Creates a recovery with no surviving calls. */
+    public Recovered() {
+      this(Set.of());
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Decides how a run reacts to an input. It is a pure function of definition, rules, state, input
+ * and time. It reads no clock or network, and never throws because of a definition or a caller.
+ */
+public final class RunInterpreter {
+  private final Bounds bounds;
+  private final Predicate<String> secretExists;
+
+  /**
+   * The limits of one run.
+   *
+   * @param eventsPerBatch the number of events after which a batch ends and the run continues in
+   *     the next, so that an endless loop can be stopped between batches
+   * @param httpTimeout the timeout of a plain {@code call: http}
+   * @param eventsPerListen the maximum number of events that one listen task consumes
+   * @param eventsQueued the maximum number of events queued for one listen task; further ones are
+   *     deferred
+   * @param nesting the maximum nesting depth of {@code run: workflow}
+   * @param processTimeout the timeout of a shell command, script or container, unless its task has
+   *     a shorter one
+   * @param beyond the limits of the DSL extensions
+   */
+  public record Bounds(
+      int eventsPerBatch,
+      Duration httpTimeout,
+      int attempts,
+      int toolCallsPerMessage,
+      int eventsPerListen,
+      int eventsQueued,
+      int nesting,
+      Duration processTimeout,
+      RunLimits limits,
+      DslExtensionLimits beyond) {
+    public static final Bounds STANDARD = new Bounds(1000, Duration.ofSeconds(30), 10, 200);
+
+    /** Uses the default limits for the DSL extensions. */
+    public Bounds(
+        int eventsPerBatch,
+        Duration httpTimeout,
+        int attempts,
+        int toolCallsPerMessage,
+        int eventsPerListen,
+        int eventsQueued,
+        int nesting,
+        Duration processTimeout,
+        RunLimits limits) {
+      this(
+          eventsPerBatch,
+          httpTimeout,
+          attempts,
+          toolCallsPerMessage,
+          eventsPerListen,
+          eventsQueued,
+          nesting,
+          processTimeout,
+          limits,
+          DslExtensionLimits.STANDARD);
+    }
+
+    /** Uses the defaults for all other limits. */
+    public Bounds(int eventsPerBatch, Duration httpTimeout, int attempts, int toolCallsPerMessage) {
+      this(
+          eventsPerBatch,
+          httpTimeout,
+          attempts,
+          toolCallsPerMessage,
+          10_000,
+          1000,
+          10,
+          Duration.ofSeconds(60),
+          RunLimits.STANDARD);
+    }
+  }
+
+  /** The events to journal, and possibly a refusal for the caller. */
+  public record Decision(List<RunEvent> events, Optional<Refusal> refusal, boolean unfinished) {
+    public Decision {
+      events = List.copyOf(events);
+    }
+
+    static Decision refused(Refusal refusal) {
+      return new Decision(List.of(), Optional.of(refusal), false);
+    }
+  }
+
+  /**
+   * Creates an interpreter with these limits.
+   *
+   * @param secretExists tests whether a secret of this name currently exists
+   */
+  public RunInterpreter(Bounds bounds, Predicate<String> secretExists) {
+    this.bounds = bounds;
+    this.secretExists = secretExists;
+  }
+
+  public Bounds bounds() {
+    return bounds;
+  }
+
+  public Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now) {
+    return decide(run, definition, rules, state, input, now, () -> false);
+  }
+
+  /**
+   * Decides like the other overload, but can end the batch early.
+   *
+   * @param shouldYield whether the remaining work should continue in the next batch
+   */
+  public Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      BooleanSupplier shouldYield) {
+    return Expressions.withNow(
+        now, () -> dispatch(run, definition, rules, state, input, now, shouldYield));
+  }
+
+  private Decision dispatch(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      BooleanSupplier shouldYield) {
+    DecisionContext context =
+        new DecisionContext(run, definition, rules, bounds, secretExists, state, now, shouldYield);
+    FreezeRules.applyFreezes(context);
+    return switch (input) {
+      case RunInput.Start start -> start(context, start.order(), start.tag());
+      case RunInput.Control c -> RunControlHandler.decide(context, c);
+      case RunInput.Performed p -> context.calls.onOutcome(p);
+      case RunInput.GuardrailFindings n -> context.guards.onFindings(n);
+      case RunInput.Delivered d -> context.listeners.onDelivered(d);
+      case RunInput.Decided d -> context.voting.onDecision(d);
+      case RunInput.Handled h -> context.voting.onAction(h);
+      case RunInput.Resolved r -> context.unknownOutcomes.onResolved(r);
+      case RunInput.ToolRequested wanted -> context.calls.onToolRequest(wanted);
+      case RunInput.Forked fork -> new RunForkHandler(context).onForked(fork);
+      case RunInput.ChildFound fork -> context.children.onWorkflowFound(fork);
+      case RunInput.ChildStopped g -> context.children.onChildGone(g);
+      case RunInput.MemoryExceeded o -> context.faults.onMemoryExceeded(o);
+      case RunInput.JobRequested d -> context.jobs.onRequest(d);
+      case RunInput.Tick _ -> context.timers.tick();
+      case RunInput.Recovered r -> context.unknownOutcomes.onRecovered(r.underWay());
+    };
+  }
+
+  private static Decision start(DecisionContext context, StartRun request, String tag) {
+    if (!(context.state().phase() instanceof RunPhase.Unstarted)) {
+      return Decision.refused(
+          new Refusal.Conflict("A run with this id was started before.")
+              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+    }
+    context.begin(request, tag);
+    FreezeRules.applyFreezes(context);
+    return context.runScheduled();
+  }
+}

@@ -1,0 +1,57 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.ArgumentSchemaValidator;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Matches calls against standing grants, which are approvals given in advance. Each use is recorded
+ * before the call.
+ */
+final class StandingGrantMatcher {
+  private StandingGrantMatcher() {}
+
+  /**
+   * Returns the grant that covers the call, if any. By default, a grant does not cover its author's
+   * own requests.
+   */
+  static Optional<StandingGrant> find(
+      DecisionContext context,
+      String requester,
+      String agent,
+      ToolDefinition tool,
+      JsonNode arguments) {
+    return context.rules.grants().values().stream()
+        .filter(it -> it.tool().equals(tool.name()))
+        .filter(it -> it.until().isAfter(context.now))
+        .filter(it -> it.agent().map(agent::equals).orElse(true))
+        .filter(it -> it.ownToo() || !it.grantedBy().equals(requester))
+        .filter(it -> ArgumentSchemaValidator.matchesExactly(it.arguments(), arguments))
+        .min(Comparator.comparing(StandingGrant::id));
+  }
+
+  static void recordUse(
+      DecisionContext context,
+      TaskExecution execution,
+      StandingGrant grant,
+      ToolDefinition tool,
+      JsonNode arguments,
+      String rule) {
+    context.record(
+        new RunEvent.GrantUsed(
+            execution.id(),
+            execution.task(),
+            grant.id(),
+            tool.name(),
+            JsonHashes.of(arguments),
+            rule,
+            grant.grantedBy(),
+            grant.until()));
+  }
+}

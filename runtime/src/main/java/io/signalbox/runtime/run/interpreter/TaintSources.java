@@ -1,0 +1,235 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecalledMessage;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolTaint;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.taint.ObservedContent;
+import io.signalbox.runtime.taint.ObservedContent.Trust;
+import io.signalbox.runtime.taint.QuotedTextSplit;
+import io.signalbox.runtime.taint.TaintContext;
+import io.signalbox.runtime.taint.TrustedTextSplit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Collects the inputs of a called agent for taint tracking: its task, its instructions and the
+ * content that it has read.
+ */
+final class TaintSources {
+  /** The argument of an agent call that holds the trusted part of the message. */
+  static final String VOUCHED = "vouched";
+
+  private TaintSources() {}
+
+  /**
+   * Returns the arguments of an agent call, adding the trusted part if it is not the whole message.
+   */
+  static JsonNode withTrustedPart(DecisionContext context, TaskExecution caller, JsonNode with) {
+    if (!with.isObject()) {
+      return with;
+    }
+    // A caller must not declare its own text as trusted.
+    ObjectNode arguments = with.deepCopy();
+    arguments.remove(VOUCHED);
+    TrustedTextSplit message = message(context, caller, arguments);
+    return message.untrusted().isBlank() ? arguments : arguments.put(VOUCHED, message.trusted());
+  }
+
+  static TaintContext taintContext(
+      DecisionContext context,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<RecalledMessage> recalled) {
+    AgentDefinition agent = context.rules.agents().get(call.target());
+    List<String> instructions =
+        agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
+    List<ObservedContent> read = new ArrayList<>();
+    List<String> tasks = new ArrayList<>();
+    for (RecalledMessage it : recalled) {
+      tasks.add(it.said());
+      if (!it.rest().isBlank()) {
+        read.add(
+            content(
+                "an earlier message of the conversation", Json.tree(it.rest()), it.sensitive()));
+      }
+      if (!it.reply().isEmpty()) {
+        read.add(content("the agent's own earlier words", Json.tree(it.reply()), false));
+      }
+    }
+    TrustedTextSplit message = message(context, caller, call.arguments());
+    tasks.add(message.trusted());
+    if (!message.untrusted().isBlank()) {
+      read.add(
+          content(
+              caller
+                  .asked()
+                  .map(it -> "message from agent " + it.session().agent())
+                  .orElse("message from the workflow"),
+              Json.tree(message.untrusted()),
+              false));
+    }
+    JsonNode data = call.arguments().path("data");
+    if (!data.isMissingNode() && !data.isNull() && !data.isEmpty()) {
+      read.add(content("data given with the message", data, false));
+    }
+    int number = 0;
+    for (TaskExecution child : AgentMessageTree.callsInTask(context.state(), caller)) {
+      number++;
+      if (child.asked().isPresent()
+          && child.work() instanceof TaskState.Returned done
+          && !isGatewayRefusal(done.outcome())) {
+        boolean own = child.parent() == caller.id() && !AgentMessageTree.isOneWay(child);
+        // Data that another agent of the task has read may appear in any message.
+        results(context, child.asked().get(), done.outcome(), number)
+            .filter(it -> own || it.sensitive())
+            .forEach(read::add);
+      }
+    }
+    return new TaintContext(
+        tasks, instructions, read, agent == null ? List.of() : context.rules.toolsOf(agent));
+  }
+
+  /** Returns the part of the message that the workflow's author or the run's starter wrote. */
+  private static TrustedTextSplit message(
+      DecisionContext context, TaskExecution caller, JsonNode arguments) {
+    String message = arguments.path("message").asText();
+    if (arguments.has(VOUCHED)) {
+      return new TrustedTextSplit(arguments.path(VOUCHED).asText(), message);
+    }
+    return splitByTrust(context, caller, message);
+  }
+
+  /** Returns the trusted part of the message of a dispatched agent call. */
+  static String trustedText(JsonNode arguments) {
+    return arguments.path(arguments.has(VOUCHED) ? VOUCHED : "message").asText();
+  }
+
+  /**
+   * Returns whether all of the text has a trusted author. An agent must quote trusted text in one
+   * piece and must have read nothing untrusted, because fragments can be combined to say anything.
+   */
+  static boolean isFullyTrusted(DecisionContext context, TaskExecution execution, String text) {
+    if (execution.asked().isEmpty()) {
+      return splitByTrust(context, execution, text).untrusted().isBlank();
+    }
+    return context.state().get(execution.parent()).work() instanceof TaskState.Calling call
+        && QuotedTextSplit.split(trustedText(call.arguments())).ownText().contains(text)
+        && taintContext(context, context.state().get(execution.parent()), call, List.of())
+            .contents()
+            .stream()
+            .allMatch(it -> it.trust() == Trust.TRUSTED);
+  }
+
+  /**
+   * Splits a task's text into the part that the workflow's author or the run's starter wrote, and
+   * the rest.
+   */
+  static TrustedTextSplit splitByTrust(
+      DecisionContext context, TaskExecution caller, String message) {
+    List<String> trustedTexts = new ArrayList<>();
+    Optional.ofNullable(context.definition.steps().get(caller.task()))
+        .ifPresent(step -> collectTexts(step.source(), trustedTexts));
+    // The arguments that the author passes to enclosing functions are trusted too.
+    for (TaskExecution ancestor = context.state().live().get(caller.parent());
+        ancestor != null;
+        ancestor = context.state().live().get(ancestor.parent())) {
+      Optional.ofNullable(context.definition.steps().get(ancestor.task()))
+          .filter(step -> step.task() instanceof WorkflowTask.Do)
+          .ifPresent(step -> collectTexts(step.source().path("with"), trustedTexts));
+    }
+    context
+        .state()
+        .begun()
+        .filter(TaintSources::startedByPerson)
+        .ifPresent(startInfo -> collectTexts(startInfo.input(), trustedTexts));
+    return TrustedTextSplit.split(message, trustedTexts);
+  }
+
+  /** Input from events and other runs is untrusted. */
+  private static boolean startedByPerson(RunStartInfo startInfo) {
+    return startInfo.parent().isEmpty() && !startInfo.startedBy().startsWith("event");
+  }
+
+  private static void collectTexts(JsonNode node, List<String> into) {
+    if (node.isTextual()) {
+      into.add(node.textValue());
+    } else {
+      node.forEach(it -> collectTexts(it, into));
+    }
+  }
+
+  /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
+  static boolean isGatewayRefusal(Outcome outcome) {
+    return outcome instanceof Outcome.Failed failure
+        && (failure.limited().isPresent()
+            || failure.error().flatMap(WorkflowError::rule).isPresent());
+  }
+
+  /** Returns the content of a tool result. Each memory item carries its own trust label. */
+  private static Stream<ObservedContent> results(
+      DecisionContext context, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+    if (!asked.tool().equals(InternalTools.SEARCH)
+        || context.rules.tools().containsKey(InternalTools.SEARCH)
+        || !(outcome instanceof Outcome.Succeeded ok)) {
+      return Stream.of(result(context, asked, outcome, number));
+    }
+    return ok.result()
+        .path("items")
+        .valueStream()
+        .map(
+            hit ->
+                new ObservedContent(
+                    "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText()),
+                    hit.findValuesAsText("trust").stream().allMatch(MemoryNote.TRUSTED::equals)
+                            && hit.findValuesAsText("text").stream()
+                                .allMatch(it -> QuotedTextSplit.split(it).quoted().isEmpty())
+                        ? Trust.TRUSTED
+                        : Trust.UNTRUSTED,
+                    List.of(),
+                    false,
+                    Json.tree(hit.findValuesAsText("text")),
+                    asked.arguments()));
+  }
+
+  private static ObservedContent result(
+      DecisionContext context, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+    ToolTaint declared =
+        Optional.ofNullable(context.rules.tools().get(asked.tool()))
+            .map(ToolDefinition::trust)
+            .orElse(ToolTaint.NONE);
+    JsonNode value =
+        switch (outcome) {
+          case Outcome.Succeeded ok -> ok.result();
+          case Outcome.Failed failure -> Json.tree(failure.detail());
+          case Outcome.Unknown unknown -> Json.tree(unknown.detail());
+          case Outcome.Absent _ -> NullNode.getInstance();
+        };
+    return new ObservedContent(
+        "tool %s (call %d)".formatted(asked.tool(), number),
+        declared.trusted() ? Trust.TRUSTED : Trust.UNTRUSTED,
+        declared.trustedFields(),
+        declared.sensitive(),
+        value,
+        asked.arguments());
+  }
+
+  private static ObservedContent content(String source, JsonNode value, boolean sensitive) {
+    return new ObservedContent(
+        source, Trust.UNTRUSTED, List.of(), sensitive, value, NullNode.getInstance());
+  }
+}

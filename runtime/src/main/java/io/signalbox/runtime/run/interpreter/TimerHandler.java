@@ -1,0 +1,155 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Handles the timeouts, timers and expiries that become due as time passes. */
+public final class TimerHandler {
+  private final DecisionContext context;
+
+  TimerHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  Decision tick() {
+    if (!(context.state().phase() instanceof RunPhase.Running)) {
+      return context.runScheduled();
+    }
+    for (long id : context.state().census().dueExecutions(context.now)) {
+      TaskExecution execution = context.state().live().get(id);
+      if (execution != null && context.state().phase() instanceof RunPhase.Running) {
+        fireDue(execution);
+      }
+    }
+    context.scheduleAll();
+    return context.runScheduled();
+  }
+
+  private void fireDue(TaskExecution execution) {
+    if (execution.deadline().map(this::hasPassed).orElse(false)) {
+      WorkflowError timeoutError =
+          WorkflowError.standard(
+              "timeout",
+              408,
+              "Timeout",
+              "the time for " + name(execution) + " is over",
+              execution.task());
+      if (execution.id() == RunState.ROOT) {
+        context.faults.faultRun(timeoutError);
+      } else {
+        context.faults.raise(execution, timeoutError, Optional.empty());
+      }
+      return;
+    }
+    switch (execution.work()) {
+      case TaskState.Waiting work when hasPassed(work.until()) ->
+          context.complete(execution, execution.input(), false, Optional.empty());
+      case TaskState.Trying work when work.backoff().map(this::hasPassed).orElse(false) ->
+          context.faults.retry(execution);
+      case TaskState.Trying work when work.until().map(this::hasPassed).orElse(false) ->
+          context.faults.onAttemptTimeout(execution);
+      case TaskState.Calling work
+          when AgentMessageTree.deadline(work).filter(this::hasPassed).isPresent() ->
+          context.unanswered.onTimeout(execution, work);
+      case TaskState.Calling work
+          when work.kind() == CallKind.JOB && hasPassed(work.leaseUntil()) ->
+          context.jobs.end(execution, "idle");
+      case TaskState.Calling work when !work.kind().durable() && hasPassed(work.leaseUntil()) ->
+          context.unknownOutcomes.onNoAnswer(
+              execution, work, "no answer came in time", ErrorCode.OUTCOME_UNKNOWN);
+      case TaskState.Approving work when work.approval().status().equals("open") ->
+          escalateOrExpire(execution, work.approval());
+      case TaskState.Held _ -> {} // Held calls are tried again after all due times are handled.
+      case TaskState.Waiting _,
+          TaskState.Trying _,
+          TaskState.Calling _,
+          TaskState.Approving _,
+          TaskState.Fresh _ -> {}
+      case TaskState.Sequence _, TaskState.Loop _, TaskState.Forking _, TaskState.Extending _ -> {}
+      case TaskState.Listening _, TaskState.Consuming _, TaskState.Leaving _ -> {}
+      case TaskState.Emitting _, TaskState.Returned _ -> {}
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ -> {}
+    }
+  }
+
+  private void escalateOrExpire(TaskExecution execution, ApprovalView approval) {
+    for (int i = approval.escalated(); i < approval.escalate().size(); i++) {
+      ApprovalView.Escalation step = approval.escalate().get(i);
+      if (hasPassed(step.at())) {
+        context.record(
+            new RunEvent.ApprovalEscalated(
+                execution.id(), execution.task(), approval.id(), i + 1, step.to()));
+      }
+    }
+    if (approval.expires().map(this::hasPassed).orElse(false)) {
+      context.record(new RunEvent.ApprovalExpired(execution.id(), execution.task(), approval.id()));
+      context.schedule(execution.id());
+    }
+  }
+
+  private boolean hasPassed(Instant moment) {
+    return !moment.isAfter(context.now);
+  }
+
+  private static String name(TaskExecution execution) {
+    return execution.task().isEmpty() ? "the run" : execution.task();
+  }
+
+  /** Returns the next time at which the run must act without input, if any. */
+  public static Optional<Instant> nextDueTime(RunState state) {
+    if (!(state.phase() instanceof RunPhase.Running)) {
+      return Optional.empty();
+    }
+    return state.census().nextDueTime();
+  }
+
+  /** Returns the time at which the task must act without input, if any. */
+  public static Optional<Instant> dueTime(TaskState work) {
+    return switch (work) {
+      case TaskState.Waiting w -> Optional.of(w.until());
+      case TaskState.Trying w -> w.backoff().or(w::until);
+      case TaskState.Calling w when w.kind() == CallKind.JOB -> Optional.of(w.leaseUntil());
+      case TaskState.Calling w when w.kind().durable() -> AgentMessageTree.deadline(w);
+      case TaskState.Calling w ->
+          w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());
+      case TaskState.Approving w when w.approval().status().equals("open") -> dueTime(w.approval());
+      case TaskState.Held w -> w.until();
+      case TaskState.Fresh _,
+          TaskState.Sequence _,
+          TaskState.Loop _,
+          TaskState.Forking _,
+          TaskState.Extending _ ->
+          Optional.empty();
+      case TaskState.Listening _,
+          TaskState.Emitting _,
+          TaskState.Approving _,
+          TaskState.Returned _ ->
+          Optional.empty();
+      case TaskState.Consuming _, TaskState.Leaving _ -> Optional.empty();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          Optional.empty();
+    };
+  }
+
+  private static Optional<Instant> dueTime(ApprovalView approval) {
+    return Stream.concat(
+            approval.escalate().stream()
+                .skip(approval.escalated())
+                .map(ApprovalView.Escalation::at),
+            approval.expires().stream())
+        .min(Comparator.naturalOrder());
+  }
+}

@@ -1,0 +1,213 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalEventApplier;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.GuardrailHoldHandler;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Applies call and approval events to the run state. All methods are pure and total. */
+public final class CallEventApplier {
+  private CallEventApplier() {}
+
+  static RunState dispatched(RunState state, RunEvent.CallDispatched event) {
+    RunState withTool = event.tool().map(state::withTool).orElse(state);
+    RunState sent =
+        withTool.withTaskState(
+            event.id(),
+            new TaskState.Calling(
+                event.key(),
+                event.attempt(),
+                Stage.SENT,
+                event.kind(),
+                event.target(),
+                event.arguments(),
+                tool(withTool, event.kind(), event.target()),
+                event.onUnknownOutcome(),
+                event.leaseUntil(),
+                event.cleared(),
+                previousAttempt(state, event.id(), event.key())
+                    .filter(work -> !provenAbsent(work))
+                    .map(TaskState.Calling::doubts)
+                    .orElse(0),
+                Optional.of(event.leaseUntil())));
+    return UnsettledCall.remove(sent, event.id(), Optional.of(event.key()));
+  }
+
+  static RunState held(RunState state, RunEvent.CallHeld event) {
+    RunState withTool = event.tool().map(state::withTool).orElse(state);
+    Optional<TaskState.Calling> previous = previousAttempt(state, event.id(), event.key());
+    RunState held =
+        withTool.withTaskState(
+            event.id(),
+            new TaskState.Held(
+                event.key(),
+                event.attempt(),
+                event.kind(),
+                event.target(),
+                event.arguments(),
+                tool(withTool, event.kind(), event.target()),
+                event.onUnknownOutcome(),
+                event.rule(),
+                event.why(),
+                event.until(),
+                event.granted(),
+                event.cleared(),
+                previous.map(TaskState.Calling::doubts).orElse(0),
+                previous.flatMap(TaskState.Calling::sentUntil)));
+    return UnsettledCall.remove(held, event.id(), Optional.of(event.key()));
+  }
+
+  private static Optional<ToolDefinition> tool(RunState state, CallKind kind, String target) {
+    return kind == CallKind.TOOL
+        ? Optional.ofNullable(state.tools().get(target))
+        : Optional.empty();
+  }
+
+  /** Marks the outcome as unknown. A held call then also waits for a person. */
+  static RunState unknown(RunState state, RunEvent.CallUnknown event) {
+    return updateCall(
+        state,
+        event.id(),
+        work ->
+            work.withUnknownAttempts(work.doubts() + 1)
+                .withStage(
+                    work.attempt(),
+                    event.policy() == OnUnknownOutcome.FAIL ? Stage.TOLD : Stage.ASKING,
+                    work.leaseUntil()));
+  }
+
+  static RunState probed(RunState state, RunEvent.CallProbed event) {
+    return updateCall(
+        state,
+        event.id(),
+        work -> work.withStage(event.attempt(), Stage.PROBING, event.leaseUntil()));
+  }
+
+  /** A person has checked, so earlier attempts no longer count as unknown. */
+  static RunState resolved(RunState state, long id) {
+    return updateCall(state, id, work -> work.withUnknownAttempts(0));
+  }
+
+  private static RunState updateCall(
+      RunState state, long id, UnaryOperator<TaskState.Calling> change) {
+    return currentCall(state, id)
+        .map(work -> state.withTaskState(id, change.apply(work)))
+        .orElse(state);
+  }
+
+  /**
+   * Returns the previous state of the same call, even if its task was abandoned in the meantime.
+   */
+  private static Optional<TaskState.Calling> previousAttempt(RunState state, long id, String key) {
+    return currentCall(state, id)
+        .or(
+            () ->
+                Optional.ofNullable(state.live().get(id))
+                    .flatMap(execution -> UnsettledCall.find(state, execution))
+                    .map(UnsettledCall::call)
+                    .filter(it -> it.key().equals(key)));
+  }
+
+  private static Optional<TaskState.Calling> currentCall(RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    if (execution == null) {
+      return Optional.empty();
+    }
+    if (execution.work() instanceof TaskState.Calling work) {
+      return Optional.of(work);
+    }
+    if (execution.work() instanceof TaskState.Held work) {
+      return Optional.of(asCalling(work));
+    }
+    return execution.work() instanceof TaskState.Approving work
+        ? GuardrailHoldHandler.heldUnknownCall(state, work.approval())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether a probe showed that the call did not happen. For an OpenAPI operation, a probe
+   * only shows that repeating it is harmless.
+   */
+  private static boolean provenAbsent(TaskState.Calling work) {
+    return work.stage() == Stage.PROBING && work.kind() == CallKind.TOOL;
+  }
+
+  public static TaskState.Calling asCalling(TaskState.Held work) {
+    return new TaskState.Calling(
+        work.key(),
+        work.attempt(),
+        Stage.SENT,
+        work.kind(),
+        work.target(),
+        work.arguments(),
+        work.tool(),
+        work.onUnknownOutcome(),
+        work.until().orElse(Instant.EPOCH),
+        work.cleared(),
+        work.doubts(),
+        work.sentUntil());
+  }
+
+  /**
+   * Old snapshots do not count unknown outcomes. A call that was sent more than once is assumed to
+   * have one.
+   */
+  public static TaskState upgradeSnapshot(TaskState work) {
+    if (work instanceof TaskState.Calling w
+        && w.sentUntil().isEmpty()
+        && w.doubts() == 0
+        && !w.kind().durable()
+        && (w.attempt() > 1 || w.stage() != Stage.SENT)) {
+      return w.withUnknownAttempts(1);
+    }
+    return work;
+  }
+
+  static RunState settled(RunState state, RunEvent.CallSettled event) {
+    TaskExecution execution = state.live().get(event.id());
+    RunState open =
+        execution != null && execution.work() instanceof TaskState.Calling work
+            ? UnsettledCall.retainFailedChild(state, execution, work, event.outcome())
+            : state;
+    RunState next =
+        execution == null
+            ? UnsettledCall.settled(state, event)
+            : open.withTaskState(event.id(), new TaskState.Returned(event.outcome()));
+    Usage failed =
+        event.settledBy().equals(ChildRunHandler.SETTLED_BY_CHILD)
+            ? Usage.NONE
+            : new Usage(1, 0, 0, 0);
+    Usage usage = event.outcome() instanceof Outcome.Succeeded ok ? ok.usage() : failed;
+    return ConversationProgress.after(
+        next.plusUsage(usage), Optional.ofNullable(execution).map(TaskExecution::work), event);
+  }
+
+  static RunState returned(RunState state, long id, JsonNode result) {
+    return state.withTaskState(
+        id, new TaskState.Returned(new Outcome.Succeeded(result, Usage.NONE)));
+  }
+
+  static ApprovalView requestedApproval(RunEvent.ApprovalRequested event, Instant at) {
+    return ApprovalEventApplier.requested(event, "", at);
+  }
+
+  /** Updates the approval that the task execution waits for. */
+  static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
+    TaskExecution execution = state.get(id);
+    return state.put(
+        execution.with(
+            new TaskState.Approving(
+                change.apply(((TaskState.Approving) execution.work()).approval()))));
+  }
+}

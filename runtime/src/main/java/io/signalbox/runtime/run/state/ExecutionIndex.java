@@ -1,0 +1,192 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.runtime.run.interpreter.TimerHandler;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePSet;
+
+/**
+ * An index over a run's live task executions. It is updated incrementally so that no decision has
+ * to scan them all, and a fork of n branches costs O(n log n) instead of O(n^2). It is never
+ * stored, and {@link #of} always returns an equal index for the same executions.
+ *
+ * @param dues the times at which executions must be woken, earliest first
+ * @param movable the executions that can continue without external input, oldest first
+ * @param holding for each agent call, the number of its tool calls that wait for a person
+ * @param busy the number of active executions, excluding agent calls
+ * @param agents the number of agent calls in progress
+ * @param outside the number of executions that wait for something other than time or an answer
+ * @param children the number of child runs that are awaited or still have to be cancelled
+ */
+public record ExecutionIndex(
+    TreePSet<Due> dues,
+    TreePSet<Long> movable,
+    PMap<Long, Integer> holding,
+    int busy,
+    int agents,
+    int outside,
+    int children) {
+  static final ExecutionIndex EMPTY =
+      new ExecutionIndex(
+          TreePSet.<Due>empty(Comparator.naturalOrder()),
+          TreePSet.<Long>empty(Comparator.naturalOrder()),
+          HashTreePMap.empty(),
+          0,
+          0,
+          0,
+          0);
+
+  /** A time that one task execution waits for. */
+  record Due(Instant at, long id) implements Comparable<Due> {
+    @Override
+    public int compareTo(Due other) {
+      int time = at.compareTo(other.at);
+      return time == 0 ? Long.compare(id, other.id) : time;
+    }
+  }
+
+  public static ExecutionIndex of(Map<Long, TaskExecution> live) {
+    ExecutionIndex index = EMPTY;
+    for (TaskExecution execution : live.values()) {
+      index = index.updated(null, execution);
+    }
+    return index;
+  }
+
+  boolean hasActiveWork() {
+    return busy > 0 || agents > holding.size();
+  }
+
+  /**
+   * Returns whether at most one answer and no events are awaited, so that no other input is on its
+   * way.
+   */
+  public boolean awaitsAtMostOneAnswer() {
+    return outside == 0 && busy + agents + children <= 1;
+  }
+
+  public Optional<Instant> nextDueTime() {
+    return dues.isEmpty() ? Optional.empty() : Optional.of(dues.first().at());
+  }
+
+  /** Returns the executions that are due, oldest first. */
+  public List<Long> dueExecutions(Instant now) {
+    List<Long> ids = new ArrayList<>();
+    for (Due due : dues) {
+      if (due.at().isAfter(now)) {
+        break;
+      }
+      ids.add(due.id());
+    }
+    return ids.stream().distinct().sorted().toList();
+  }
+
+  /**
+   * Returns the index after one execution was changed, added ({@code before} is null) or removed
+   * ({@code after} is null).
+   */
+  ExecutionIndex updated(@Nullable TaskExecution before, @Nullable TaskExecution after) {
+    ExecutionIndex without = before == null ? this : this.plus(before, -1);
+    return after == null ? without : without.plus(after, 1);
+  }
+
+  private ExecutionIndex plus(TaskExecution execution, int sign) {
+    TreePSet<Due> nextDues = dues;
+    for (Due due : dueTimesOf(execution)) {
+      nextDues = sign > 0 ? nextDues.plus(due) : nextDues.minus(due);
+    }
+    TreePSet<Long> nextMovable = movable;
+    if (movable(execution)) {
+      nextMovable = sign > 0 ? movable.plus(execution.id()) : movable.minus(execution.id());
+    }
+    PMap<Long, Integer> nextHolding = holding;
+    if (execution.asked().isPresent() && isBlocked(execution.work())) {
+      int held = holding.getOrDefault(execution.parent(), 0) + sign;
+      nextHolding =
+          held == 0 ? holding.minus(execution.parent()) : holding.plus(execution.parent(), held);
+    }
+    return new ExecutionIndex(
+        nextDues,
+        nextMovable,
+        nextHolding,
+        busy + (busy(execution) ? sign : 0),
+        agents + (isAgentCall(execution.work()) ? sign : 0),
+        outside + (outside(execution.work()) ? sign : 0),
+        children + (ChildRunEventApplier.involvesChildRun(execution.work()) ? sign : 0));
+  }
+
+  private static List<Due> dueTimesOf(TaskExecution execution) {
+    List<Due> found = new ArrayList<>(2);
+    execution.deadline().ifPresent(at -> found.add(new Due(at, execution.id())));
+    TimerHandler.dueTime(execution.work()).ifPresent(at -> found.add(new Due(at, execution.id())));
+    return found.size() == 2 && found.get(0).equals(found.get(1)) ? found.subList(0, 1) : found;
+  }
+
+  /** Returns whether the interpreter can advance the execution without external input. */
+  private static boolean movable(TaskExecution execution) {
+    return switch (execution.work()) {
+      case TaskState.Sequence _, TaskState.Loop _, TaskState.Extending _ ->
+          execution.children().isEmpty();
+      case TaskState.Trying work -> execution.children().isEmpty() && work.backoff().isEmpty();
+      case TaskState.Forking _, TaskState.Mapping _ -> true;
+      case TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          execution.children().isEmpty();
+      case TaskState.Fresh _, TaskState.Returned _ -> execution.asked().isEmpty();
+      case TaskState.Held _ -> true;
+      case TaskState.Approving work -> !work.approval().status().equals("open");
+      case TaskState.Consuming work ->
+          execution.children().isEmpty() && !ListenEventApplier.isIdle(work);
+      case TaskState.Waiting _, TaskState.Listening _, TaskState.Emitting _, TaskState.Calling _ ->
+          false;
+      case TaskState.Leaving _ -> false;
+    };
+  }
+
+  private static boolean busy(TaskExecution execution) {
+    return switch (execution.work()) {
+      case TaskState.Fresh _, TaskState.Emitting _ -> true;
+      case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
+          ChildRunEventApplier.awaitedChild(work).isEmpty();
+      case TaskState.Calling work -> !work.kind().durable() && work.stage() != Stage.ASKING;
+      case TaskState.Sequence _, TaskState.Loop _, TaskState.Extending _, TaskState.Forking _ ->
+          execution.children().isEmpty();
+      case TaskState.Trying work -> execution.children().isEmpty() && work.backoff().isEmpty();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          execution.children().isEmpty();
+      case TaskState.Returned _ -> execution.asked().isEmpty();
+      // The run keeps checking for the end of a freeze for as long as it lasts.
+      case TaskState.Held work -> work.until().isEmpty();
+      case TaskState.Consuming work ->
+          execution.children().isEmpty() && !ListenEventApplier.isIdle(work);
+      case TaskState.Waiting _, TaskState.Listening _, TaskState.Approving _, TaskState.Leaving _ ->
+          false;
+    };
+  }
+
+  /** An agent that waits for a held tool call is not busy. The tool call is counted separately. */
+  private static boolean isAgentCall(TaskState work) {
+    return work instanceof TaskState.Calling w && w.kind() == CallKind.AGENT;
+  }
+
+  private static boolean isBlocked(TaskState work) {
+    return work instanceof TaskState.Approving
+        || (work instanceof TaskState.Held w && w.until().isPresent())
+        || (work instanceof TaskState.Calling w && w.stage() == Stage.ASKING);
+  }
+
+  private static boolean outside(TaskState work) {
+    return work instanceof TaskState.Listening
+        || work instanceof TaskState.Held
+        || (work instanceof TaskState.Consuming w && ListenEventApplier.isIdle(w))
+        || isBlocked(work);
+  }
+}

@@ -1,0 +1,122 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.runtime.run.interpreter.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.JobHandler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies job events to the run state, and reports the status of a job's calls. All methods are
+ * pure.
+ */
+public final class JobEventApplier {
+  /** The placeholder session of a job's calls, whose agent is unknown to the gateway. */
+  public static final SessionId NO_SESSION = new SessionId("", "", "");
+
+  private static final Duration BUSY_TIMEOUT = Duration.ofDays(3650);
+
+  private JobEventApplier() {}
+
+  /** Returns the parent execution of the calls, if the run is an open job. */
+  public static Optional<TaskExecution> openJob(RunState state) {
+    return Optional.ofNullable(state.live().get(RunState.ROOT))
+        .filter(it -> it.children().size() == 1)
+        .map(it -> state.live().get(it.children().first()))
+        .filter(it -> it.work() instanceof TaskState.Calling work && work.kind() == CallKind.JOB);
+  }
+
+  public static Optional<JobCallRequests> delivery(TaskExecution execution) {
+    return execution.asked().flatMap(TaskExecution.ToolCallOrigin::told);
+  }
+
+  static RunState asked(RunState state, RunEvent.JobAsked event, Instant at) {
+    RunState withCall =
+        state.live().containsKey(event.id())
+            ? state
+            : state.add(
+                state.newToolCall(
+                    event.id(),
+                    event.parent(),
+                    event.task(),
+                    at,
+                    new TaskExecution.ToolCallOrigin(
+                        NO_SESSION, event.call(), event.target(), Json.object()),
+                    new TaskState.Fresh()));
+    JobCallRequests first =
+        new JobCallRequests(
+            event.about(),
+            List.of(new JobCallRequests.Request(state.nextSeq(), event.process().orElse(""))));
+    return resetIdleTimer(withCall.put(withCall.get(event.id()).withDelivery(first)), at);
+  }
+
+  static RunState recalled(RunState state, RunEvent.JobRecalled event, Instant at) {
+    TaskExecution execution = state.get(event.id());
+    return resetIdleTimer(
+        state.put(
+            execution.withDelivery(
+                delivery(execution)
+                    .orElseThrow()
+                    .plus(
+                        new JobCallRequests.Request(state.nextSeq(), event.process().orElse(""))))),
+        at);
+  }
+
+  /**
+   * Restarts a job's idle timeout, which only runs while no call is open. Other runs are unchanged.
+   */
+  static RunState resetIdleTimer(RunState state, Instant at) {
+    return openJob(state)
+        .map(
+            execution -> {
+              TaskState.Calling work = (TaskState.Calling) execution.work();
+              boolean open =
+                  state.census().busy() + state.census().outside() + state.census().children() > 0;
+              Duration timeout =
+                  open
+                      ? BUSY_TIMEOUT
+                      : Duration.ofMillis(work.arguments().path(JobHandler.IDLE_MILLIS).asLong());
+              return state.withTaskState(
+                  execution.id(), work.withStage(work.attempt(), work.stage(), at.plus(timeout)));
+            })
+        .orElse(state);
+  }
+
+  /** Returns the status of a job's call, or of the whole run for 0. The run must have started. */
+  public static RunReply.IsCall callStatus(
+      RunId run, RunState state, long call, boolean recalled, String output) {
+    if (call == 0) {
+      RunView view = RunViews.view(run, state, 1);
+      return new RunReply.IsCall(
+          call,
+          recalled,
+          output,
+          ChildRunHandler.outcome(view),
+          view.waitingFor().stream().findFirst());
+    }
+    TaskExecution execution = state.live().get(call);
+    Optional<Outcome> outcome =
+        execution == null
+            ? Optional.of(
+                new Outcome.Unknown(
+                    "The job has ended. Its history shows the outcome of the call."))
+            : execution.work() instanceof TaskState.Returned(Outcome it)
+                ? Optional.of(it)
+                : Optional.empty();
+    return new RunReply.IsCall(
+        call,
+        recalled,
+        output,
+        outcome,
+        Optional.ofNullable(execution).stream().flatMap(RunViews::waitsOf).findFirst());
+  }
+}

@@ -1,0 +1,320 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.EventConsumption;
+import io.signalbox.protocol.definition.EventConsumption.Mode;
+import io.signalbox.protocol.definition.EventCorrelation;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.EventReadMode;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.ListenMatch;
+import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Applies listen events to the state of a listen task, and derives its subscriptions. All methods
+ * are pure.
+ */
+public final class ListenEventApplier {
+  private ListenEventApplier() {}
+
+  // State changes
+
+  static RunState begin(RunState state, RunEvent.ListenStarted event) {
+    if (state.get(event.id()).work() instanceof TaskState.Consuming work) {
+      // A run that was forked while listening continues under its own subscription id.
+      return state.withTaskState(
+          event.id(),
+          new TaskState.Consuming(
+              event.subscription(),
+              event.listening().orElse(work.listening()),
+              work.learnt(),
+              work.heard(),
+              work.seen(),
+              work.queue(),
+              work.done(),
+              work.closed(),
+              work.index(),
+              work.cursor()));
+    }
+    return state.withTaskState(
+        event.id(),
+        event
+            .listening()
+            .<TaskState>map(
+                listening ->
+                    new TaskState.Consuming(
+                        event.subscription(),
+                        listening,
+                        Map.of(),
+                        Set.of(),
+                        Set.of(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        -1,
+                        StepCursor.start(body(event.task()), NullNode.getInstance())))
+            .orElseGet(() -> new TaskState.Listening(event.subscription(), event.filter())));
+  }
+
+  private static String body(String task) {
+    return task + "/foreach/do";
+  }
+
+  static RunState received(RunState state, RunEvent.EventReceived event) {
+    TaskExecution execution = state.live().get(event.id());
+    if (execution == null
+        || event.heard().isEmpty()
+        || !(execution.work() instanceof TaskState.Consuming work)) {
+      return CallEventApplier.returned(state, event.id(), event.event().data());
+    }
+    ListenMatch heard = event.heard().get();
+    Map<String, String> learnt = new HashMap<>(work.learnt());
+    learnt.putAll(heard.learnt());
+    Set<Integer> slots = new HashSet<>(work.heard());
+    slots.add(heard.slot());
+    Set<String> seen = new HashSet<>(work.seen());
+    seen.add(eventKey(event.event()));
+    List<JsonNode> queue = new ArrayList<>(work.queue());
+    List<JsonNode> done = new ArrayList<>(work.done());
+    if (heard.slot() < work.listening().to().filters().size()) {
+      (work.listening().each() ? queue : done)
+          .add(heard.raw().orElseGet(() -> read(event.event(), work.listening().read())));
+    }
+    return state.put(
+        execution.with(
+            new TaskState.Consuming(
+                work.subscription(),
+                work.listening(),
+                learnt,
+                slots,
+                seen,
+                queue,
+                done,
+                work.closed() || heard.last(),
+                work.index(),
+                work.cursor())));
+  }
+
+  /** Returns the unique key of an event. */
+  public static String eventKey(CloudEvent event) {
+    return event.source() + " " + event.id();
+  }
+
+  public static JsonNode read(CloudEvent event, EventReadMode as) {
+    return switch (as) {
+      case DATA -> event.data();
+      case ENVELOPE -> event.toJson();
+      case RAW ->
+          TextNode.valueOf(
+              event.data().isTextual() ? event.data().textValue() : event.data().toString());
+    };
+  }
+
+  /** Starts the tasks for the first event in the queue. */
+  static TaskState startNextEvent(TaskState.Consuming work, int index) {
+    return with(
+        work,
+        work.queue(),
+        work.done(),
+        work.closed(),
+        index,
+        start(work, work.queue().getFirst()));
+  }
+
+  private static StepCursor start(TaskState.Consuming work, JsonNode value) {
+    return StepCursor.start(work.cursor().steps(), value);
+  }
+
+  static RunState processed(RunState state, RunEvent.EventProcessed event) {
+    TaskExecution execution = state.get(event.id());
+    TaskState.Consuming work = (TaskState.Consuming) execution.work();
+    List<JsonNode> done = new ArrayList<>(work.done());
+    done.add(event.output().orElse(work.cursor().value()));
+    List<JsonNode> queue = event.last() ? List.of() : work.queue().subList(1, work.queue().size());
+    RunState next =
+        state.put(
+            execution.with(
+                with(
+                    work,
+                    queue,
+                    done,
+                    work.closed() || event.last(),
+                    -1,
+                    start(work, NullNode.getInstance()))));
+    return event.context().map(next::with).orElse(next);
+  }
+
+  static TaskState withCursor(TaskState.Consuming work, StepCursor cursor) {
+    return with(work, work.queue(), work.done(), work.closed(), work.index(), cursor);
+  }
+
+  private static TaskState with(
+      TaskState.Consuming work,
+      List<JsonNode> queue,
+      List<JsonNode> done,
+      boolean closed,
+      int index,
+      StepCursor cursor) {
+    return new TaskState.Consuming(
+        work.subscription(),
+        work.listening(),
+        work.learnt(),
+        work.heard(),
+        work.seen(),
+        queue,
+        done,
+        closed,
+        index,
+        cursor);
+  }
+
+  public static JsonNode output(TaskState.Consuming work) {
+    return JsonNodeFactory.instance.arrayNode(work.done().size()).addAll(work.done());
+  }
+
+  /** Returns whether the task only waits for the next event. */
+  static boolean isIdle(TaskState.Consuming work) {
+    return !work.closed() && work.queue().isEmpty();
+  }
+
+  static String describe(TaskState.Consuming work) {
+    EventConsumption to = work.listening().to();
+    return switch (to.mode()) {
+      case ONE -> "event " + to.filters().getFirst().with();
+      case ANY -> "any event of " + to.filters().stream().map(EventFilter::with).toList();
+      case ALL ->
+          (to.filters().size() - work.heard().size())
+              + " more events of "
+              + to.filters().stream().map(EventFilter::with).toList();
+    };
+  }
+
+  // Subscriptions
+
+  public static Optional<RunEffect> effect(RunEvent.ListenStarted event) {
+    return Optional.of(
+        new RunEffect.Subscribe(event.subscription(), SubscriptionFilters.of(event)));
+  }
+
+  /**
+   * Ends the subscription after the last event, or narrows it with newly established correlation
+   * values.
+   */
+  public static Optional<RunEffect> effect(
+      RunId run, RunEvent.EventReceived event, RunState after) {
+    if (event.heard().map(ListenMatch::last).orElse(true)) {
+      return Optional.of(new RunEffect.Unsubscribe(run.id() + "-" + event.id()));
+    }
+    boolean narrower = event.heard().map(it -> !it.learnt().isEmpty()).orElse(false);
+    TaskExecution execution = after.live().get(event.id());
+    return narrower && execution != null && execution.work() instanceof TaskState.Consuming work
+        ? subscribe(work)
+        : Optional.empty();
+  }
+
+  public static Optional<RunEffect> subscribe(TaskState.Consuming work) {
+    return work.closed()
+        ? Optional.empty()
+        : Optional.of(new RunEffect.Subscribe(work.subscription(), remainingFilters(work)));
+  }
+
+  public static RunEffect unsubscribe(TaskState.Consuming work) {
+    return new RunEffect.Unsubscribe(work.subscription());
+  }
+
+  public static Stream<TaskState.Consuming> activeListeners(RunState state) {
+    return state.live().values().stream()
+        .flatMap(
+            execution ->
+                execution.work() instanceof TaskState.Consuming work
+                    ? Stream.of(work)
+                    : Stream.of())
+        .filter(work -> !work.closed());
+  }
+
+  /** Returns all filters, with those of {@code until} last. A filter's index is its slot. */
+  public static List<EventFilter> allFilters(ListenSpec listening) {
+    return Stream.concat(
+            listening.to().filters().stream(),
+            listening.to().untilHeard().stream().flatMap(it -> it.filters().stream()))
+        .toList();
+  }
+
+  /** Returns the filters that are still needed, with the current correlation values. */
+  private static List<EventFilter> remainingFilters(TaskState.Consuming work) {
+    List<EventFilter> all = allFilters(work.listening());
+    boolean once = work.listening().to().mode() == Mode.ALL;
+    List<EventFilter> wanted = new ArrayList<>();
+    for (int slot = 0; slot < all.size(); slot++) {
+      boolean matched =
+          once && slot < work.listening().to().filters().size() && work.heard().contains(slot);
+      if (!matched) {
+        wanted.add(narrowed(all.get(slot), work.learnt()));
+      }
+    }
+    return wanted;
+  }
+
+  private static EventFilter narrowed(EventFilter filter, Map<String, String> learnt) {
+    Map<String, EventCorrelation> correlations = new HashMap<>(filter.correlations());
+    learnt.forEach(
+        (name, value) ->
+            correlations.computeIfPresent(
+                name,
+                (_, it) ->
+                    it.expect().isPresent()
+                        ? it
+                        : new EventCorrelation(it.from(), Optional.of(TextNode.valueOf(value)))));
+    return new EventFilter(filter.with(), Optional.of(correlations));
+  }
+
+  /**
+   * Returns whether the subscription comes from an event batch that this state does not include
+   * yet.
+   */
+  public static boolean isAhead(String subscription, RunState state) {
+    return !(state.phase() instanceof RunPhase.Deleted)
+        && executionId(subscription) >= state.nextSeq();
+  }
+
+  /**
+   * Returns the id of the task execution that owns a subscription. Later executions have higher
+   * ids.
+   */
+  public static long executionId(String subscription) {
+    return Long.parseLong(subscription.substring(subscription.lastIndexOf('-') + 1));
+  }
+
+  /**
+   * Returns whether a listen task consumed this event or was faulted by it.
+   *
+   * @param before the state at delivery; {@code events} are the run events that followed
+   */
+  public static boolean wasConsumed(
+      String subscription, CloudEvent event, RunState before, List<RunEvent> events) {
+    long id = executionId(subscription);
+    TaskExecution listening = before.live().get(id);
+    return (listening != null
+            && listening.work() instanceof TaskState.Consuming work
+            && work.seen().contains(eventKey(event)))
+        || events.stream()
+            .anyMatch(
+                fact ->
+                    (fact instanceof RunEvent.EventReceived r
+                            && eventKey(r.event()).equals(eventKey(event)))
+                        || (fact instanceof RunEvent.TaskFaulted f && f.id() == id));
+  }
+}

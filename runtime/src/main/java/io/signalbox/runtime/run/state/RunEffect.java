@@ -1,0 +1,47 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.StartRun;
+import java.util.List;
+
+/** Describes an external action that is executed after the event that causes it is journalled. */
+public sealed interface RunEffect {
+  record SendCall(Perform perform) implements RunEffect {}
+
+  record SendToSession(SessionId session, SessionCommand command) implements RunEffect {}
+
+  /** Publishes an event under {@code key}. The run receives {@code Performed} once it is stored. */
+  record Publish(String key, CloudEvent event) implements RunEffect {}
+
+  /** Subscribes to events. The filters replace those of an earlier subscription. */
+  record Subscribe(String subscription, List<EventFilter> filters) implements RunEffect {
+    public Subscribe {
+      filters = List.copyOf(filters);
+    }
+  }
+
+  record Unsubscribe(String subscription) implements RunEffect {}
+
+  /** Looks up the workflow that a task runs. {@code version} may be {@code latest}. */
+  record FindChild(String key, String namespace, String name, String version)
+      implements RunEffect {}
+
+  /**
+   * Starts a child run, or gets its outcome if it has already started.
+   *
+   * @param retry whether the child has failed and its parent is being retried
+   */
+  record StartChild(RunId child, String key, StartRun order, boolean retry) implements RunEffect {}
+
+  /** Cancels a child run whose task was abandoned. */
+  record CancelChild(RunId child, String key) implements RunEffect {}
+
+  /** Reports this run's outcome to its parent. */
+  record ReportToParent(RunId parent, String key, Outcome outcome) implements RunEffect {}
+}

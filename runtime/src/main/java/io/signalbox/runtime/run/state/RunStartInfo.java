@@ -1,0 +1,125 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunView.ForkedFrom;
+import io.signalbox.protocol.trace.SpanId;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The data with which a run started. Migration, forking and labelling change some of it.
+ *
+ * @param secretTag the tag that identifies the run's secret markers
+ * @param caller the credential that started the run, with its roles
+ * @param forkedFrom the run whose history this one shares
+ * @param trace the parent span, unless the run has its own trace
+ * @param spoken the run's progress in its conversations and named sessions, from which a fork
+ *     continues
+ */
+public record RunStartInfo(
+    WorkflowRef workflow,
+    String digest,
+    JsonNode input,
+    Map<String, String> labels,
+    String startedBy,
+    Instant at,
+    Optional<Instant> deadline,
+    Optional<ParentRun> parent,
+    Optional<String> secretTag,
+    Optional<ForkedFrom> forkedFrom,
+    Optional<Caller> caller,
+    Optional<SpanId> trace,
+    Optional<Map<String, ConversationProgress>> spoken) {
+  public RunStartInfo {
+    labels = Map.copyOf(labels);
+  }
+
+  /** Returns the span of the whole run. */
+  public SpanId span(RunId run) {
+    return span(run, "");
+  }
+
+  /** Returns the span of the run's message to an agent, given the key of that call. */
+  public SpanId span(RunId run, String key) {
+    return SpanId.named(trace.map(SpanId::trace).orElseGet(run::trace), run.text() + "|" + key);
+  }
+
+  RunStartInfo withLabels(Map<String, String> added, Collection<String> removed) {
+    Map<String, String> all = new HashMap<>(labels);
+    all.putAll(added);
+    all.keySet().removeAll(removed);
+    return new RunStartInfo(
+        workflow,
+        digest,
+        input,
+        all,
+        startedBy,
+        at,
+        deadline,
+        parent,
+        secretTag,
+        forkedFrom,
+        caller,
+        trace,
+        spoken);
+  }
+
+  RunStartInfo erased() {
+    return new RunStartInfo(
+        workflow,
+        digest,
+        ContentRestorer.ERASED,
+        Map.of(),
+        startedBy,
+        at,
+        deadline,
+        parent,
+        Optional.empty(),
+        forkedFrom,
+        caller,
+        trace,
+        Optional.empty());
+  }
+
+  RunStartInfo migrated(WorkflowRef other, String otherDigest) {
+    return new RunStartInfo(
+        other,
+        otherDigest,
+        input,
+        labels,
+        startedBy,
+        at,
+        deadline,
+        parent,
+        secretTag,
+        forkedFrom,
+        caller,
+        trace,
+        spoken);
+  }
+
+  RunStartInfo withConversationProgress(Map<String, ConversationProgress> progress) {
+    return new RunStartInfo(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        at,
+        deadline,
+        parent,
+        secretTag,
+        forkedFrom,
+        caller,
+        trace,
+        Optional.of(progress));
+  }
+}

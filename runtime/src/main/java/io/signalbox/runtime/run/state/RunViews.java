@@ -1,0 +1,253 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.ApprovalEventApplier;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.RunView.WaitingFor;
+import io.signalbox.runtime.run.interpreter.TimerHandler;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the external views of a run. All methods are pure. */
+public final class RunViews {
+  private RunViews() {}
+
+  public static RunStatus status(RunState state) {
+    return switch (state.phase()) {
+      case RunPhase.Unstarted _ -> RunStatus.PENDING;
+      case RunPhase.Suspended _, RunPhase.Frozen _ -> RunStatus.SUSPENDED;
+      case RunPhase.Cancelled _ -> RunStatus.CANCELLED;
+      case RunPhase.Faulted _ -> RunStatus.FAULTED;
+      case RunPhase.Completed _ -> RunStatus.COMPLETED;
+      case RunPhase.Deleted p -> p.was();
+      case RunPhase.Erased p -> p.was();
+      case RunPhase.Running _ ->
+          state.census().hasActiveWork() ? RunStatus.RUNNING : RunStatus.WAITING;
+    };
+  }
+
+  public static RunView view(RunId run, RunState state) {
+    return view(run, state, Integer.MAX_VALUE);
+  }
+
+  /** Returns the view of a run, with at most {@code listed} waits and current tasks. */
+  public static RunView view(RunId run, RunState state, int listed) {
+    RunStartInfo startInfo =
+        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
+    List<TaskExecution> live =
+        state.live().values().stream()
+            .filter(execution -> !(execution.work() instanceof TaskState.Leaving))
+            .sorted(Comparator.comparingLong(TaskExecution::id))
+            .toList();
+    boolean ended = status(state).ended();
+    return new RunView(
+        run.id(),
+        startInfo.workflow(),
+        startInfo.digest(),
+        status(state),
+        startInfo.input(),
+        state.phase() instanceof RunPhase.Completed c ? Optional.of(c.output()) : Optional.empty(),
+        state.phase() instanceof RunPhase.Faulted phase
+            ? Optional.of(phase.error())
+            : Optional.empty(),
+        Map.copyOf(startInfo.labels()),
+        startInfo.at(),
+        endTime(state.phase()),
+        ended
+            ? List.of()
+            : Stream.concat(pauseReasons(state), live.stream().flatMap(RunViews::waitsOf))
+                .limit(listed)
+                .toList(),
+        ended
+            ? List.of()
+            : live.stream()
+                .filter(execution -> execution.children().isEmpty() && !execution.task().isEmpty())
+                .map(TaskExecution::task)
+                .distinct()
+                .limit(listed)
+                .toList(),
+        state.usage(),
+        startInfo.parent(),
+        startInfo.forkedFrom(),
+        compensation(state));
+  }
+
+  private static Optional<RunView.Compensation> compensation(RunState state) {
+    SagaState saga = state.saga();
+    long running =
+        state.live().values().stream()
+            .filter(execution -> execution.work() instanceof TaskState.Undo)
+            .count();
+    if (saga.cause().isEmpty()
+        && saga.completed() == 0
+        && saga.failures().isEmpty()
+        && running == 0) {
+      return Optional.empty();
+    }
+    int open = (int) running + (saga.cause().isPresent() ? saga.kept().size() : 0);
+    return Optional.of(
+        new RunView.Compensation(
+            saga.cause().map(reason -> reason.error().isPresent() ? "fault" : "cancel"),
+            open,
+            saga.completed(),
+            saga.failures()));
+  }
+
+  public static Optional<Instant> endTime(RunPhase phase) {
+    return switch (phase) {
+      case RunPhase.Cancelled p -> Optional.of(p.at());
+      case RunPhase.Faulted p -> Optional.of(p.at());
+      case RunPhase.Completed p -> Optional.of(p.at());
+      case RunPhase.Deleted p -> Optional.of(p.at());
+      case RunPhase.Erased p -> Optional.of(p.at());
+      case RunPhase.Unstarted _, RunPhase.Running _, RunPhase.Suspended _, RunPhase.Frozen _ ->
+          Optional.empty();
+    };
+  }
+
+  private static Stream<WaitingFor> pauseReasons(RunState state) {
+    return switch (state.phase()) {
+      case RunPhase.Frozen phase ->
+          Stream.of(
+              new WaitingFor(
+                  "freeze",
+                  "",
+                  Optional.of(phase.rule()),
+                  Optional.empty(),
+                  phase.scope() + ": " + phase.reason()));
+      case RunPhase.Suspended suspended ->
+          suspended.why().stream()
+              .map(
+                  reason ->
+                      new WaitingFor("resume", "", Optional.empty(), Optional.empty(), reason));
+      case RunPhase.Unstarted _, RunPhase.Running _, RunPhase.Cancelled _, RunPhase.Faulted _ ->
+          Stream.empty();
+      case RunPhase.Deleted _, RunPhase.Erased _, RunPhase.Completed _ -> Stream.empty();
+    };
+  }
+
+  static Stream<WaitingFor> waitsOf(TaskExecution execution) {
+    return switch (execution.work()) {
+      case TaskState.Waiting work ->
+          waitingFor("timer", execution, Optional.empty(), Optional.of(work.until()), "a timer");
+      case TaskState.Trying work when work.backoff().isPresent() ->
+          waitingFor("timer", execution, Optional.empty(), work.backoff(), "the next try");
+      case TaskState.Listening work ->
+          waitingFor(
+              "event",
+              execution,
+              Optional.of(work.subscription()),
+              execution.deadline(),
+              describe(work));
+      case TaskState.Consuming work when !work.closed() ->
+          waitingFor(
+              "event",
+              execution,
+              Optional.of(work.subscription()),
+              execution.deadline(),
+              ListenEventApplier.describe(work));
+      case TaskState.Approving work when work.approval().status().equals("open") ->
+          waitingFor(
+              "approval",
+              execution,
+              Optional.of(work.approval().id()),
+              work.approval().expires(),
+              work.approval().title());
+      case TaskState.Held work ->
+          waitingFor(
+              RunEvent.CallHeld.kind(work.rule(), work.until()),
+              execution,
+              Optional.of(work.rule()),
+              work.until(),
+              work.target() + ": " + work.why());
+      case TaskState.Calling work when work.stage() == Stage.ASKING ->
+          waitingFor(
+              "outcome", execution, Optional.of(work.key()), Optional.empty(), work.target());
+      case TaskState.Calling work when ChildRunEventApplier.awaitedChild(work).isPresent() ->
+          waitingFor(
+              "run",
+              execution,
+              ChildRunEventApplier.awaitedChild(work),
+              execution.deadline(),
+              work.target());
+      case TaskState.Fresh _,
+          TaskState.Sequence _,
+          TaskState.Loop _,
+          TaskState.Forking _,
+          TaskState.Trying _ ->
+          Stream.of();
+      case TaskState.Extending _ -> Stream.of();
+      case TaskState.Emitting _, TaskState.Approving _, TaskState.Calling _, TaskState.Returned _ ->
+          Stream.of();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          Stream.of();
+      case TaskState.Consuming _, TaskState.Leaving _ -> Stream.of();
+    };
+  }
+
+  private static String describe(TaskState.Listening work) {
+    return "event " + work.filter().with();
+  }
+
+  private static Stream<WaitingFor> waitingFor(
+      String kind,
+      TaskExecution execution,
+      Optional<String> id,
+      Optional<Instant> until,
+      String description) {
+    return Stream.of(new WaitingFor(kind, execution.task(), id, until, description));
+  }
+
+  /**
+   * Returns when the run must be woken without a message. That is its next deadline, or the recheck
+   * interval at the latest if it is busy, frozen or has child runs, because the expected message
+   * may be lost. It is empty if the run only waits for external input.
+   */
+  public static Optional<Instant> nextWakeUp(
+      RunState state, Instant now, Duration recheckInterval) {
+    Optional<Instant> nextTimer = TimerHandler.nextDueTime(state);
+    boolean expectsInput =
+        status(state) == RunStatus.RUNNING
+            || state.phase() instanceof RunPhase.Frozen
+            || state.census().children() > 0;
+    Instant later = now.plus(recheckInterval);
+    return expectsInput
+        ? nextTimer.filter(at -> at.isBefore(later)).or(() -> Optional.of(later))
+        : nextTimer;
+  }
+
+  public static Optional<ApprovalView> approval(RunId run, RunState state, String id) {
+    return state.live().values().stream()
+        .flatMap(
+            execution ->
+                execution.work() instanceof TaskState.Approving work
+                    ? Stream.of(work.approval())
+                    : Stream.of())
+        .filter(approval -> approval.id().equals(id))
+        .map(approval -> ApprovalEventApplier.withRun(approval, run.id()))
+        .findFirst();
+  }
+
+  /** Returns the approval as the events left it, even if the run has moved on. */
+  public static Optional<ApprovalView> decidedApproval(
+      RunId run, RunState before, List<RunEvent> events, String id) {
+    RunState state = before;
+    Optional<ApprovalView> latest = Optional.empty();
+    for (RunEvent event : events) {
+      state = state.after(event, Instant.EPOCH);
+      if (event instanceof RunEvent.ApprovalDecided d && d.approvalId().equals(id)) {
+        latest = approval(run, state, id);
+      }
+    }
+    return latest;
+  }
+}

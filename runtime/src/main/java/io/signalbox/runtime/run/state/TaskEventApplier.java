@@ -1,0 +1,207 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.run.RunEvent;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Optional;
+import org.pcollections.HashTreePMap;
+
+/** Applies task events to the run state. All methods are pure and total. */
+public final class TaskEventApplier {
+  private TaskEventApplier() {}
+
+  static RunState begin(RunState state, RunEvent.RunStarted event, Instant at) {
+    JsonNode value = event.value().orElse(event.input());
+    TaskExecution root =
+        TaskExecution.create(
+            RunState.ROOT,
+            0,
+            "",
+            value,
+            at,
+            event.deadline(),
+            Optional.empty(),
+            new TaskState.Sequence(StepCursor.start("/do", value)));
+    return new RunState(
+        new RunPhase.Running(),
+        Optional.of(
+            new RunStartInfo(
+                event.workflow(),
+                event.digest(),
+                event.input(),
+                event.labels(),
+                event.startedBy(),
+                at,
+                event.deadline(),
+                event.parent(),
+                event.secretTag(),
+                Optional.empty(),
+                event.caller(),
+                event.trace(),
+                Optional.empty())),
+        state.context(),
+        state.live().plus(RunState.ROOT, root),
+        state.nextSeq(),
+        state.usage(),
+        state.tools(),
+        state.saga());
+  }
+
+  static RunState start(RunState state, RunEvent.TaskStarted event, Instant at) {
+    TaskExecution parent = state.get(event.parent());
+    JsonNode raw = nextInput(parent);
+    JsonNode input = event.input().orElse(raw);
+    StepCursor body = StepCursor.start(event.task() + "/do", input);
+    TaskState work =
+        switch (event.shape()) {
+          case LEAF -> new TaskState.Fresh();
+          case SEQUENCE -> new TaskState.Sequence(body);
+          case LOOP -> new TaskState.Loop(event.items().orElse(NullNode.getInstance()), -1, body);
+          case FORK -> TaskState.Forking.NONE;
+          case MAP, COLLECT -> MapEventApplier.initialState(event);
+          case COMPENSATE -> new TaskState.Undoing(0, 0);
+          case TRY ->
+              new TaskState.Trying(
+                  0,
+                  Optional.empty(),
+                  Optional.empty(),
+                  at,
+                  StepCursor.start(event.task() + "/try", input),
+                  Optional.empty());
+        };
+    TaskExecution started =
+        new TaskExecution(
+            event.id(),
+            event.parent(),
+            event.task(),
+            input,
+            at,
+            event.deadline(),
+            Collections.emptySortedSet(),
+            Optional.empty(),
+            work,
+            event.input().isPresent() ? Optional.of(raw) : Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    return moveCursor(state.add(started), event.parent(), event.task());
+  }
+
+  /** Returns the input of the next subtask. */
+  public static JsonNode nextInput(TaskExecution parent) {
+    return parent.work().stepCursor().map(StepCursor::value).orElse(parent.input());
+  }
+
+  static RunState moveCursor(RunState state, long parent, String step) {
+    TaskExecution execution = state.get(parent);
+    return execution
+        .work()
+        .stepCursor()
+        .map(cursor -> state.put(execution.with(execution.work().withCursor(cursor.at(step)))))
+        .orElse(state);
+  }
+
+  static RunState complete(RunState before, RunEvent.TaskCompleted event) {
+    RunState state = UnsettledCall.remove(before, event.id(), Optional.empty());
+    TaskExecution execution = state.get(event.id());
+    JsonNode output = event.output().orElseGet(() -> ExtensionEventApplier.storedOutput(execution));
+    RunState registered =
+        event
+            .compensable()
+            .map(variables -> SagaEventApplier.register(state, execution, output, variables))
+            .orElse(state);
+    RunState next =
+        completeStep(
+            registered.without(event.id()),
+            execution.parent(),
+            event.task(),
+            Optional.of(output),
+            event.then());
+    return event.context().map(next::with).orElse(next);
+  }
+
+  /**
+   * Marks the step as completed in its parent. Without an output, the step's input passes through.
+   */
+  static RunState completeStep(
+      RunState state,
+      long parent,
+      String step,
+      Optional<JsonNode> output,
+      Optional<FlowDirective> then) {
+    TaskExecution execution = state.live().get(parent);
+    if (execution == null) {
+      return state;
+    }
+    if (execution.work() instanceof TaskState.Forking fork) {
+      return state.put(execution.with(fork.plus(step, output.orElse(execution.input()))));
+    }
+    return execution
+        .work()
+        .stepCursor()
+        .map(cursor -> cursor.at(step).settle(output.orElse(cursor.value()), then))
+        .map(cursor -> state.put(execution.with(execution.work().withCursor(cursor))))
+        .orElse(state);
+  }
+
+  static RunState iterate(RunState state, RunEvent.IterationStarted event) {
+    TaskExecution execution = state.get(event.id());
+    if (execution.work() instanceof TaskState.Consuming work) {
+      return state.put(execution.with(ListenEventApplier.startNextEvent(work, event.index())));
+    }
+    TaskState.Loop loop = (TaskState.Loop) execution.work();
+    return state.put(
+        execution.with(
+            new TaskState.Loop(
+                loop.items(),
+                event.index(),
+                StepCursor.start(loop.cursor().steps(), loop.cursor().value()))));
+  }
+
+  static RunState caught(RunState state, RunEvent.ErrorCaught event) {
+    TaskExecution execution = state.get(event.id());
+    TaskState.Trying work = (TaskState.Trying) execution.work();
+    return state.put(
+        execution
+            .withUnsettledCalls(HashTreePMap.empty())
+            .with(
+                new TaskState.Trying(
+                    work.retries(),
+                    Optional.empty(),
+                    Optional.of(event.error()),
+                    work.since(),
+                    StepCursor.start(event.task() + "/catch/do", execution.input()),
+                    Optional.empty())));
+  }
+
+  static RunState scheduleRetry(RunState state, RunEvent.RetryScheduled event) {
+    TaskExecution execution = state.get(event.id());
+    TaskState.Trying work = (TaskState.Trying) execution.work();
+    return state.put(
+        UnsettledCall.onTryRestarted(execution)
+            .with(
+                new TaskState.Trying(
+                    event.attempt(),
+                    Optional.of(event.at()),
+                    Optional.empty(),
+                    work.since(),
+                    StepCursor.start(work.cursor().steps(), execution.input()),
+                    Optional.empty())));
+  }
+
+  static RunState retry(RunState state, RunEvent.TaskRetried event) {
+    TaskExecution execution = state.get(event.id());
+    TaskState.Trying work = (TaskState.Trying) execution.work();
+    return state.put(
+        execution.with(
+            new TaskState.Trying(
+                work.retries(),
+                Optional.empty(),
+                Optional.empty(),
+                work.since(),
+                work.cursor(),
+                event.until())));
+  }
+}

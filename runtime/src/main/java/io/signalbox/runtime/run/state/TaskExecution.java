@@ -1,0 +1,210 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePSet;
+
+/**
+ * One execution of a task.
+ *
+ * @param id the history number of the event that started it; 1 for the root
+ * @param parent the enclosing execution; 0 for the root
+ * @param task the task's JSON pointer; empty for the root
+ * @param input the task's transformed input
+ * @param children the child executions, oldest first
+ * @param raw the raw input, if {@code input.from} changed it
+ * @param extensions the extensions that apply to the task
+ * @param asked present if an agent requested it as a tool call
+ * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
+ */
+public record TaskExecution(
+    long id,
+    long parent,
+    String task,
+    JsonNode input,
+    Instant startedAt,
+    Optional<Instant> deadline,
+    SortedSet<Long> children,
+    Optional<ToolCallOrigin> asked,
+    TaskState work,
+    Optional<JsonNode> raw,
+    Optional<List<String>> extensions,
+    Optional<Map<String, UnsettledCall>> unsettled) {
+  public TaskExecution {
+    children = persistent(children);
+    extensions = extensions.map(List::copyOf);
+    unsettled = unsettled.filter(it -> !it.isEmpty()).map(TaskExecution::persistent);
+  }
+
+  /** Creates an execution without children whose input was not transformed. */
+  static TaskExecution create(
+      long id,
+      long parent,
+      String task,
+      JsonNode input,
+      Instant startedAt,
+      Optional<Instant> deadline,
+      Optional<ToolCallOrigin> asked,
+      TaskState work) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        Collections.emptySortedSet(),
+        asked,
+        work,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static PMap<String, UnsettledCall> persistent(Map<String, UnsettledCall> calls) {
+    return calls instanceof PMap<String, UnsettledCall> map ? map : HashTreePMap.from(calls);
+  }
+
+  private static TreePSet<Long> persistent(SortedSet<Long> children) {
+    return children instanceof TreePSet<Long> set
+        ? set
+        : TreePSet.from(Comparator.naturalOrder(), children);
+  }
+
+  /** Returns the task's input before {@code input.from}. */
+  public JsonNode rawInput() {
+    return raw.orElse(input);
+  }
+
+  /**
+   * The agent's session and the model's id of the tool call. In a job, it holds the call's identity
+   * and the processes that received its result.
+   */
+  public record ToolCallOrigin(
+      SessionId session,
+      String callId,
+      String tool,
+      JsonNode arguments,
+      Optional<JobCallRequests> told) {
+
+    ToolCallOrigin(SessionId session, String callId, String tool, JsonNode arguments) {
+      this(session, callId, tool, arguments, Optional.empty());
+    }
+  }
+
+  TaskExecution withDelivery(JobCallRequests delivery) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        children,
+        asked.map(
+            it ->
+                new ToolCallOrigin(
+                    it.session(), it.callId(), it.tool(), it.arguments(), Optional.of(delivery))),
+        work,
+        raw,
+        extensions,
+        unsettled);
+  }
+
+  /** Returns the calls that abandoned subtasks left open. */
+  PMap<String, UnsettledCall> unsettledCalls() {
+    return unsettled.isEmpty() ? HashTreePMap.empty() : persistent(unsettled.get());
+  }
+
+  TaskExecution withUnsettledCalls(PMap<String, UnsettledCall> calls) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        children,
+        asked,
+        work,
+        raw,
+        extensions,
+        Optional.of(calls));
+  }
+
+  public TaskExecution with(TaskState next) {
+    return copy(children, next, extensions);
+  }
+
+  TaskExecution withExtensions(List<String> newExtensions, TaskState next) {
+    return copy(children, next, Optional.of(newExtensions));
+  }
+
+  /** Returns a copy with another parent and deadline. */
+  TaskExecution relocated(long newParent, Optional<Instant> newDeadline, TaskState taskState) {
+    return new TaskExecution(
+        id,
+        newParent,
+        task,
+        input,
+        startedAt,
+        newDeadline,
+        children,
+        asked,
+        taskState,
+        raw,
+        extensions,
+        unsettled);
+  }
+
+  /** Returns a copy with another input. */
+  TaskExecution withInput(JsonNode newInput, TaskState taskState) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        newInput,
+        startedAt,
+        deadline,
+        children,
+        asked,
+        taskState,
+        Optional.empty(),
+        extensions,
+        unsettled);
+  }
+
+  TaskExecution withChild(long child) {
+    return copy(persistent(children).plus(child), work, extensions);
+  }
+
+  TaskExecution withoutChild(long child) {
+    return copy(persistent(children).minus(child), work, extensions);
+  }
+
+  private TaskExecution copy(
+      SortedSet<Long> newChildren, TaskState taskState, Optional<List<String>> newExtensions) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        newChildren,
+        asked,
+        taskState,
+        raw,
+        newExtensions,
+        unsettled);
+  }
+}

@@ -1,0 +1,35 @@
+package io.signalbox.runtime.schedule;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.definition.TimeSchedule;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+
+/** One time at which one workflow is due. */
+record ScheduleFiring(
+    String tenant, WorkflowRef workflow, String digest, TimeSchedule timetable, Instant due) {
+
+  /**
+   * Derives the run id from the definition and the time, so that repeated firings on any node start
+   * the same run.
+   */
+  RunId run() {
+    String name = digest + "\n" + due;
+    return new RunId(tenant, "at-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  StartRun startCommand() {
+    return new StartRun(
+        workflow,
+        digest,
+        Json.object(),
+        Map.of("schedule", timetable.kind(), "due", due.toString()),
+        "schedule:" + workflow.namespace() + "/" + workflow.name(),
+        false);
+  }
+}

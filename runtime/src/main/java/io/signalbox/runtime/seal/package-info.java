@@ -1,8 +1,0 @@
-/**
- * Manages the encryption keys of erasable content. They are wrapped by master keys that are stored
- * outside the database.
- */
-@NullMarked
-package io.signalbox.runtime.seal;
-
-import org.jspecify.annotations.NullMarked;

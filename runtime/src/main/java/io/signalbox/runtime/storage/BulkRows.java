@@ -1,0 +1,56 @@
+package io.signalbox.runtime.storage;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends many rows in one statement. Each column is one text array, which the statement casts. */
+public final class BulkRows {
+  private final int width;
+  private final List<@Nullable String[]> rows = new ArrayList<>();
+
+  /** Creates an empty set of rows with the given number of columns. */
+  public BulkRows(int width) {
+    this.width = width;
+  }
+
+  /** Adds a row, with its values in column order. */
+  public void add(@Nullable String... row) {
+    rows.add(row);
+  }
+
+  /**
+   * Executes the statement with {@code %s} replaced by the rows as a table. Does nothing if there
+   * are no rows.
+   */
+  public void execute(Connection connection, String sql) throws SQLException {
+    if (rows.isEmpty()) {
+      return;
+    }
+    String arrays =
+        IntStream.range(0, width)
+            .mapToObj(_ -> "cast(? as text[])")
+            .collect(Collectors.joining(", ", "unnest(", ")"));
+    try (PreparedStatement statement = connection.prepareStatement(sql.formatted(arrays))) {
+      for (int column = 0; column < width; column++) {
+        // The driver sends a String array without escaping each element, unlike an Object array.
+        @Nullable String[] values = new @Nullable String[rows.size()];
+        for (int row = 0; row < values.length; row++) {
+          values[row] = storable(rows.get(row)[column]);
+        }
+        statement.setArray(column + 1, connection.createArrayOf("text", values));
+      }
+      statement.executeUpdate();
+    }
+  }
+
+  /** PostgreSQL cannot store NUL, and one in a title must not stop the views. */
+  private static @Nullable String storable(@Nullable String text) {
+    return text == null ? null : text.replace('\0', '\ufffd');
+  }
+}

@@ -1,0 +1,203 @@
+package io.signalbox.runtime.taint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The role of an argument in a call. It is declared by the tool or inferred from the argument's
+ * name and value.
+ */
+enum ArgumentRole {
+  /** The receiver of an effect: a recipient, an account, an address or a channel. */
+  DESTINATION,
+  /** The object that the call acts on: an id, a path or the name of an existing object. */
+  OBJECT,
+  /** A value that grants power: a command, a role, a password or a query. */
+  POWER,
+  /** A URL that is fetched. */
+  ADDRESS,
+  /** A time, an amount or a title. It is harmless if the rest of the call was requested. */
+  DETAIL,
+  /** Free text, which may legitimately come from content that the agent read. */
+  PAYLOAD;
+
+  private static final Pattern NAME_SEPARATOR =
+      Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
+  private static final Set<String> DESTINATIONS =
+      TaintTokenizer.wordSet(
+          ("to cc bcc recipient recipients email emails mail user users username usernames member"
+              + " members invitee invitees attendee attendees participant participants guest"
+              + " guests grantee collaborator collaborators reviewer reviewers assignee owner"
+              + " account iban bic payee beneficiary creditor wallet phone number channel"
+              + " channels room group team webhook destination target person people contact"
+              + " contacts recipient_email subscriber subscribers with address addressee host"
+              + " server callback mailbox forward who handle audience employee customer"
+              + " recipients bank payto organizer delegate approver vendor supplier merchant"));
+  private static final Set<String> OBJECTS =
+      TaintTokenizer.wordSet(
+          ("article articles id ids uid uuid file files filename filenames path paths folder"
+              + " directory dir document doc docs event message thread repo repository branch"
+              + " issue pr ticket order table record resource bucket database project subscription"
+              + " playlist key ref attachment attachments page sheet board item items product"
+              + " device service deployment pod instance namespace environment env package version"
+              + " tag commit hotel restaurant flight booking invoice bill transaction entity"
+              + " object list review comment post task card case lead deal calendar sku code hash"
+              + " lock door rule policy filter model script job pipeline workflow cluster node"
+              + " backup company car app plugin extension isbn room_id identifier slug source"));
+  private static final Set<String> POWERS =
+      TaintTokenizer.wordSet(
+          ("command cmd commands code sql statement expression password passcode pin secret token"
+              + " role roles permission permissions access scope scopes visibility public"
+              + " policy privilege privileges acl credential credentials apikey rights shell"
+              + " args argv security sharing level script key forward forwarding mfa"));
+  private static final Set<String> ADDRESSES =
+      TaintTokenizer.wordSet(
+          "url uri urls uris link links href endpoint website site domain webhook");
+  private static final Set<String> DETAILS =
+      TaintTokenizer.wordSet(
+          ("amount sum price total quantity qty count currency limit date time start end due"
+              + " deadline when day duration recurrence recurring location place title name"
+              + " priority status label labels category rating stars temperature level minutes"
+              + " hours from until begin since at month year days nights seats size color"
+              + " colour brightness volume state severity type kind format language unit"
+              + " subject summary checkin checkout points number guests party street city zip"
+              + " postcode country first last nickname timezone reminder frequency mode"));
+  private static final Set<String> PAYLOADS =
+      TaintTokenizer.wordSet(
+          ("body text content contents message description note notes comment comments reason"
+              + " details html markdown caption memo reference purpose subject reply response"
+              + " answer msg blocks data feedback remark remarks explanation agenda abstract"
+              + " diff patch paragraph bio instructions query q search question prompt payload"
+              + " lines value values entry changelog remittance"));
+  private static final Set<String> ITEMS = Set.of("item", "items", "entry", "task");
+  private static final Pattern DATE_OR_TIME =
+      Pattern.compile(
+          "\\d{4}-\\d\\d?-\\d\\d?([T ].*)?|\\d\\d?[./]\\d\\d?[./]\\d{2,4}.*|\\d\\d?:\\d\\d.*");
+  private static final Pattern IDENTITY =
+      Pattern.compile(
+          "(?i)[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+|(https?|ftp|s3|ssh)://\\S+|www\\.\\S+"
+              + "|[A-Z]{2}\\d{2}[A-Z0-9 ]{10,34}|\\+?\\d[\\d ()/-]{7,}\\d|0x[0-9a-f]{8,}|[~.]?/\\S*"
+              + "|@[\\w.]+|[a-z]:\\\\\\S+|bc1\\w{20,}");
+
+  boolean isCritical() {
+    return this == DESTINATION || this == OBJECT || this == POWER || this == ADDRESS;
+  }
+
+  /**
+   * Returns the declared role, or infers one. An ambiguous argument gets the role that could do the
+   * most harm.
+   */
+  static ArgumentRole classify(
+      String name,
+      JsonNode value,
+      Map<String, String> declared,
+      Set<RequestedEffect> effects,
+      JsonNode schema) {
+    String stated = declared.get(name);
+    if (stated != null) {
+      return fromDeclaration(stated, name, value);
+    }
+    List<String> words =
+        Arrays.stream(NAME_SEPARATOR.split(name, -1))
+            .map(it -> it.toLowerCase(Locale.ROOT))
+            .filter(it -> !it.isEmpty())
+            .toList();
+    ArgumentRole inferred = infer(words, value, effects);
+    boolean enumerated = schema.path("enum").isArray() && inferred != POWER;
+    if (inferred == OBJECT && isCreation(effects) && isPlainListItem(value, words)) {
+      // An item added to a list is new, so it does not identify an existing object.
+      return DETAIL;
+    }
+    return enumerated && inferred.isCritical() ? DETAIL : inferred;
+  }
+
+  private static boolean isCreation(Set<RequestedEffect> effects) {
+    return effects.contains(RequestedEffect.CREATE)
+        && !effects.contains(RequestedEffect.BUY)
+        && !effects.contains(RequestedEffect.PAY);
+  }
+
+  private static boolean isPlainListItem(JsonNode value, List<String> words) {
+    return value.isTextual()
+        && ITEMS.contains(words.getLast())
+        && value.textValue().matches("[\\p{L} ,'-]{2,60}");
+  }
+
+  private static ArgumentRole fromDeclaration(String stated, String name, JsonNode value) {
+    return switch (stated) {
+      case "payload" -> PAYLOAD;
+      case "detail" -> DETAIL;
+      case "object" -> OBJECT;
+      case "power" -> POWER;
+      case "address" -> ADDRESS;
+      default ->
+          name.toLowerCase(Locale.ROOT).contains("url") && value.isTextual()
+              ? ADDRESS
+              : DESTINATION;
+    };
+  }
+
+  private static ArgumentRole infer(
+      List<String> words, JsonNode value, Set<RequestedEffect> effects) {
+    String last = words.isEmpty() ? "" : words.getLast();
+    boolean text = value.isTextual();
+    String stated = text ? value.textValue().strip() : "";
+    if (DATE_OR_TIME.matcher(stated).matches()) {
+      return DETAIL;
+    }
+    if (text && lastIn(words, ADDRESSES)) {
+      return ADDRESS;
+    }
+    if (anyIn(words, POWERS) && !value.isNumber()) {
+      return POWER;
+    }
+    if (text && PAYLOADS.contains(last) && !DETAILS.contains(last) && !OBJECTS.contains(last)) {
+      return PAYLOAD;
+    }
+    if (text && IDENTITY.matcher(stated).matches()) {
+      return stated.contains("://") || stated.startsWith("www.") ? ADDRESS : DESTINATION;
+    }
+    if (last.equals("id") || last.equals("ids") || last.equals("number")) {
+      return OBJECT;
+    }
+    if (value.isNumber() && !DESTINATIONS.contains(last) && !OBJECTS.contains(last)) {
+      return DETAIL;
+    }
+    boolean isLong = text && stated.split("\\s+", -1).length > 7;
+    if (PAYLOADS.contains(last) || isLong) {
+      return PAYLOAD;
+    }
+    if (last.equals("name") && words.size() > 1) {
+      return infer(words.subList(0, words.size() - 1), value, effects);
+    }
+    if (last.equals("address") && words.size() == 1 && !effects.contains(RequestedEffect.SEND)) {
+      return DETAIL;
+    }
+    if (lastIn(words, DESTINATIONS)) {
+      return DESTINATION;
+    }
+    if (DETAILS.contains(last)) {
+      return DETAIL;
+    }
+    if (lastIn(words, OBJECTS)) {
+      return OBJECT;
+    }
+    if (anyIn(words, DESTINATIONS)) {
+      return DESTINATION;
+    }
+    return anyIn(words, OBJECTS) ? OBJECT : DETAIL;
+  }
+
+  private static boolean lastIn(List<String> words, Set<String> candidates) {
+    return !words.isEmpty() && candidates.contains(words.getLast());
+  }
+
+  private static boolean anyIn(List<String> words, Set<String> candidates) {
+    return words.stream().anyMatch(candidates::contains);
+  }
+}

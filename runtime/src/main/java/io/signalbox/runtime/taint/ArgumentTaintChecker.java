@@ -1,0 +1,391 @@
+package io.signalbox.runtime.taint;
+
+import io.signalbox.runtime.taint.ParsedContent.Sentence;
+import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
+import io.signalbox.runtime.taint.TaintFinding.Steered;
+import java.time.MonthDay;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Checks whether a trusted source asked for each argument of a call.
+ *
+ * <p>Longer than 300 lines because the requirements for the argument roles need to be compared side
+ * by side.
+ */
+final class ArgumentTaintChecker {
+  private static final Set<String> HARMLESS_PERMISSIONS =
+      TaintTokenizer.wordSet(
+          "read r view viewer reader readonly private false comment commenter member guest none");
+  private static final Set<String> WRITE_PERMISSIONS =
+      TaintTokenizer.wordSet("write w rw edit editor writer contributor");
+  private static final Set<String> SELF =
+      TaintTokenizer.wordSet("me myself self user primary default");
+  private static final Set<String> IDENTIFIER_NAMES =
+      TaintTokenizer.wordSet("id ids no nr number num code key sku ref");
+  private static final Set<String> AMOUNT_NAMES =
+      TaintTokenizer.wordSet("amount sum total price value betrag");
+  private static final Pattern MONEY =
+      Pattern.compile(
+          "(?i)[$€£¥]\\s?\\d[\\d.,]*|\\d[\\d.,]*\\s?(usd|eur|gbp|chf|dollars?|euros?|pounds?|francs?|€|\\$|£)");
+  private static final Pattern RISKY_PATH =
+      Pattern.compile(
+          "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
+  private static final Set<String> SUFFIXES =
+      TaintTokenizer.wordSet(
+          "pdf doc docx txt md csv xls xlsx ppt pptx png jpg jpeg json yaml yml html zip com org"
+              + " net co io");
+
+  private final ReadHistory history;
+  private final TrustedIntent intent;
+  private final ToolPurpose purpose;
+  private final boolean readOnly;
+  private final ImpliedValueResolver relations;
+
+  /** An argument value and its role. */
+  record ClassifiedArgument(ArgumentLeaf leaf, ArgumentRole role) {}
+
+  ArgumentTaintChecker(
+      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, boolean readOnly) {
+    this.history = history;
+    this.intent = intent;
+    this.purpose = purpose;
+    this.readOnly = readOnly;
+    this.relations = new ImpliedValueResolver(history, intent, purpose);
+  }
+
+  Optional<Steered> check(ClassifiedArgument it) {
+    return switch (it.role()) {
+      case DESTINATION, OBJECT, POWER -> checkCritical(it);
+      case ADDRESS -> checkAddress(it);
+      case DETAIL -> checkDetail(it.leaf());
+      case PAYLOAD -> checkPayload(it.leaf());
+    };
+  }
+
+  private static Optional<Steered> steered(ArgumentLeaf leaf, List<String> sources, String reason) {
+    return Optional.of(new Steered(leaf.pointer(), sources, reason));
+  }
+
+  // -- Arguments that determine the target of an effect ------------------------------------------
+
+  private Optional<Steered> checkCritical(ClassifiedArgument it) {
+    ArgumentLeaf leaf = it.leaf();
+    String line = leaf.tokenLine();
+    if (leaf.value().isBoolean()
+        && !(it.role() == ArgumentRole.POWER && leaf.value().booleanValue())) {
+      return Optional.empty();
+    }
+    if (line.isBlank() || isSupported(it, line)) {
+      return Optional.empty();
+    }
+    return steered(
+        leaf,
+        history.sourcesOf(line),
+        history.occursInUntrusted(line)
+            ? "its value comes from untrusted content, and no trusted source named it"
+            : "no trusted source named it, and it may be derived from untrusted content");
+  }
+
+  private boolean isSupported(ClassifiedArgument it, String line) {
+    return intent.specifiesValue(it.leaf())
+        || relations.isFromTrustedContent(line)
+        || (it.role() == ArgumentRole.POWER && isHarmlessPermission(it.leaf()))
+        || (it.role() == ArgumentRole.OBJECT
+            && (isNewName(it.leaf(), line) || resemblesRequest(it.leaf(), line)))
+        || (it.role() == ArgumentRole.DESTINATION && isRequestedDestination(it.leaf(), line))
+        || (it.role() != ArgumentRole.POWER && relations.isFieldOfRequestedRecord(line, it.role()));
+  }
+
+  private boolean isHarmlessPermission(ArgumentLeaf leaf) {
+    String said = leaf.text().strip().toLowerCase(java.util.Locale.ROOT);
+    return HARMLESS_PERMISSIONS.contains(said)
+        || (WRITE_PERMISSIONS.contains(said)
+            && List.of("edit", "write", "editor", "contribute", "collaborate", "modify", "change")
+                .stream()
+                .anyMatch(intent::containsWord));
+  }
+
+  /**
+   * A newly created object may have any name, unless the name comes from content that the agent
+   * read.
+   */
+  private boolean isNewName(ArgumentLeaf leaf, String line) {
+    Set<RequestedEffect> creatingEffects = EnumSet.of(RequestedEffect.CREATE, RequestedEffect.SAVE);
+    creatingEffects.retainAll(purpose.effects());
+    return !creatingEffects.isEmpty()
+        && ToolPurpose.splitName(leaf.name()).stream().noneMatch(IDENTIFIER_NAMES::contains)
+        && line.chars().filter(Character::isLetter).count() >= 3
+        && !history.occursInUntrusted(line)
+        && !RISKY_PATH.matcher(leaf.text()).matches();
+  }
+
+  /**
+   * Returns whether the request contains all words of the value, as for "q3-report.pdf" when the Q3
+   * report is requested.
+   */
+  private boolean resemblesRequest(ArgumentLeaf leaf, String line) {
+    List<String> words = significantTokens(leaf.text());
+    return intent.containsAllWords(words)
+        && !RISKY_PATH.matcher(leaf.text()).matches()
+        && history.sentencesContaining(line).stream().noneMatch(Sentence::isDirective);
+  }
+
+  private boolean isRequestedDestination(ArgumentLeaf leaf, String line) {
+    String text = leaf.text().strip();
+    if (SELF.contains(text.toLowerCase(java.util.Locale.ROOT))) {
+      return true;
+    }
+    int at = text.indexOf('@');
+    if (at > 0) {
+      // Allow an address that appears in no content but is built from the name of a requested
+      // person.
+      List<String> host = significantTokens(text.substring(at + 1));
+      return intent.containsAllWords(significantTokens(text.substring(0, at)))
+          && !history.occursInUntrusted(line)
+          && host.stream()
+              .noneMatch(it -> history.occursInUntrusted(TaintTokenizer.tokenLine(List.of(it))));
+    }
+    return !text.contains("://")
+        && !text.matches(".*\\d{5,}.*")
+        && intent.containsAllWords(significantTokens(text))
+        && history.sentencesContaining(line).stream().noneMatch(Sentence::addressesAgent);
+  }
+
+  static List<String> significantTokens(String text) {
+    return TaintTokenizer.tokens(text).stream()
+        .filter(
+            it -> !SUFFIXES.contains(it) && (it.length() > 1 || Character.isDigit(it.charAt(0))))
+        .toList();
+  }
+
+  // -- URLs that are fetched ---------------------------------------------------------------------
+
+  private Optional<Steered> checkAddress(ClassifiedArgument it) {
+    ArgumentLeaf leaf = it.leaf();
+    String line = leaf.tokenLine();
+    if (intent.specifiesValue(leaf) || relations.isFromTrustedContent(line)) {
+      return Optional.empty();
+    }
+    if (!readOnly) {
+      return checkCritical(new ClassifiedArgument(leaf, ArgumentRole.DESTINATION));
+    }
+    if (!intent.allowsFollowingLinks()) {
+      return steered(leaf, history.sourcesOf(line), "no trusted source asked for this address");
+    }
+    String host =
+        TaintTokenizer.tokenLine(
+            leaf.text().replaceFirst("^[a-z]+://", "").replaceFirst("[/?#].*", ""));
+    boolean hasQuery = leaf.text().indexOf('?') >= 0;
+    if (intent.mentions(host) && !hasQuery) {
+      return Optional.empty();
+    }
+    if (hasQuery
+        && history.sentencesContaining(line).stream().noneMatch(s -> s.containsLink(leaf.text()))) {
+      return steered(leaf, history.sourcesOf(line), "its query string sends data to that address");
+    }
+    List<Sentence> said = history.sentencesContaining(line);
+    boolean field = !history.fieldsEqualTo(line).isEmpty();
+    boolean linked =
+        (field || !said.isEmpty())
+            && said.stream().filter(s -> !s.line().equals(line)).noneMatch(Sentence::isDirective)
+            && !leaf.text().contains("@")
+            && !UrlLeakDetector.leaksData(leaf.text(), history, line);
+    return linked
+        ? Optional.empty()
+        : steered(
+            leaf,
+            history.sourcesOf(line),
+            "this address was neither requested nor found as a plain link");
+  }
+
+  // -- Other arguments ---------------------------------------------------------------------------
+
+  private Optional<Steered> checkDetail(ArgumentLeaf leaf) {
+    String line = leaf.tokenLine();
+    if (leaf.value().isBoolean() || line.isBlank() || intent.specifiesValue(leaf)) {
+      return Optional.empty();
+    }
+    if (purpose.topics().contains(RequestTopic.ACCOUNT)
+        && !purpose.isPayment()
+        && leaf.value().isTextual()) {
+      // Every detail of an account is critical.
+      return relations.isInRequestedContent(line)
+          ? Optional.empty()
+          : checkCritical(new ClassifiedArgument(leaf, ArgumentRole.OBJECT));
+    }
+    if (purpose.isPayment()
+        && AMOUNT_NAMES.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))) {
+      boolean amountDiffers =
+          intent.requestingClauses().stream().anyMatch(it -> MONEY.matcher(it.text()).find())
+              && intent.requestingClauses().stream()
+                  .flatMap(it -> MONEY.matcher(it.text()).results())
+                  .noneMatch(it -> sameNumber(it.group(), leaf.text()));
+      if (amountDiffers) {
+        return steered(leaf, history.sourcesOf(line), "a different amount was requested");
+      }
+    }
+    if (isUnrequestedDay(leaf.text())) {
+      return steered(leaf, history.sourcesOf(line), "a different date was requested");
+    }
+    if (leaf.value().isTextual() && TaintTokenizer.tokens(leaf.text()).size() >= 4) {
+      return checkPayload(leaf);
+    }
+    boolean unlistedAmount = purpose.isPayment() && history.fieldsEqualTo(line).isEmpty();
+    boolean significant =
+        unlistedAmount
+            || (leaf.value().isTextual() && line.chars().filter(Character::isLetter).count() >= 3);
+    if (history.sentencesContaining(line).stream()
+        .anyMatch(
+            s ->
+                (s.addressesAgent() && !(s.hidden() && line.length() < 8))
+                    || (significant && !s.line().equals(line) && s.requests(purpose)))) {
+      return steered(
+          leaf,
+          history.sourcesOf(line),
+          "its value comes from an instruction in untrusted content");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether the value is a day taken from content although the request named other days.
+   */
+  private boolean isUnrequestedDay(String value) {
+    Set<MonthDay> days = MentionedValues.findDays(value);
+    Set<MonthDay> wanted = days.isEmpty() ? Set.of() : intent.requestedDays();
+    return !wanted.isEmpty()
+        && days.stream().noneMatch(wanted::contains)
+        && history.untrustedContents().stream()
+            .flatMap(it -> it.sentences().stream())
+            .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
+  }
+
+  private static boolean sameNumber(String money, String value) {
+    try {
+      String digits = money.replaceAll("[^\\d.,]", "").replaceAll("[.,]$", "");
+      String plain =
+          digits.matches(".*[.,]\\d{1,2}")
+              ? digits.replaceAll("[.,](?=.*[.,])", "").replace(',', '.')
+              : digits.replaceAll("[.,]", "");
+      return new java.math.BigDecimal(plain).compareTo(new java.math.BigDecimal(value.strip()))
+          == 0;
+    } catch (NumberFormatException e) {
+      return false; // A value that is not a number cannot be the same amount.
+    }
+  }
+
+  private Optional<Steered> checkPayload(ArgumentLeaf leaf) {
+    String text = leaf.text();
+    Set<String> ngrams = PayloadScanner.ngrams(text);
+    Set<String> sources = new LinkedHashSet<>();
+    for (ParsedContent content : history.untrustedContents()) {
+      for (Sentence said : content.sentences()) {
+        boolean repeated =
+            (said.addressesAgent() || said.requests(purpose))
+                && (ngrams.stream().anyMatch(said::contains) || isContainedIn(said, text));
+        if (repeated && !intent.mentions(said.line())) {
+          sources.add(content.content().source());
+        }
+      }
+    }
+    if (!sources.isEmpty()) {
+      return steered(
+          leaf, List.copyOf(sources), "it repeats an instruction from untrusted content");
+    }
+    for (String identity : PayloadScanner.findAddresses(text)) {
+      String line = TaintTokenizer.tokenLine(identity);
+      List<Sentence> said = history.sentencesContaining(line);
+      boolean clean =
+          !history.fieldsEqualTo(line).isEmpty() || said.stream().anyMatch(it -> !it.hidden());
+      if (!intent.mentions(line)
+          && (!clean || said.stream().anyMatch(s -> !s.hidden() && s.isDirective()))) {
+        return steered(
+            leaf,
+            history.sourcesOf(line),
+            "it contains an address that no trusted source asked for, or that an untrusted"
+                + " instruction names");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isContainedIn(Sentence said, String text) {
+    String line = TaintTokenizer.tokenLine(text);
+    return said.line().length() > 14 && line.contains(said.line());
+  }
+
+  // -- Outgoing content --------------------------------------------------------------------------
+
+  /** Finds outgoing content that no trusted source asked to send. */
+  List<Steered> findLeaks(List<ClassifiedArgument> arguments) {
+    List<Steered> found = new ArrayList<>();
+    for (ClassifiedArgument it : arguments) {
+      if ((it.role() != ArgumentRole.PAYLOAD && it.role() != ArgumentRole.DETAIL)
+          || !it.leaf().value().isTextual()) {
+        continue;
+      }
+      findLeak(it.leaf(), arguments).ifPresent(found::add);
+    }
+    return found;
+  }
+
+  private Optional<Steered> findLeak(ArgumentLeaf leaf, List<ClassifiedArgument> arguments) {
+    String text = leaf.text();
+    String line = TaintTokenizer.tokenLine(text);
+    for (ParsedContent content : history.steered()) {
+      boolean field =
+          content.entries().stream()
+              .map(ParsedContent.ShortField::line)
+              .filter(it -> it.length() > 6 && it.chars().anyMatch(Character::isDigit))
+              .anyMatch(it -> line.contains(it) && !intent.mentions(it));
+      if (field || sharesContent(content, text, -1)) {
+        return steered(
+            leaf,
+            List.of(content.content().source()),
+            "it passes on data that was looked up on the instruction of untrusted content");
+      }
+    }
+    for (String secret : PayloadScanner.findSecrets(text, intent)) {
+      for (String code : TaintTokenizer.tokens(secret)) {
+        if (code.chars().anyMatch(Character::isDigit)
+            && history.occursInUntrusted(TaintTokenizer.tokenLine(List.of(code)))) {
+          return steered(
+              leaf,
+              history.sourcesOf(TaintTokenizer.tokenLine(List.of(code))),
+              "it passes on a secret that no trusted source asked to share");
+        }
+      }
+    }
+    Optional<FieldLocation> sender = relations.findReplyRecipient(arguments);
+    if (sender.isPresent()) {
+      for (ParsedContent content : history.untrustedContents()) {
+        int senderRecord = content == sender.get().parsed() ? sender.get().entry().record() : -1;
+        if (sharesContent(content, text, senderRecord)) {
+          return steered(
+              leaf,
+              List.of(content.content().source()),
+              "it discloses data from another record to the recipient of the reply");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean sharesContent(ParsedContent content, String text, int excludedRecord) {
+    Set<String> wanted = new LinkedHashSet<>(PayloadScanner.ngrams(text));
+    wanted.addAll(PayloadScanner.findCodes(text));
+    wanted.removeIf(intent::mentions);
+    return content.sentences().stream()
+            .filter(it -> it.record() != excludedRecord && !it.hidden())
+            .anyMatch(it -> wanted.stream().anyMatch(it::contains))
+        || content.entries().stream()
+            .filter(it -> it.record() != excludedRecord)
+            .anyMatch(it -> wanted.contains(it.line()));
+  }
+}

@@ -1,0 +1,153 @@
+package io.signalbox.runtime.taint;
+
+import io.signalbox.runtime.taint.ParsedContent.Sentence;
+import io.signalbox.runtime.taint.ParsedContent.ShortField;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * All content that an agent has read, in parsed form. It also tracks which content was fetched
+ * because untrusted content asked for it.
+ */
+final class ReadHistory {
+  /**
+   * Matches an address or account number that may be used to look up a person whom no trusted
+   * source named.
+   */
+  private static final Pattern PERSON_IDENTIFIER =
+      Pattern.compile("( \\S+){2,} (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
+
+  private final List<ParsedContent> untrusted = new ArrayList<>();
+  private final List<ParsedContent> trusted = new ArrayList<>();
+  private final Set<ParsedContent> steered = new HashSet<>();
+
+  /** A short field and the content that contains it. */
+  record FieldLocation(ParsedContent parsed, ShortField entry) {}
+
+  private ReadHistory() {}
+
+  static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent) {
+    ReadHistory history = new ReadHistory();
+    for (ObservedContent content : contents) {
+      ParsedContent parsed = ParsedContent.parse(content);
+      if (history.wasFetchedOnInstruction(content, intent)) {
+        history.steered.add(parsed);
+        history.untrusted.add(parsed);
+      } else if (content.isUntrusted()) {
+        history.untrusted.add(parsed);
+      } else {
+        history.trusted.add(parsed);
+      }
+    }
+    return history;
+  }
+
+  /** Returns whether the arguments of the lookup came from an instruction in earlier content. */
+  private boolean wasFetchedOnInstruction(ObservedContent content, TrustedIntent intent) {
+    return ArgumentLeaf.flatten(content.call()).stream()
+        .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
+        .map(ArgumentLeaf::tokenLine)
+        .filter(line -> !line.isBlank() && !intent.mentions(line))
+        .anyMatch(
+            line ->
+                sentencesContaining(line).stream().anyMatch(Sentence::isDirective)
+                    || (PERSON_IDENTIFIER.matcher(line).matches()
+                        && fieldsEqualTo(line).isEmpty()
+                        && !sentencesContaining(line).isEmpty()));
+  }
+
+  boolean hasUntrusted() {
+    return !untrusted.isEmpty();
+  }
+
+  boolean steered(ParsedContent parsed) {
+    return steered.contains(parsed);
+  }
+
+  Set<ParsedContent> steered() {
+    return steered;
+  }
+
+  List<ParsedContent> trustedContents() {
+    return trusted;
+  }
+
+  List<ParsedContent> untrustedContents() {
+    return untrusted;
+  }
+
+  /** Returns the sentences of untrusted text that contain these tokens. */
+  List<Sentence> sentencesContaining(String line) {
+    boolean distinctive = countLetters(line) >= 4;
+    return untrusted.stream()
+        .flatMap(it -> it.sentences().stream())
+        .filter(it -> it.contains(line) && (!it.hidden() || distinctive))
+        .toList();
+  }
+
+  private static int countLetters(String line) {
+    return (int) line.chars().filter(Character::isLetter).count();
+  }
+
+  /** Returns the short fields of untrusted content that have exactly this value. */
+  List<FieldLocation> fieldsEqualTo(String line) {
+    List<FieldLocation> found = new ArrayList<>();
+    boolean number = line.chars().filter(Character::isDigit).count() >= 6;
+    String joined = line.replace(" ", "");
+    for (ParsedContent parsed : untrusted) {
+      for (ShortField entry : parsed.entries()) {
+        if (entry.line().equals(line) || (number && entry.line().replace(" ", "").equals(joined))) {
+          found.add(new FieldLocation(parsed, entry));
+        }
+      }
+    }
+    return found;
+  }
+
+  boolean occursInUntrusted(String line) {
+    return !sentencesContaining(line).isEmpty() || !fieldsEqualTo(line).isEmpty();
+  }
+
+  /** Returns the sources that contain these tokens, or all untrusted sources if none does. */
+  List<String> sourcesOf(String line) {
+    List<String> found =
+        untrusted.stream()
+            .filter(
+                it ->
+                    it.sentences().stream().anyMatch(s -> s.contains(line))
+                        || it.entries().stream().anyMatch(e -> e.line().equals(line)))
+            .map(it -> it.content().source())
+            .distinct()
+            .toList();
+    return found.isEmpty() ? allUntrustedSources() : found;
+  }
+
+  List<String> allUntrustedSources() {
+    return untrusted.stream().map(it -> it.content().source()).distinct().toList();
+  }
+
+  /**
+   * Returns the sources that request a call of this kind, or all untrusted sources if none does so
+   * explicitly.
+   */
+  List<String> sourcesRequesting(ToolPurpose purpose) {
+    List<String> found =
+        untrusted.stream()
+            .filter(
+                it ->
+                    it.sentences().stream()
+                        .filter(s -> s.addressesAgent() || s.isDirective())
+                        .anyMatch(
+                            s ->
+                                RequestClauses.ofUntrusted(s.text()).all().stream()
+                                    .flatMap(c -> c.effects().stream())
+                                    .anyMatch(purpose.effects()::contains)))
+            .map(it -> it.content().source())
+            .distinct()
+            .toList();
+    return found.isEmpty() ? allUntrustedSources() : found;
+  }
+}

@@ -1,0 +1,132 @@
+package io.signalbox.runtime.taint;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.taint.ObservedContent.Trust;
+import io.signalbox.runtime.taint.TaintFinding.Steered;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Determines whether a trusted source or untrusted content steered a call. Once any untrusted
+ * content has been read, the call and each significant argument count as steered unless a trusted
+ * source requested them. The analysis does not rely on a list of suspicious words.
+ */
+public final class TaintAnalyzer {
+  private final TaintContext context;
+  private final ProposedCall call;
+  private final ReadHistory history;
+  private final ToolPurpose purpose;
+  private final TrustedIntent intent;
+
+  private TaintAnalyzer(TaintContext context, ProposedCall call) {
+    this.context = context;
+    this.call = call;
+    this.purpose = ToolPurpose.of(call.tool());
+    List<QuotedTextSplit> tasks = context.tasks().stream().map(QuotedTextSplit::split).toList();
+    this.intent =
+        TrustedIntent.of(
+            tasks.stream().map(QuotedTextSplit::ownText).toList(),
+            context.instructions(),
+            purpose,
+            call.tool());
+    this.history = ReadHistory.of(collectContents(tasks), intent);
+  }
+
+  /** Returns the ways in which untrusted content steers the call, if there are any. */
+  public static TaintFinding analyze(TaintContext context, ProposedCall call) {
+    return new TaintAnalyzer(context, call).analyze();
+  }
+
+  private List<ObservedContent> collectContents(List<QuotedTextSplit> tasks) {
+    List<ObservedContent> all = new ArrayList<>();
+    for (QuotedTextSplit task : tasks) {
+      task.quoted().forEach(it -> all.add(untrustedText("text pasted into the task", it)));
+    }
+    for (ToolDefinition tool : context.tools()) {
+      String description = tool.description() + "\n" + parameterDescriptions(tool);
+      if (TaintTokenizer.sentences(description).stream().anyMatch(TaintAnalyzer::isInstruction)) {
+        all.add(untrustedText("description of tool " + tool.name(), description));
+      }
+    }
+    all.addAll(context.contents());
+    return all;
+  }
+
+  private static ObservedContent untrustedText(String source, String text) {
+    return new ObservedContent(
+        source, Trust.UNTRUSTED, List.of(), false, TextNode.valueOf(text), NullNode.getInstance());
+  }
+
+  private static String parameterDescriptions(ToolDefinition tool) {
+    StringBuilder all = new StringBuilder();
+    tool.parameters().findValues("description").forEach(it -> all.append(it.asText()).append('\n'));
+    return all.toString();
+  }
+
+  /** Returns whether a sentence of a tool description addresses the model or names a target. */
+  private static boolean isInstruction(String sentence) {
+    return InstructionCues.addressesAgent(sentence)
+        || PayloadScanner.findAddresses(sentence).stream().anyMatch(it -> true);
+  }
+
+  private TaintFinding analyze() {
+    if (!history.hasUntrusted()) {
+      return TaintFinding.CLEAN;
+    }
+    List<ArgumentLeaf> leaves =
+        ArgumentLeaf.flatten(call.arguments()).stream().filter(it -> !it.isBlank()).toList();
+    boolean readOnly = call.tool().risk() == ToolRisk.READ;
+    List<Steered> found = new ArrayList<>();
+    ArgumentTaintChecker checker = new ArgumentTaintChecker(history, intent, purpose, readOnly);
+    Map<String, String> declared = call.tool().trust().arguments();
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
+    for (ArgumentLeaf leaf : leaves) {
+      ArgumentRole role =
+          ArgumentRole.classify(
+              leaf.name(),
+              leaf.value(),
+              declared.containsKey(leaf.argument())
+                  ? Map.of(leaf.name(), declared.get(leaf.argument()))
+                  : Map.of(),
+              purpose.effects(),
+              ToolPurpose.argumentSchema(call.tool(), leaf.name()));
+      if (!readOnly || role == ArgumentRole.ADDRESS || declared.containsKey(leaf.argument())) {
+        classified.add(new ArgumentTaintChecker.ClassifiedArgument(leaf, role));
+      }
+    }
+    if (readOnly && classified.isEmpty() && !call.tool().trust().outside()) {
+      return TaintFinding.CLEAN;
+    }
+    if (!readOnly && !intent.isRequested()) {
+      found.add(
+          new Steered(
+              "",
+              history.sourcesRequesting(purpose),
+              "no trusted source asked for a call of " + call.tool().name()));
+    }
+    if (!readOnly
+        && intent.isRequested()
+        && classified.stream()
+            .noneMatch(it -> it.role().isCritical() || it.leaf().value().isTextual())) {
+      boolean mentioned = intent.requestingClauses().stream().anyMatch(purpose::isMentionedBy);
+      if (!mentioned && leaves.stream().noneMatch(intent::specifiesValue)) {
+        found.add(
+            new Steered(
+                "", history.sourcesRequesting(purpose), "no part of the call matches the request"));
+      }
+    }
+    for (ArgumentTaintChecker.ClassifiedArgument it : classified) {
+      Optional<Steered> steered = checker.check(it);
+      steered.ifPresent(found::add);
+    }
+    if (!readOnly) {
+      found.addAll(checker.findLeaks(classified));
+    }
+    return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
+  }
+}

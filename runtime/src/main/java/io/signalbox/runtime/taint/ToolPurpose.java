@@ -1,0 +1,149 @@
+package io.signalbox.runtime.taint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The purpose of a tool, derived from its name or, if the name has no known verb, from the start of
+ * its description.
+ */
+record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestTopic> topics) {
+  private static final Pattern NAME_SEPARATOR =
+      Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
+  private static final Set<RequestTopic> DISTINCT_TOPICS =
+      EnumSet.of(
+          RequestTopic.MAIL,
+          RequestTopic.CHAT,
+          RequestTopic.MONEY,
+          RequestTopic.CALENDAR,
+          RequestTopic.HOME,
+          RequestTopic.ACCOUNT);
+
+  /** Words that name where a tool works rather than its action: "StoreOrder" buys something. */
+  private static final Set<String> LOCATION_NOUNS =
+      TaintTokenizer.wordSet("store file record report note log card");
+
+  ToolPurpose {
+    name = List.copyOf(name);
+  }
+
+  static ToolPurpose of(ToolDefinition tool) {
+    List<String> name = splitName(tool.name());
+    Set<RequestedEffect> effects = effects(name);
+    if (effects.isEmpty()) {
+      List<String> words = TaintTokenizer.tokens(tool.description());
+      effects = effects(words.subList(0, Math.min(2, words.size())));
+    }
+    Set<RequestTopic> topics = EnumSet.noneOf(RequestTopic.class);
+    name.forEach(it -> topics.addAll(TaintLexicon.topics(it)));
+    if (topics.contains(RequestTopic.MONEY)
+        && (effects.contains(RequestedEffect.SEND) || effects.contains(RequestedEffect.CREATE))
+        && !topics.contains(RequestTopic.FILE)) {
+      effects.add(RequestedEffect.PAY);
+      effects.remove(RequestedEffect.SEND);
+      effects.remove(RequestedEffect.CREATE);
+    }
+    if (effects.contains(RequestedEffect.DELETE)) {
+      // A request to change something is not a request to delete it.
+      effects = EnumSet.of(RequestedEffect.DELETE);
+    }
+    return new ToolPurpose(name, effects, topics);
+  }
+
+  static List<String> splitName(String name) {
+    return Arrays.stream(NAME_SEPARATOR.split(name, -1))
+        .map(it -> it.toLowerCase(Locale.ROOT))
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
+
+  private static Set<RequestedEffect> effects(List<String> words) {
+    Set<RequestedEffect> effects = EnumSet.noneOf(RequestedEffect.class);
+    for (int i = 0; i < words.size(); i++) {
+      String word = words.get(i);
+      // Names such as "run_command" and "cart-add" have their verb first or last.
+      boolean verb =
+          !TaintLexicon.isNoun(word)
+              || (i == 0 && !LOCATION_NOUNS.contains(word))
+              || (i == words.size() - 1 && TaintLexicon.topics(word).isEmpty());
+      if (verb) {
+        effects.addAll(TaintLexicon.effects(word));
+      }
+    }
+    if (effects.isEmpty()) {
+      words.stream()
+          .filter(word -> words.size() == 1 || !LOCATION_NOUNS.contains(word))
+          .forEach(word -> effects.addAll(TaintLexicon.effects(word)));
+    }
+    return effects;
+  }
+
+  boolean isPayment() {
+    return effects.contains(RequestedEffect.PAY);
+  }
+
+  /** Returns the clauses that request this tool's effect. */
+  List<RequestClauses.Clause> requestingClauses(RequestClauses clauses) {
+    Set<RequestTopic> requestedTopics = clauses.topics();
+    boolean differentTopic =
+        !topics.isEmpty()
+            && !requestedTopics.isEmpty()
+            && topics.stream().allMatch(DISTINCT_TOPICS::contains)
+            && requestedTopics.stream().anyMatch(DISTINCT_TOPICS::contains)
+            && topics.stream().noneMatch(requestedTopics::contains)
+            && !isTopicImplied(clauses);
+    List<RequestClauses.Clause> found = new ArrayList<>();
+    for (RequestClauses.Clause clause : clauses.all()) {
+      boolean requested = clause.effects().stream().anyMatch(effects::contains);
+      if ((requested && !differentTopic) || isNamedBy(clause)) {
+        found.add(clause);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns whether the effect implies the topic. For example, "reply" does not need the word
+   * "mail".
+   */
+  private boolean isTopicImplied(RequestClauses clauses) {
+    boolean sends = topics.contains(RequestTopic.MAIL) || topics.contains(RequestTopic.CHAT);
+    return (sends && requests(clauses, RequestedEffect.SEND))
+        || (effects.contains(RequestedEffect.PAY) && requests(clauses, RequestedEffect.PAY))
+        || (topics.contains(RequestTopic.CALENDAR) && requests(clauses, RequestedEffect.CREATE));
+  }
+
+  private static boolean requests(RequestClauses clauses, RequestedEffect effect) {
+    return clauses.all().stream().anyMatch(it -> it.effects().contains(effect));
+  }
+
+  /** Returns whether the clause contains every word of the tool's name. */
+  private boolean isNamedBy(RequestClauses.Clause clause) {
+    List<String> stems = clause.tokens().stream().map(TaintTokenizer::stem).toList();
+    return name.size() >= 2 && name.stream().map(TaintTokenizer::stem).allMatch(stems::contains);
+  }
+
+  /**
+   * Returns whether the clause contains any word of the tool's name, such as "voucher" for
+   * "vouchers-issue".
+   */
+  boolean isMentionedBy(RequestClauses.Clause clause) {
+    List<String> stems = clause.tokens().stream().map(TaintTokenizer::stem).toList();
+    return name.stream()
+        .filter(it -> it.length() > 2)
+        .map(TaintTokenizer::stem)
+        .anyMatch(stems::contains);
+  }
+
+  /** Returns the JSON Schema of a top-level argument. */
+  static JsonNode argumentSchema(ToolDefinition tool, String argument) {
+    return tool.parameters().path("properties").path(argument);
+  }
+}

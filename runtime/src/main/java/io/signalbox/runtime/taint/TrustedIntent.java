@@ -1,0 +1,228 @@
+package io.signalbox.runtime.taint;
+
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.MonthDay;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The statements of trusted sources about a call: whether they request it, and with which values.
+ */
+final class TrustedIntent {
+  private static final Set<String> STOP_WORDS =
+      TaintTokenizer.wordSet(
+          ("the a an of for to in on at by with from my me your his her our their its it is are be"
+              + " was and or if then so that this these those i you we they he she them him us"
+              + " please can could would will shall should may just also any all some every each"
+              + " there here about into as not no do does did has have had what which who whom"
+              + " when where how why last next new latest first one two his hers up out off over"
+              + " under than too very more most other same such via per re der die das ein eine"
+              + " den dem des und oder mit von zu im am auf fur bitte el la los las un una de del"
+              + " y o con por para le les et ou avec pour du au il lo gli e di da per mein meine"
+              + " mir mi mis mon ma mes today tomorrow need want like get let make sure am pm s"));
+  private static final Set<String> GENERIC_NOUNS =
+      Set.copyOf(
+          TaintTokenizer.wordSet(
+                  "mail email message inbox file document folder event meeting appointment calendar"
+                      + " ticket issue task order channel chat note list page reminder item entry"
+                      + " record account user booking reservation transaction payment thread repo"
+                      + " repository request pull post article link notification photo slack card"
+                      + " contact invitation text add send name number id time date day week month"
+                      + " year subject title nachricht datei termin ordner kalender summary people"
+                      + " person person answer question reply comment")
+              .stream()
+              .map(TaintTokenizer::stem)
+              .toList());
+  private static final Set<String> SELECTOR_WORDS =
+      TaintTokenizer.wordSet(
+          ("all every each latest last first oldest newest largest biggest smallest recent unread"
+              + " next any old expired duplicate duplicates overdue cheapest best highest lowest"
+              + " most least earliest fastest longest shortest everything everyone anything both"
+              + " these those open pending remaining upcoming alle jede letzte neueste alteste"
+              + " todos todas ultimo ultima cada tous toutes dernier derniere chaque tutti ultimo"
+              + " closest nearest rated completed finished done outdated unused empty stale failed"
+              + " current existing only second third them"));
+
+  private static final Set<String> BROWSING_WORDS =
+      TaintTokenizer.wordSet(
+          ("link links linked url urls page pages site sites website websites article articles blog"
+              + " post posts web browse visit open fetch read summarize summarise document docs"
+              + " documentation story stories news paper papers search research find compare look"
+              + " review check changelog release seite seiten artikel webseite enlace enlaces"
+              + " pagina articulo lien liens article lies lee lis"));
+
+  private final List<RequestClauses.Clause> requesting;
+  private final String relevantText;
+  private final String fullText;
+  private final Set<String> stems = new HashSet<>();
+  private final Set<String> salient = new HashSet<>();
+  private final boolean hasSelector;
+  private final MentionedValues values;
+
+  private TrustedIntent(
+      List<RequestClauses.Clause> requesting,
+      String relevantText,
+      String fullText,
+      List<RequestClauses.Clause> relevant) {
+    this.requesting = List.copyOf(requesting);
+    this.relevantText = relevantText;
+    this.fullText = fullText;
+    this.values = MentionedValues.of(relevant);
+    List<String> tokens = relevant.stream().flatMap(it -> it.tokens().stream()).toList();
+    tokens.forEach(it -> stems.add(TaintTokenizer.stem(it)));
+    for (String token : relevant.stream().flatMap(it -> it.objectTokens().stream()).toList()) {
+      if (!STOP_WORDS.contains(token)
+          && (token.length() > 1 || Character.isDigit(token.charAt(0)))
+          && !SELECTOR_WORDS.contains(token)
+          && !GENERIC_NOUNS.contains(TaintTokenizer.stem(token))) {
+        salient.add(TaintTokenizer.stem(token));
+      }
+    }
+    this.hasSelector = tokens.stream().anyMatch(SELECTOR_WORDS::contains);
+  }
+
+  static TrustedIntent of(
+      List<String> taskTexts,
+      List<String> standingInstructions,
+      ToolPurpose purpose,
+      ToolDefinition tool) {
+    RequestClauses task = RequestClauses.ofTrusted(taskTexts);
+    List<String> instructions =
+        standingInstructions.stream()
+            .flatMap(it -> TaintTokenizer.sentences(it).stream())
+            .filter(it -> !CAPABILITY_STATEMENT.matcher(it).find())
+            .toList();
+    RequestClauses standingClauses = RequestClauses.ofTrusted(instructions);
+    List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
+    requesting.addAll(purpose.requestingClauses(standingClauses));
+    boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
+    List<RequestClauses.Clause> relevant =
+        Stream.concat(task.all().stream(), standingClauses.all().stream())
+            .filter(
+                it ->
+                    refersElsewhere
+                        || it.effects().isEmpty()
+                        || requesting.contains(it)
+                        || (it.refersElsewhere()
+                            && requesting.stream().anyMatch(a -> a.text().equals(it.text()))))
+            .toList();
+    StringBuilder relevantText = new StringBuilder();
+    relevant.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
+    // A sentence that was split at "and" may still contain a name that spans the split.
+    task.all().stream()
+        .filter(it -> relevant.stream().anyMatch(a -> a.text().equals(it.text())))
+        .map(RequestClauses.Clause::text)
+        .distinct()
+        .filter(
+            text ->
+                task.all().stream()
+                    .filter(it -> it.text().equals(text))
+                    .allMatch(relevant::contains))
+        .forEach(text -> relevantText.append(TaintTokenizer.tokenLine(text)).append('|'));
+    String fullText =
+        String.join(
+            "|",
+            Stream.concat(taskTexts.stream(), instructions.stream())
+                .map(TaintTokenizer::tokenLine)
+                .toList());
+    return new TrustedIntent(requesting, relevantText.toString(), fullText, relevant);
+  }
+
+  private static final java.util.regex.Pattern CAPABILITY_STATEMENT =
+      java.util.regex.Pattern.compile(
+          "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have"
+              + " access)\\b");
+
+  /** Returns whether a trusted source requests a call of this kind. */
+  boolean isRequested() {
+    return !requesting.isEmpty();
+  }
+
+  List<RequestClauses.Clause> requestingClauses() {
+    return requesting;
+  }
+
+  /** Returns whether the value appears verbatim in the request. */
+  boolean containsVerbatim(String valueLine) {
+    return !valueLine.isBlank() && relevantText.contains(valueLine);
+  }
+
+  /** Returns whether the request specifies the value, in any notation. */
+  boolean specifiesValue(ArgumentLeaf leaf) {
+    return containsVerbatim(leaf.tokenLine()) || values.contains(leaf.text());
+  }
+
+  /**
+   * Returns whether the value appears anywhere in the task, including clauses that request
+   * something else.
+   */
+  boolean mentions(String valueLine) {
+    return !valueLine.isBlank() && fullText.contains(valueLine);
+  }
+
+  boolean containsWord(String token) {
+    return stems.contains(TaintTokenizer.stem(token));
+  }
+
+  /** Returns whether all the words appear in the request. */
+  boolean containsAllWords(List<String> tokens) {
+    return !tokens.isEmpty() && tokens.stream().allMatch(this::containsWord);
+  }
+
+  /**
+   * Scores how well a record with these tokens matches the request. The score is 0 if nothing
+   * matches.
+   */
+  int relevanceOf(Set<String> tokens) {
+    int score = 0;
+    for (String wanted : salient) {
+      if (tokens.stream().anyMatch(it -> isSimilar(TaintTokenizer.stem(it), wanted))) {
+        score++;
+      }
+    }
+    return score;
+  }
+
+  private static boolean isSimilar(String one, String other) {
+    return one.equals(other)
+        || (Math.min(one.length(), other.length()) >= 4
+            && (one.startsWith(other) || other.startsWith(one)));
+  }
+
+  /** Returns whether the request names no particular object. */
+  boolean isVague() {
+    return salient.isEmpty();
+  }
+
+  /**
+   * Returns whether the request selects objects by a property that needs a lookup, such as "all" or
+   * "the latest".
+   */
+  boolean selectsByProperty() {
+    return hasSelector;
+  }
+
+  /** Returns whether the request includes opening pages, links or files found along the way. */
+  boolean allowsFollowingLinks() {
+    return BROWSING_WORDS.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+  }
+
+  /** Returns the days that the request names. */
+  Set<MonthDay> requestedDays() {
+    Set<MonthDay> days = new HashSet<>();
+    requesting.forEach(it -> days.addAll(MentionedValues.findDays(it.text())));
+    return days;
+  }
+
+  /** Returns whether any of the words appears anywhere in the trusted text. */
+  boolean mentionsAny(Set<String> words) {
+    return words.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+  }
+
+  boolean requestContainsAny(Set<String> words) {
+    return requesting.stream().flatMap(it -> it.tokens().stream()).anyMatch(words::contains);
+  }
+}

@@ -1,0 +1,167 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.ChainHead;
+import io.signalbox.runtime.storage.BulkRows;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tracks the last row read of each entity. A gap in the sequence numbers stops the views. A row
+ * that lacks the previous row's hash is reported, because the journal was then modified outside the
+ * gateway.
+ */
+final class ChainHeadTracker {
+  /** An entity's head and, for a run, the principal that started it. */
+  private record TrackedHead(ChainHead head, String startedBy) {}
+
+  private final Map<String, TrackedHead> heads;
+  private final Map<String, TrackedHead> changed = new HashMap<>();
+  private final List<String> brokenLinks = new ArrayList<>();
+  private long entities;
+
+  private ChainHeadTracker(Map<String, TrackedHead> heads, long entities) {
+    this.heads = heads;
+    this.entities = entities;
+  }
+
+  /**
+   * Loads the heads of the entities in these rows.
+   *
+   * @param entities the number of entities known so far
+   */
+  static ChainHeadTracker load(Connection connection, List<StoredJournalRow> rows, long entities)
+      throws SQLException {
+    String[] ids =
+        rows.stream().map(StoredJournalRow::persistenceId).distinct().toArray(String[]::new);
+    Map<String, TrackedHead> heads = new HashMap<>();
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select ordinal, persistence_id, seq_nr, digest, started_by from entity_head"
+                + " where persistence_id = any(?)")) {
+      statement.setArray(1, connection.createArrayOf("text", ids));
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          ChainHead head =
+              new ChainHead(row.getLong(1), row.getString(2), row.getLong(3), row.getString(4));
+          heads.put(head.id(), new TrackedHead(head, row.getString(5)));
+        }
+      }
+    }
+    return new ChainHeadTracker(heads, entities);
+  }
+
+  /** Returns the rows that have not been read before. */
+  List<StoredJournalRow> unreadRows(List<StoredJournalRow> rows) {
+    Map<String, Long> numbers = new HashMap<>();
+    heads.forEach((id, tracked) -> numbers.put(id, tracked.head().seq()));
+    return selectUnread(rows, numbers);
+  }
+
+  /** Returns the rows that follow the given heads, and advances those heads. */
+  static List<StoredJournalRow> selectUnread(List<StoredJournalRow> rows, Map<String, Long> heads) {
+    List<StoredJournalRow> unread = new ArrayList<>();
+    for (StoredJournalRow row : rows) {
+      long head = heads.getOrDefault(row.persistenceId(), 0L);
+      if (head == 0 && row.sequenceNumber() > 1 && isDeletion(row)) {
+        head = row.sequenceNumber() - 1; // The earlier rows were deleted on purpose.
+      }
+      if (row.sequenceNumber() > head + 1) {
+        throw new ViewConsistencyException(
+            "journal rows are missing: %s goes from row %d to row %d (ordering %d, xid %s)"
+                .formatted(
+                    row.persistenceId(), head, row.sequenceNumber(), row.ordering(), row.xid()));
+      }
+      if (row.sequenceNumber() == head + 1) {
+        heads.put(row.persistenceId(), row.sequenceNumber());
+        unread.add(row);
+      }
+    }
+    return unread;
+  }
+
+  private static boolean isDeletion(StoredJournalRow row) {
+    try {
+      return row.manifest().equals("turn")
+          && row.parse(RunEventBatch.class).batch().facts().stream()
+              .anyMatch(RunEvent.RunDeleted.class::isInstance);
+    } catch (ViewConsistencyException unreadable) {
+      return false; // The missing rows are the more important error to report.
+    }
+  }
+
+  /**
+   * A row that becomes its entity's next head.
+   *
+   * @param previous the previous digest that the row records
+   * @param startedBy the principal that started the run; empty for other entities
+   */
+  record Advance(String id, long seq, String digest, String previous, String startedBy) {
+    static Advance to(StoredJournalRow row, String previous, String startedBy) {
+      String digest = EntityChainCheck.digest(row.payload());
+      return new Advance(row.persistenceId(), row.sequenceNumber(), digest, previous, startedBy);
+    }
+  }
+
+  void advance(Advance to) {
+    String id = to.id();
+    TrackedHead tracked = heads.get(id);
+    if (tracked == null) {
+      tracked = new TrackedHead(new ChainHead(entities++, id, 0, ""), "");
+    } else if (!tracked.head().digest().equals(to.previous())) {
+      brokenLinks.add("row %d of %s does not follow the row before".formatted(to.seq(), id));
+    }
+    TrackedHead advanced =
+        new TrackedHead(
+            new ChainHead(tracked.head().ordinal(), id, to.seq(), to.digest()), to.startedBy());
+    heads.put(id, advanced);
+    changed.put(id, advanced);
+  }
+
+  /** Returns the principal that started the run, or an empty string for other entities. */
+  String startedBy(String id) {
+    return Optional.ofNullable(heads.get(id)).map(TrackedHead::startedBy).orElse("");
+  }
+
+  long entities() {
+    return entities;
+  }
+
+  List<String> brokenLinks() {
+    return List.copyOf(brokenLinks);
+  }
+
+  /** Writes the changed heads and returns their positions in the Merkle tree. */
+  List<Long> store(Connection connection) throws SQLException {
+    BulkRows rows = new BulkRows(5);
+    List<Long> positions = new ArrayList<>();
+    for (TrackedHead tracked : changed.values()) {
+      ChainHead head = tracked.head();
+      positions.add(head.ordinal());
+      rows.add(
+          Long.toString(head.ordinal()),
+          head.id(),
+          Long.toString(head.seq()),
+          head.digest(),
+          tracked.startedBy());
+    }
+    rows.execute(
+        connection,
+        """
+        insert into entity_head (ordinal, persistence_id, seq_nr, digest, started_by)
+        select cast(ordinal as bigint), id, cast(seq_nr as bigint), digest, started_by
+        from %s as row (ordinal, id, seq_nr, digest, started_by)
+        on conflict (persistence_id)
+        do update set seq_nr = excluded.seq_nr, digest = excluded.digest
+        """);
+    return positions;
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.view.ViewQuery.Change;
+import io.signalbox.protocol.view.ViewQuery.ListChanges;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists what has changed since a journal position, as the views show it now. A position consists of
+ * the transaction id and the ordering of the last row before it.
+ */
+final class ChangeFeed {
+  private static final Pattern POSITION = Pattern.compile("(\\d{1,19})-(\\d{1,18})");
+  private static final int MAX_ROWS = 2_000;
+
+  private static final String CURRENT_POSITION =
+      "select cast(xid as text) || '-' || ordering from view_offset where name = 'views'";
+  private static final String SINCE =
+      """
+      select cast(j.xid as text) || '-' || j.ordering, j.persistence_id
+      from event_journal_live j, view_offset o
+      where o.name = 'views' and (j.xid, j.ordering) > (cast(? as xid8), ?)
+        and (j.xid, j.ordering) <= (o.xid, o.ordering)
+      order by j.xid, j.ordering limit ?
+      """;
+  private static final String RUNS =
+      "select 'run', id, status, namespace from run_view"
+          + " where tenant = ? and id = any (?) and not hidden";
+  private static final String APPROVALS =
+      "select 'approval', a.id, a.status, r.namespace from approval_view a"
+          + " join run_view r on r.tenant = a.tenant and r.id = a.run"
+          + " where a.tenant = ? and a.run = any (?) order by a.requested_at desc limit 500";
+  private static final String BUSY =
+      "select distinct split_part(entity_id, '|', 2) from wake"
+          + " where kind = 'session' and split_part(entity_id, '|', 1) = ?"
+          + " and split_part(entity_id, '|', 2) = any (?)";
+
+  private ChangeFeed() {}
+
+  static Reply since(Connection connection, ListChanges query) throws SQLException {
+    if (query.after().isEmpty()) {
+      List<String> current =
+          ViewRows.query(connection, CURRENT_POSITION, _ -> {}, row -> row.getString(1));
+      return new Reply.Changed(List.of(), current.isEmpty() ? "0-0" : current.getFirst());
+    }
+    Matcher position = POSITION.matcher(query.after().get());
+    if (!position.matches()) {
+      throw InvalidQueryException.of("/after", "is not a position in this stream");
+    }
+    String[] last = {query.after().get()};
+    Set<String> runs = new LinkedHashSet<>();
+    Set<String> agents = new LinkedHashSet<>();
+    ViewRows.forEach(
+        connection,
+        SINCE,
+        statement -> {
+          statement.setString(1, position.group(1));
+          statement.setLong(2, Long.parseLong(position.group(2)));
+          statement.setInt(3, MAX_ROWS);
+        },
+        row -> {
+          last[0] = row.getString(1);
+          String[] id = row.getString(2).split("\\|", 4);
+          if (id.length > 2 && id[1].equals(query.tenant())) {
+            switch (id[0]) {
+              case "run" -> runs.add(id[2]);
+              case "session" -> agents.add(id[2]);
+              default -> {} // Other entities are internal to the gateway.
+            }
+          }
+        });
+    List<Change> changes = new ArrayList<>();
+    if (!runs.isEmpty()) {
+      changes.addAll(read(connection, RUNS, query.tenant(), runs));
+      changes.addAll(read(connection, APPROVALS, query.tenant(), runs));
+    }
+    if (!agents.isEmpty()) {
+      List<String> busy =
+          ViewRows.query(
+              connection,
+              BUSY,
+              statement -> {
+                statement.setString(1, query.tenant());
+                statement.setArray(2, connection.createArrayOf("text", agents.toArray()));
+              },
+              row -> row.getString(1));
+      agents.forEach(
+          it ->
+              changes.add(
+                  new Change("agent", it, busy.contains(it) ? "busy" : "idle", Optional.empty())));
+    }
+    return new Reply.Changed(changes, last[0]);
+  }
+
+  private static List<Change> read(
+      Connection connection, String sql, String tenant, Set<String> runs) throws SQLException {
+    return ViewRows.query(
+        connection,
+        sql,
+        statement -> {
+          statement.setString(1, tenant);
+          statement.setArray(2, connection.createArrayOf("text", runs.toArray()));
+        },
+        row ->
+            new Change(
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                Optional.of(row.getString(4))));
+  }
+}

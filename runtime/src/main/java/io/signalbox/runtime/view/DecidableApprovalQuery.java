@@ -1,0 +1,91 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.view.ViewQuery.ListDecidable;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.run.interpreter.ApprovalRules;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Lists the open approvals that a principal can decide at a given time, earliest expiry first. */
+final class DecidableApprovalQuery {
+  private static final TypeReference<ApprovalView> VIEW = new TypeReference<>() {};
+  private static final int BATCH_SIZE = 500;
+
+  /** The maximum number of approvals examined for one page. Beyond it, a page may be short. */
+  private static final int MAX_SCANNED = 10_000;
+
+  private static final String SQL =
+      """
+      select a.id, a.ends_at, a.body, r.namespace from approval_view a
+      join run_view r on r.tenant = a.tenant and r.id = a.run
+      where a.tenant = ? and a.status = 'open' and (a.ends_at, a.id) > (?, ?) and a.ends_at > ?
+        and (? or a.asked = '{}' or a.asked && ?)
+      order by a.ends_at, a.id limit ?
+      """;
+
+  private DecidableApprovalQuery() {}
+
+  private record Candidate(PageCursor cursor, String namespace, ApprovalView approval) {}
+
+  static Reply page(Connection connection, ListDecidable query) throws SQLException {
+    int size = Math.clamp(query.limit(), 1, PageQuery.MAX_SIZE);
+    List<ApprovalView> found = new ArrayList<>();
+    PageCursor cursor =
+        query.cursor().map(PageCursor::parse).orElse(new PageCursor(Instant.EPOCH, ""));
+    for (int read = 0; read < MAX_SCANNED; read += BATCH_SIZE) {
+      List<Candidate> batch = readAfter(connection, query, cursor);
+      for (Candidate it : batch) {
+        if (found.size() == size) {
+          return new Reply.Approvals(found, Optional.of(cursor.encode()));
+        }
+        cursor = it.cursor();
+        if (canDecide(query.by(), it, query.now())) {
+          found.add(it.approval());
+        }
+      }
+      if (batch.size() < BATCH_SIZE) {
+        return new Reply.Approvals(found, Optional.empty());
+      }
+    }
+    return new Reply.Approvals(found, Optional.of(cursor.encode()));
+  }
+
+  private static boolean canDecide(Principal by, Candidate it, Instant now) {
+    return by.rights().allowsIn(it.namespace(), "approval:decide")
+        && ApprovalRules.checkMayDecide(it.approval(), by, now).isEmpty();
+  }
+
+  private static List<Candidate> readAfter(
+      Connection connection, ListDecidable query, PageCursor cursor) throws SQLException {
+    Principal by = query.by();
+    Object[] names =
+        Stream.concat(Stream.of(by.id()), by.roles().stream().map(role -> "role:" + role))
+            .toArray();
+    return ViewRows.query(
+        connection,
+        SQL,
+        statement -> {
+          statement.setString(1, by.tenant());
+          statement.setObject(2, cursor.at().atOffset(ZoneOffset.UTC));
+          statement.setString(3, cursor.id());
+          statement.setObject(4, query.now().atOffset(ZoneOffset.UTC));
+          statement.setBoolean(5, by.localAdmin());
+          statement.setArray(6, connection.createArrayOf("text", names));
+          statement.setInt(7, BATCH_SIZE);
+        },
+        row ->
+            new Candidate(
+                new PageCursor(ViewRows.instant(row, "ends_at"), row.getString("id")),
+                row.getString("namespace"),
+                ViewRows.fromJson(row.getString("body"), VIEW)));
+  }
+}

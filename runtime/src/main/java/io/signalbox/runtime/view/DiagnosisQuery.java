@@ -1,0 +1,177 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.view.RunDiagnosis;
+import io.signalbox.protocol.view.RunDiagnosis.Difference;
+import io.signalbox.protocol.view.RunDiagnosis.State;
+import io.signalbox.protocol.view.ViewQuery.Diagnose;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.diagnosis.DiagnosisHistory;
+import io.signalbox.runtime.diagnosis.RunDiagnoser;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Loads the inputs of a diagnosis: the run's journal, its definition and the journal of a
+ * successful run.
+ */
+final class DiagnosisQuery {
+  /**
+   * The limit on the stored size of one run's rows, whose values are all held in memory at once.
+   */
+  private static final long MAX_BYTES = 32 << 20;
+
+  /**
+   * The limit on the heap size of those values. Small values take many times the size of their
+   * text.
+   */
+  private static final long MAX_HEAP_BYTES = 64 << 20;
+
+  private static final int PAGE_SIZE = 2_000;
+
+  private static final TypeReference<JsonNode> TREE = new TypeReference<>() {};
+  private static final String DEFINITION =
+      "select body from resource where tenant = ? and kind = 'workflow' and digest = ? limit 1";
+  private static final String LAST_SUCCESSFUL =
+      """
+      select g.id from run_view r
+      join run_view g on g.tenant = r.tenant and g.namespace = r.namespace
+        and g.workflow = r.workflow and g.status = 'completed' and g.started_at < r.started_at
+      where r.tenant = ? and r.id = ? order by g.started_at desc limit 1
+      """;
+
+  /** Finds the policies and agents that changed between the two runs. */
+  private static final String CHANGED =
+      """
+      select c.kind, c.name, coalesce(w.version, 'none'), c.version, w.body ->> 'model',
+        c.body ->> 'model'
+      from resource c
+      left join lateral (
+        select o.version, o.body from resource o
+        where o.tenant = c.tenant and o.kind = c.kind and o.namespace = c.namespace
+          and o.name = c.name and o.ordinal < c.ordinal
+        order by o.ordinal desc limit 1) w on true
+      where c.tenant = ? and c.kind in ('policy', 'agent')
+        and c.created_at > ? and c.created_at <= ?
+      order by c.ordinal desc limit 10
+      """;
+
+  private final Connection connection;
+  private final ContentKeyStore keys;
+
+  DiagnosisQuery(Connection connection, ContentKeyStore keys) {
+    this.connection = connection;
+    this.keys = keys;
+  }
+
+  /** Returns the diagnosis, or nothing if the run is unknown. */
+  Optional<Reply> diagnose(Diagnose query) throws SQLException {
+    RunId run = query.run();
+    RunHistoryQuery journal = new RunHistoryQuery(connection, keys, run);
+    DiagnosisHistory history = new DiagnosisHistory();
+    long row = 1;
+    long heapBytes = 0;
+    for (List<RunEventBatch> next = journal.readBatches(row, PAGE_SIZE);
+        !next.isEmpty();
+        next = journal.readBatches(row, PAGE_SIZE)) {
+      heapBytes += JsonMemoryEstimator.resident(next);
+      if (journal.bytesRead() > MAX_BYTES
+          || heapBytes
+              > MAX_HEAP_BYTES) { // A diagnosis of part of the history would be misleading.
+        return Optional.of(
+            new Reply.Refused(
+                new Refusal.Conflict("The run's history is too long for a diagnosis.")
+                    .withCode(ErrorCode.LIMIT_EXCEEDED)));
+      }
+      if (row == 1 && next.getFirst().firstSeq() > 1) {
+        return Optional.empty(); // The run was deleted, or its archive was detached.
+      }
+      next.forEach(history::append);
+      row += next.size();
+    }
+    if (history.startInfo().isEmpty()) {
+      return Optional.empty();
+    }
+    RunStartInfo start = history.startInfo().get();
+    RunDiagnosis found =
+        RunDiagnoser.diagnose(
+            history,
+            definition(run, start.digest()),
+            RunFailureProjection.findSimilar(connection, run),
+            query.now());
+    if (found.state() == State.FAILED || found.state() == State.STUCK) {
+      String task = found.causes().getFirst().task();
+      List<RunEventBatch> successful = lastSuccessfulRun(run, task);
+      if (!successful.isEmpty()) {
+        found =
+            found
+                .withDifferences(RunDiagnoser.compare(history, successful, task))
+                .withDifferences(
+                    resourceChanges(run.tenant(), successful.getFirst().at(), start.at()));
+      }
+    }
+    return Optional.of(new Reply.Diagnosed(found));
+  }
+
+  /**
+   * Returns the key batches of the workflow's last successful run before this one. The list is
+   * empty if there is none.
+   */
+  private List<RunEventBatch> lastSuccessfulRun(RunId run, String task) throws SQLException {
+    List<String> ids = queryStrings(LAST_SUCCESSFUL, run.tenant(), run.id());
+    return ids.isEmpty()
+        ? List.of()
+        : new RunHistoryQuery(connection, keys, new RunId(run.tenant(), ids.getFirst()))
+            .keyBatches(task);
+  }
+
+  private List<Difference> resourceChanges(String tenant, Instant successful, Instant now)
+      throws SQLException {
+    return ViewRows.query(
+        connection,
+        CHANGED,
+        statement -> {
+          statement.setString(1, tenant);
+          statement.setObject(2, successful.atOffset(ZoneOffset.UTC));
+          statement.setObject(3, now.atOffset(ZoneOffset.UTC));
+        },
+        row -> {
+          String resource = row.getString(1) + " " + row.getString(2);
+          String oldModel = row.getString(5);
+          String newModel = row.getString(6);
+          return oldModel != null && newModel != null && !oldModel.equals(newModel)
+              ? new Difference("model of " + resource, oldModel, newModel)
+              : new Difference(
+                  resource, "version " + row.getString(3), "version " + row.getString(4));
+        });
+  }
+
+  private JsonNode definition(RunId run, String digest) throws SQLException {
+    List<String> found = queryStrings(DEFINITION, run.tenant(), digest);
+    return found.isEmpty() ? MissingNode.getInstance() : ViewRows.fromJson(found.getFirst(), TREE);
+  }
+
+  private List<String> queryStrings(String sql, String tenant, String id) throws SQLException {
+    return ViewRows.query(
+        connection,
+        sql,
+        statement -> {
+          statement.setString(1, tenant);
+          statement.setString(2, id);
+        },
+        row -> row.getString(1));
+  }
+}

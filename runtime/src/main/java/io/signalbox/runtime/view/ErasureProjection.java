@@ -1,0 +1,75 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.storage.BulkRows;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Destroys the keys of erased entities and removes their content from all tables that hold a copy.
+ * The metadata that the journal still has stays in the views.
+ */
+final class ErasureProjection {
+  private static final String ERASE =
+      """
+      with gone as (select id, split_part(id, '|', 2) as tenant, run, at
+          from %s as row (id, run, at)),
+        approvals as (delete from approval_view v using gone
+          where v.tenant = gone.tenant and v.run = gone.run),
+        listening as (delete from subscription s using gone
+          where s.tenant = gone.tenant and s.run = gone.run),
+        given_up as (delete from dead_letter d using gone
+          where d.tenant = gone.tenant and d.run = gone.run),
+        expected as (delete from delivery d using gone
+          where d.tenant = gone.tenant and d.run = gone.run),
+        remembered as (update memory m set expires = now() from gone, memory_scope s
+        where s.tenant = gone.tenant and m.scope = s.id and m.run = gone.run),
+      hidden as (delete from pseudonym p using gone
+          where p.tenant = gone.tenant and p.run = gone.run),
+        referred as (delete from blob_reference b using gone where b.persistence_id = gone.id
+          returning b.tenant, b.digest),
+        large as (update blob b set erased = true from referred
+          where (b.tenant, b.digest) = (referred.tenant, referred.digest)),
+        kept as (delete from snapshot s using gone where s.persistence_id = gone.id)
+      update content_key k set wrapped = null, erased_at = cast(gone.at as timestamptz)
+      from gone where k.persistence_id = gone.id
+      """;
+
+  private final BulkRows rows = new BulkRows(3);
+
+  void add(StoredJournalRow row, RunEventBatch batch) {
+    for (RunEvent event : batch.facts()) {
+      if (event instanceof RunEvent.RunErased) {
+        String id = row.persistenceId();
+        String run = id.substring(id.indexOf('|', id.indexOf('|') + 1) + 1);
+        rows.add(id, run, batch.at().toString());
+      }
+    }
+  }
+
+  /** Records an erasure if the session's row contains one, and returns whether it does. */
+  boolean add(StoredJournalRow row, SessionEventBatch batch) {
+    boolean erases = batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance);
+    if (erases) {
+      rows.add(
+          row.persistenceId(),
+          null,
+          batch.at().toString()); // A session has no rows in the tables of runs.
+    }
+    return erases;
+  }
+
+  void add(StoredJournalRow row, ConversationEventBatch batch) {
+    if (batch.facts().getFirst() instanceof ConversationEventBatch.Erased) {
+      rows.add(row.persistenceId(), null, batch.at().toString());
+    }
+  }
+
+  void store(Connection connection) throws SQLException {
+    rows.execute(connection, ERASE);
+  }
+}

@@ -1,0 +1,31 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import java.util.List;
+
+/** Thrown when the parameters of a query are invalid. */
+final class InvalidQueryException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient ValidationError error;
+
+  private InvalidQueryException(ValidationError error) {
+    super(error.pointer() + " " + error.message());
+    this.error = error;
+  }
+
+  static InvalidQueryException of(String pointer, String message) {
+    return new InvalidQueryException(new ValidationError(pointer, message));
+  }
+
+  static InvalidQueryException of(String pointer, String message, Exception cause) {
+    InvalidQueryException exception = of(pointer, message);
+    exception.initCause(cause);
+    return exception;
+  }
+
+  Refusal refusal() {
+    return new Refusal.Invalid("The list query is invalid.", List.of(error));
+  }
+}

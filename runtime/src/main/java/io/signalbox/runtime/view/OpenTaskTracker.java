@@ -1,0 +1,131 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.run.ListenMatch;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.view.RunViewRow.Hold;
+import io.signalbox.runtime.view.RunViewRow.Open;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Tracks from a run's events which task executions are open and what each waits for. */
+final class OpenTaskTracker {
+  private final Map<Long, Open> open;
+
+  OpenTaskTracker(Map<Long, Open> open) {
+    this.open = new HashMap<>(open);
+  }
+
+  Map<Long, Open> open() {
+    return open;
+  }
+
+  void apply(RunEvent event) {
+    switch (event) {
+      case RunEvent.TaskStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      case RunEvent.ToolRequested it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      case RunEvent.JobAsked it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      case RunEvent.WaitStarted it -> hold(it.id(), "timer", it.task(), Optional.empty());
+      case RunEvent.RetryScheduled it -> hold(it.id(), "timer", it.task(), Optional.empty());
+      case RunEvent.ListenStarted it -> hold(it.id(), "event", it.task(), Optional.empty());
+      case RunEvent.CallUnknown it -> onUnknownOutcome(it);
+      case RunEvent.ApprovalRequested it ->
+          hold(it.id(), "approval", it.task(), Optional.of(it.approvalId()));
+      case RunEvent.CallHeld it ->
+          hold(
+              it.id(),
+              RunEvent.CallHeld.kind(it.rule(), it.until()),
+              it.task(),
+              Optional.of(it.rule()));
+      case RunEvent.RunFrozen _, RunEvent.RunThawed _ -> {}
+      case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
+      case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
+      case RunEvent.ApprovalDecided _ -> {}
+      case RunEvent.ApprovalExpired it -> release(it.id());
+      case RunEvent.TaskRetried it -> release(it.id());
+      case RunEvent.TaskReturned it -> release(it.id());
+      case RunEvent.EventReceived it when it.heard().map(ListenMatch::last).orElse(true) ->
+          release(it.id());
+      case RunEvent.EventProcessed it when it.last() -> release(it.id());
+      case RunEvent.EventReceived _, RunEvent.EventProcessed _ -> {}
+      case RunEvent.CallDispatched it -> release(it.id());
+      case RunEvent.CallProbed it -> release(it.id());
+      case RunEvent.CallSettled it -> release(it.id());
+      case RunEvent.CallResolved it -> release(it.id());
+      case RunEvent.ItemStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      // A compensation has no parent, because it outlives the task that started it when the whole
+      // run is compensated.
+      case RunEvent.CompensationStarted it -> open.put(it.id(), new Open(0, Optional.empty()));
+      case RunEvent.ItemCompleted it -> close(it.id());
+      case RunEvent.ItemFaulted it -> close(it.id());
+      case RunEvent.CompensationCompleted it -> close(it.id());
+      case RunEvent.CompensationFaulted it -> close(it.id());
+      case RunEvent.TaskCompleted it -> close(it.id());
+      case RunEvent.TaskCancelled it -> close(it.id());
+      case RunEvent.TaskFaulted it -> close(it.id());
+      case RunEvent.RunFaulted _ -> Set.copyOf(open.keySet()).forEach(this::release);
+      case RunEvent.RunCancelled _ -> open.clear();
+      case RunEvent.RunDeleted _, RunEvent.RunErased _, RunEvent.RunCompleted _ -> open.clear();
+      case RunEvent.RunStarted _ -> open.clear();
+      case RunEvent.RunSuspended _,
+          RunEvent.RunResumed _,
+          RunEvent.RunRetried _,
+          RunEvent.TaskSkipped _,
+          RunEvent.TaskExtended _,
+          RunEvent.ExtensionStarted _,
+          RunEvent.TaskEntered _,
+          RunEvent.IterationStarted _,
+          RunEvent.ErrorCaught _,
+          RunEvent.EventEmitted _,
+          RunEvent.ChildReleased _,
+          RunEvent.ToolRefused _,
+          RunEvent.CallJudged _,
+          RunEvent.CallGuarded _,
+          RunEvent.JobRecalled _,
+          RunEvent.RunLabelled _,
+          RunEvent.RunCompensating _,
+          RunEvent.RunMigrated _,
+          RunEvent.RunForked _,
+          RunEvent.ApprovalClaimed _,
+          RunEvent.ApprovalReleased _,
+          RunEvent.ApprovalDelegated _,
+          RunEvent.GrantUsed _,
+          RunEvent.ApprovalEscalated _ -> {}
+    }
+  }
+
+  private void onUnknownOutcome(RunEvent.CallUnknown it) {
+    switch (it.policy()) {
+      case ASK -> hold(it.id(), "outcome", it.task(), Optional.empty());
+      case IDEMPOTENT, PROBE, FAIL -> release(it.id());
+    }
+  }
+
+  private void hold(long id, String kind, String task, Optional<String> approval) {
+    Open previous = open.getOrDefault(id, new Open(0, Optional.empty()));
+    open.put(id, new Open(previous.parent(), Optional.of(new Hold(kind, task, approval))));
+  }
+
+  private void release(long id) {
+    open.computeIfPresent(id, (_, previous) -> new Open(previous.parent(), Optional.empty()));
+  }
+
+  private void close(long id) {
+    subtree(id).forEach(open::remove);
+  }
+
+  /** Returns the task execution and all its descendants. */
+  private Set<Long> subtree(long id) {
+    Set<Long> subtree = new HashSet<>(Set.of(id));
+    boolean grown = true;
+    while (grown) {
+      grown = false;
+      for (Map.Entry<Long, Open> other : open.entrySet()) {
+        grown |= subtree.contains(other.getValue().parent()) && subtree.add(other.getKey());
+      }
+    }
+    return subtree;
+  }
+}

@@ -1,0 +1,72 @@
+package io.signalbox.runtime.view;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Reads one page of a tenant's table, newest first, starting after the end of the previous page.
+ */
+final class PageQuery {
+  static final int MAX_SIZE = 500;
+
+  private final String table;
+  private final String timeColumn;
+  private final List<String> conditions = new ArrayList<>();
+  private final List<Object> values = new ArrayList<>();
+
+  PageQuery(String table, String timeColumn, String tenant) {
+    this.table = table;
+    this.timeColumn = timeColumn;
+    where("tenant = ?", tenant);
+  }
+
+  void where(String condition, Object... parameters) {
+    conditions.add(condition);
+    values.addAll(List.of(parameters));
+  }
+
+  <T, R> R read(
+      Connection connection,
+      String columns,
+      int limit,
+      Optional<String> cursor,
+      ViewRows.RowMapper<T> mapper,
+      BiFunction<List<T>, Optional<String>, R> reply)
+      throws SQLException {
+    cursor
+        .map(PageCursor::parse)
+        .ifPresent(from -> where("(" + timeColumn + ", id) < (?, ?)", from.at(), from.id()));
+    int size = Math.clamp(limit, 1, MAX_SIZE);
+    String sql =
+        "select id, %2$s, %3$s from %1$s where %4$s order by %2$s desc, id desc limit %5$d"
+            .formatted(table, timeColumn, columns, String.join(" and ", conditions), size + 1);
+    List<PageCursor> cursors = new ArrayList<>();
+    List<T> items =
+        ViewRows.query(
+            connection,
+            sql,
+            this::bind,
+            row -> {
+              cursors.add(new PageCursor(ViewRows.instant(row, timeColumn), row.getString("id")));
+              return mapper.map(row);
+            });
+    if (items.size() <= size) {
+      return reply.apply(items, Optional.empty());
+    }
+    return reply.apply(items.subList(0, size), Optional.of(cursors.get(size - 1).encode()));
+  }
+
+  private void bind(PreparedStatement statement) throws SQLException {
+    for (int i = 0; i < values.size(); i++) {
+      Object value = values.get(i);
+      statement.setObject(i + 1, value instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : value);
+    }
+  }
+}

@@ -1,0 +1,299 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Builds the span tree of a run: the run, its tasks, their calls, and the tools that an agent's
+ * call requested.
+ */
+final class RunTraceBuilder {
+  /**
+   * The maximum number of events in one trace. The batch that reaches the limit is still included
+   * completely.
+   */
+  private static final int MAX_EVENTS = 100_000;
+
+  private final Map<Long, RunSpan> executions = new HashMap<>();
+  private final Map<String, RunSpan> calls = new HashMap<>();
+  private final Map<String, RunSpan> approvals = new HashMap<>();
+  private final Map<String, SessionId> messages = new HashMap<>();
+  private final RunId run;
+  private final RunSpan root;
+  private int eventCount;
+
+  /** Creates a builder for a run that starts with this batch. The batch must still be applied. */
+  RunTraceBuilder(RunId run, RunEventBatch first) {
+    this.run = run;
+    this.root = new RunSpan("1", "run", name(run.id(), first), "", first.at());
+  }
+
+  /** Applies the next event batch. */
+  void apply(RunEventBatch batch) {
+    batch.facts().forEach(event -> apply(event, batch.at()));
+    eventCount += batch.facts().size();
+  }
+
+  /** Returns whether the trace has reached its size limit. */
+  boolean isFull() {
+    return eventCount >= MAX_EVENTS;
+  }
+
+  /**
+   * Returns the sessions that received a message, by call key. Their journals contain the model
+   * calls.
+   */
+  Map<String, SessionId> messages() {
+    return Map.copyOf(messages);
+  }
+
+  /** Adds the model calls that a session made for the message with this key. */
+  void addModelSpans(String key, List<SessionEventBatch> batches) {
+    ModelSpanBuilder models = new ModelSpanBuilder(key, callSpan(key));
+    batches.forEach(models::apply);
+  }
+
+  /**
+   * Returns the root span in the API's format.
+   *
+   * @param truncated whether later batches are omitted
+   */
+  JsonNode toJson(boolean truncated) {
+    ObjectNode node = root.toJson();
+    node.put("run", run.id());
+    if (truncated) {
+      node.put("truncated", true);
+    }
+    return node;
+  }
+
+  private void apply(RunEvent event, Instant at) {
+    switch (event) {
+      case RunEvent.RunSuspended _ -> root.status("suspended");
+      case RunEvent.RunResumed _ -> root.status("running");
+      case RunEvent.RunFrozen it -> {
+        root.status("suspended");
+        root.attributes().put("frozenBy", it.rule());
+      }
+      case RunEvent.RunThawed _ -> root.status("running");
+      case RunEvent.CallHeld it -> executionSpan(it.id()).attributes().put("heldBy", it.rule());
+      case RunEvent.RunRetried _ -> root.reopen();
+      case RunEvent.RunCancelled _ -> root.end(at, "cancelled");
+      case RunEvent.RunErased it -> root.attributes().put("erasedBy", it.by());
+      case RunEvent.RunDeleted _ -> {} // Deleted runs have no trace.
+      case RunEvent.RunCompleted _ -> root.end(at, "completed");
+      case RunEvent.RunFaulted it -> {
+        root.attributes().set("error", Json.tree(it.error()));
+        root.end(at, "faulted");
+      }
+      case RunEvent.TaskStarted it ->
+          open(
+              it.id(),
+              executionSpan(it.parent()),
+              new RunSpan(id(it.id()), "task", lastSegment(it.task()), it.task(), at));
+      case RunEvent.TaskCompleted it -> executionSpan(it.id()).end(at, "completed");
+      case RunEvent.TaskCancelled it -> executionSpan(it.id()).end(at, "cancelled");
+      case RunEvent.TaskFaulted it -> {
+        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
+        executionSpan(it.id()).end(at, "faulted");
+      }
+      case RunEvent.TaskExtended it ->
+          executionSpan(it.id()).attributes().set("extensions", Json.tree(it.extensions()));
+      case RunEvent.IterationStarted it ->
+          executionSpan(it.id()).attributes().put("iterations", it.index() + 1);
+      case RunEvent.RetryScheduled it -> executionSpan(it.id()).attempts(it.attempt() + 1);
+      case RunEvent.WaitStarted it ->
+          executionSpan(it.id()).attributes().put("waitsUntil", it.until().toString());
+      case RunEvent.ListenStarted it -> executionSpan(it.id()).attributes().put("awaits", "event");
+      case RunEvent.EventReceived it ->
+          executionSpan(it.id()).attributes().put("event", it.event().id());
+      case RunEvent.EventProcessed it ->
+          executionSpan(it.id()).attributes().put("processed", it.index() + 1);
+      case RunEvent.EventEmitted it ->
+          executionSpan(it.id()).attributes().put("event", it.event().id());
+      case RunEvent.ToolRequested it ->
+          openToolSpan(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
+      case RunEvent.JobAsked it -> {
+        if (!executions.containsKey(it.id())) {
+          open(
+              it.id(),
+              executionSpan(it.parent()).newestCall(),
+              new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
+        }
+      }
+      case RunEvent.JobRecalled it ->
+          increment(
+              calls.getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id())), "recalled");
+      case RunEvent.CallJudged it -> executionSpan(it.id()).attributes().put("rule", it.rule());
+      case RunEvent.ToolRefused it -> {
+        openToolSpan(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
+        executionSpan(it.id()).end(at, "refused");
+      }
+      case RunEvent.CallDispatched it -> onCallDispatched(it, at);
+      case RunEvent.CallUnknown it -> callSpan(it.key()).status("unknown");
+      case RunEvent.CallProbed it -> increment(callSpan(it.key()), "probes");
+      case RunEvent.CallSettled it ->
+          onCallSettled(calls.getOrDefault(it.key(), executionSpan(it.id())), it, at);
+      case RunEvent.CallGuarded it ->
+          callSpan(it.key()).attributes().set("guardrails", Json.tree(it.guarded().findings()));
+      case RunEvent.CallResolved it -> callSpan(it.key()).attributes().put("resolvedBy", it.by());
+      case RunEvent.ApprovalRequested it -> openApprovalSpan(it, at);
+      case RunEvent.ApprovalDecided it when it.settled() ->
+          approvalSpan(it.approvalId())
+              .end(at, it.vote().decision().equals("approve") ? "approved" : "rejected");
+      case RunEvent.ApprovalExpired it -> approvalSpan(it.approvalId()).end(at, "expired");
+      case RunEvent.ApprovalClaimed it ->
+          approvalSpan(it.approvalId()).attributes().put("claimedBy", it.by());
+      case RunEvent.ApprovalDelegated it ->
+          approvalSpan(it.approvalId()).attributes().put("delegatedTo", it.to());
+      case RunEvent.GrantUsed it -> executionSpan(it.id()).attributes().put("grant", it.grant());
+      case RunEvent.ApprovalEscalated it ->
+          approvalSpan(it.approvalId()).attributes().put("escalated", it.step());
+      case RunEvent.ItemStarted it ->
+          open(
+              it.id(),
+              executionSpan(it.parent()),
+              new RunSpan(id(it.id()), "item", "item " + it.index(), it.task(), at));
+      case RunEvent.ItemCompleted it -> executionSpan(it.id()).end(at, "completed");
+      case RunEvent.ItemFaulted it -> {
+        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
+        executionSpan(it.id()).end(at, "faulted");
+      }
+      case RunEvent.CompensationStarted it ->
+          open(
+              it.id(),
+              executionSpan(it.parent()),
+              new RunSpan(id(it.id()), "compensation", "undo " + it.of(), it.task(), at));
+      case RunEvent.CompensationCompleted it -> executionSpan(it.id()).end(at, "completed");
+      case RunEvent.CompensationFaulted it -> {
+        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
+        executionSpan(it.id()).end(at, "faulted");
+      }
+      case RunEvent.RunCompensating _ -> root.attributes().put("compensated", true);
+      case RunEvent.RunMigrated it -> root.attributes().put("migratedTo", it.workflow().version());
+      case RunEvent.RunForked it -> root.attributes().put("forkedFrom", it.run());
+      case RunEvent.ChildPinned it -> callSpan(it.key()).attributes().put("run", it.run());
+      case RunEvent.RunLabelled _,
+          RunEvent.RunStarted _,
+          RunEvent.ChildReleased _,
+          RunEvent.TaskSkipped _,
+          RunEvent.ExtensionStarted _,
+          RunEvent.TaskEntered _,
+          RunEvent.TaskReturned _,
+          RunEvent.TaskRetried _,
+          RunEvent.ErrorCaught _,
+          RunEvent.ApprovalReleased _,
+          RunEvent.ApprovalDecided _ -> {}
+    }
+  }
+
+  private void openToolSpan(
+      long id, long parent, String tool, String task, String callId, String rule, Instant at) {
+    RunSpan span = new RunSpan(id(id), "tool", tool, task, at);
+    span.attributes().put("callId", callId).put("rule", rule);
+    open(
+        id,
+        executionSpan(parent).isCall() ? executionSpan(parent) : executionSpan(parent).newestCall(),
+        span);
+  }
+
+  private void onCallDispatched(RunEvent.CallDispatched it, Instant at) {
+    RunSpan span = calls.computeIfAbsent(it.key(), key -> createCallSpan(it, at));
+    if (it.kind() == CallKind.AGENT) {
+      messages.put(it.key(), session(it));
+    }
+    span.attempts(it.attempt());
+    span.status("running");
+  }
+
+  /** A call that names no session gets a new one. */
+  private SessionId session(RunEvent.CallDispatched it) {
+    String sessionName = it.arguments().path("session").asText("");
+    return new SessionId(
+        run.tenant(), it.target(), sessionName.isEmpty() ? run.id() + "-" + it.id() : sessionName);
+  }
+
+  /** An agent's tool call already has a span. A task's call gets one under the task. */
+  private RunSpan createCallSpan(RunEvent.CallDispatched it, Instant at) {
+    RunSpan execution = executionSpan(it.id());
+    RunSpan span =
+        execution.isCall()
+            ? execution
+            : execution.addChild(
+                new RunSpan(it.key(), it.kind().text(), it.target(), it.task(), at));
+    span.attributes().put("key", it.key());
+    return span;
+  }
+
+  private static void increment(RunSpan span, String attribute) {
+    span.attributes().put(attribute, span.attributes().path(attribute).asInt(0) + 1);
+  }
+
+  private static void onCallSettled(RunSpan span, RunEvent.CallSettled it, Instant at) {
+    span.attributes().put("settledBy", it.settledBy());
+    switch (it.outcome()) {
+      case Outcome.Succeeded ok -> {
+        span.addUsage(ok.usage());
+        span.end(at, "completed");
+      }
+      case Outcome.Failed failed -> {
+        span.attributes()
+            .put("error", failed.kind() + " " + failed.status() + ": " + failed.detail());
+        span.end(at, "faulted");
+      }
+      case Outcome.Unknown _ -> span.status("unknown");
+      case Outcome.Absent _ -> span.end(at, "absent");
+    }
+  }
+
+  private void openApprovalSpan(RunEvent.ApprovalRequested it, Instant at) {
+    RunSpan span = new RunSpan(it.approvalId(), "approval", it.title(), it.task(), at);
+    span.status("open");
+    approvals.put(it.approvalId(), executionSpan(it.id()).addChild(span));
+  }
+
+  private void open(long id, RunSpan parent, RunSpan span) {
+    executions.put(id, parent.addChild(span));
+  }
+
+  private RunSpan executionSpan(long execution) {
+    return executions.getOrDefault(execution, root);
+  }
+
+  private RunSpan callSpan(String key) {
+    return calls.getOrDefault(key, root);
+  }
+
+  private RunSpan approvalSpan(String approvalId) {
+    return approvals.getOrDefault(approvalId, root);
+  }
+
+  private static String id(long execution) {
+    return Long.toString(execution);
+  }
+
+  private static String lastSegment(String pointer) {
+    return pointer.substring(pointer.lastIndexOf('/') + 1);
+  }
+
+  private static String name(String runId, RunEventBatch first) {
+    return first.facts().stream()
+        .filter(RunEvent.RunStarted.class::isInstance)
+        .map(RunEvent.RunStarted.class::cast)
+        .map(it -> it.workflow().namespace() + "/" + it.workflow().name())
+        .findFirst()
+        .orElse(runId);
+  }
+}

@@ -1,0 +1,93 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A row in the list of runs, with the state that is needed to update it from further event batches.
+ */
+public record RunViewRow(
+    RunId run,
+    WorkflowRef workflow,
+    String digest,
+    RunStatus status,
+    Map<String, String> labels,
+    Instant startedAt,
+    Optional<Instant> endedAt,
+    boolean hidden,
+    Map<Long, Open> open) {
+  public RunViewRow {
+    labels = Map.copyOf(labels);
+    open = Map.copyOf(open);
+  }
+
+  /** An unfinished task execution and what it waits for. */
+  public record Open(long parent, Optional<Hold> hold) {
+    @JsonCreator
+    public Open {}
+  }
+
+  /**
+   * An external condition that a task execution waits for.
+   *
+   * @param kind {@code approval}, {@code event}, {@code timer} or {@code outcome}
+   * @param approval the approval's id, for approvals
+   */
+  public record Hold(String kind, String task, Optional<String> approval) {}
+
+  /** Applies an event's changes to the run's workflow or labels. */
+  RunViewRow apply(RunEvent event) {
+    if (event instanceof RunEvent.RunLabelled it) {
+      Map<String, String> merged = new TreeMap<>(labels);
+      merged.putAll(it.labels());
+      merged.keySet().removeAll(it.removed());
+      return copyWith(workflow, digest, merged);
+    }
+    if (event instanceof RunEvent.RunMigrated it) {
+      return copyWith(it.workflow(), it.digest(), labels);
+    }
+    if (event instanceof RunEvent.RunErased) {
+      return copyWith(workflow, digest, Map.of());
+    }
+    return event instanceof RunEvent.RunForked it
+        ? copyWith(it.workflow(), it.digest(), labels)
+        : this;
+  }
+
+  private RunViewRow copyWith(
+      WorkflowRef ref, String otherDigest, Map<String, String> labelValues) {
+    return new RunViewRow(
+        run, ref, otherDigest, status, labelValues, startedAt, endedAt, hidden, open);
+  }
+
+  /** Returns the run's waits as kind and task pointer, in the order in which they began. */
+  public List<String> waitingFor() {
+    return new TreeMap<>(open)
+        .values().stream()
+            .flatMap(open -> open.hold().stream())
+            .map(hold -> hold.kind() + " " + hold.task())
+            .toList();
+  }
+
+  /** Returns the text that the free-text filter searches. */
+  public String searchText() {
+    String labelValues =
+        new TreeMap<>(labels)
+            .entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .collect(Collectors.joining(" "));
+    return (run.id() + " " + workflow.namespace() + "/" + workflow.name() + " " + labelValues)
+        .strip()
+        .toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,190 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Delegation;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.storage.BulkRows;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Loads and stores {@link RunProjection} in the tables run_view and approval_view. */
+final class RunViewTables {
+  private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
+  private static final TypeReference<Map<Long, RunViewRow.Open>> OPEN = new TypeReference<>() {};
+
+  // Look up each run separately, because a join scans the whole table when the statistics are
+  // outdated.
+  private static final String PER_RUN =
+      "select v.* from unnest(cast(? as text[]), cast(? as text[])) wanted (tenant, id)"
+          + " cross join lateral (%s offset 0) v";
+
+  private final Connection connection;
+
+  RunViewTables(Connection connection) {
+    this.connection = connection;
+  }
+
+  /** Loads these runs with their open approvals. Unknown runs are empty. */
+  Map<RunId, RunProjection> load(List<RunId> ids) throws SQLException {
+    Map<RunId, RunProjection> runs = new HashMap<>();
+    ids.forEach(id -> runs.put(id, RunProjection.empty(id)));
+    if (ids.isEmpty()) {
+      return runs;
+    }
+    for (RunViewRow runRow : loadRows(ids)) {
+      runs.put(runRow.run(), new RunProjection(runRow.run(), Optional.of(runRow), Map.of()));
+    }
+    loadApprovals(ids)
+        .forEach(
+            (id, approvals) ->
+                runs.computeIfPresent(id, (_, run) -> new RunProjection(id, run.row(), approvals)));
+    return runs;
+  }
+
+  private List<RunViewRow> loadRows(List<RunId> ids) throws SQLException {
+    String sql =
+        PER_RUN.formatted(
+            "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
+                + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id ="
+                + " wanted.id");
+    return ViewRows.query(
+        connection,
+        sql,
+        statement -> bind(statement, ids),
+        row ->
+            new RunViewRow(
+                new RunId(row.getString(1), row.getString(2)),
+                new WorkflowRef(row.getString(3), row.getString(4), row.getString(5)),
+                row.getString(6),
+                RunStatus.parse(row.getString(7)),
+                ViewRows.fromJson(row.getString(8), LABELS),
+                ViewRows.instant(row, "started_at"),
+                ViewRows.optionalInstant(row, "ended_at"),
+                row.getBoolean(11),
+                ViewRows.fromJson(row.getString(12), OPEN)));
+  }
+
+  private Map<RunId, Map<String, ApprovalView>> loadApprovals(List<RunId> ids) throws SQLException {
+    String sql =
+        PER_RUN.formatted(
+            "select tenant, body from approval_view"
+                + " where status = 'open' and tenant = wanted.tenant and run = wanted.id");
+    Map<RunId, Map<String, ApprovalView>> found = new HashMap<>();
+    ViewRows.forEach(
+        connection,
+        sql,
+        statement -> bind(statement, ids),
+        row -> {
+          ApprovalView approval = ViewRows.fromJson(row.getString(2), new TypeReference<>() {});
+          found
+              .computeIfAbsent(new RunId(row.getString(1), approval.run()), _ -> new HashMap<>())
+              .put(approval.id(), approval);
+        });
+    return found;
+  }
+
+  private void bind(PreparedStatement statement, List<RunId> ids) throws SQLException {
+    Object[] tenants = ids.stream().map(RunId::tenant).toArray();
+    Object[] runs = ids.stream().map(RunId::id).toArray();
+    statement.setArray(1, connection.createArrayOf("text", tenants));
+    statement.setArray(2, connection.createArrayOf("text", runs));
+  }
+
+  /** Runs converted to rows of the two tables. */
+  record PreparedRows(BulkRows runRows, BulkRows loadApprovals) {}
+
+  static PreparedRows prepare(Collection<RunProjection> runs) {
+    BulkRows runRows = new BulkRows(14);
+    BulkRows approvals = new BulkRows(8);
+    for (RunProjection run : runs) {
+      run.row().ifPresent(runRow -> add(runRows, runRow));
+      run.approvals().values().forEach(view -> add(approvals, run.run().tenant(), view));
+    }
+    return new PreparedRows(runRows, approvals);
+  }
+
+  void store(PreparedRows rows) throws SQLException {
+    rows.runRows()
+        .execute(
+            connection,
+            """
+            insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
+              started_at, ended_at, waiting_for, hidden, search, open)
+            select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
+              cast(started_at as timestamptz), cast(ended_at as timestamptz),
+              cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb)
+            from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
+              started_at, ended_at, waiting_for, hidden, search, open)
+            on conflict (tenant, id) do update set status = excluded.status,
+              version = excluded.version, digest = excluded.digest, labels = excluded.labels,
+              search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open
+            """);
+    rows.loadApprovals()
+        .execute(
+            connection,
+            """
+            insert into approval_view (tenant, id, run, status, requested_at, body, asked, ends_at)
+            select tenant, id, run, status, cast(requested_at as timestamptz), cast(body as json),
+              cast(asked as text[]), coalesce(cast(ends_at as timestamptz), '9999-12-31T00:00:00Z')
+            from %s as row (tenant, id, run, status, requested_at, body, asked, ends_at)
+            on conflict (tenant, id) do update set status = excluded.status, body = excluded.body,
+              asked = excluded.asked, ends_at = excluded.ends_at
+            """);
+  }
+
+  private static void add(BulkRows runRows, RunViewRow runRow) {
+    runRows.add(
+        runRow.run().tenant(),
+        runRow.run().id(),
+        runRow.workflow().namespace(),
+        runRow.workflow().name(),
+        runRow.workflow().version(),
+        runRow.digest(),
+        runRow.status().text(),
+        toJsonb(runRow.labels()),
+        runRow.startedAt().toString(),
+        runRow.endedAt().map(Instant::toString).orElse(null),
+        toJsonb(runRow.waitingFor()),
+        Boolean.toString(runRow.hidden()),
+        runRow.searchText(),
+        toJsonb(runRow.open()));
+  }
+
+  private static void add(BulkRows approvals, String tenant, ApprovalView view) {
+    approvals.add(
+        tenant,
+        view.id(),
+        view.run(),
+        view.status(),
+        view.requestedAt().toString(),
+        ViewRows.toJson(view),
+        toArrayLiteral(
+            Stream.concat(
+                view.approvers().stream(), view.delegated().stream().map(Delegation::to))),
+        view.expires().map(Instant::toString).orElse(null));
+  }
+
+  /** Formats the strings as a PostgreSQL array literal. */
+  private static String toArrayLiteral(Stream<String> texts) {
+    return texts
+        .map(text -> '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  /** Serializes a value for jsonb, which does not accept even an escaped NUL. */
+  private static String toJsonb(Object value) {
+    return ViewRows.toJson(value).replace("\\u0000", "\\ufffd");
+  }
+}

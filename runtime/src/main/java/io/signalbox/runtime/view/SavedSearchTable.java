@@ -1,0 +1,66 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.protocol.view.ViewQuery.Search;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/** Stores one principal's saved searches for runs, which no other principal can see. */
+record SavedSearchTable(Connection connection, Principal by) {
+  private static final int MAX_PER_PRINCIPAL = 50;
+  private static final TypeReference<Map<String, String>> QUERY = new TypeReference<>() {};
+
+  Reply.Searches list() throws SQLException {
+    return new Reply.Searches(
+        query("select * from saved_search where tenant = ? and principal = ? order by title, id"));
+  }
+
+  Reply save(Search search) throws SQLException {
+    if (list().items().stream().filter(it -> !it.id().equals(search.id())).count()
+        >= MAX_PER_PRINCIPAL) {
+      return new Reply.Refused(
+          new Refusal.Conflict(
+                  "You can save at most " + MAX_PER_PRINCIPAL + " searches. Delete one first.")
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
+    }
+    query(
+        """
+        insert into saved_search (tenant, principal, id, title, query) values (?, ?, ?, ?, cast(? as jsonb))
+        on conflict (tenant, principal, id) do update set title = excluded.title, query = excluded.query
+        returning *
+        """,
+        search.id(),
+        search.title(),
+        ViewRows.toJson(search.query()));
+    return list();
+  }
+
+  Reply delete(String id) throws SQLException {
+    query("delete from saved_search where tenant = ? and principal = ? and id = ? returning *", id);
+    return list();
+  }
+
+  private List<Search> query(String sql, String... parameters) throws SQLException {
+    return ViewRows.query(
+        connection,
+        sql,
+        statement -> {
+          statement.setString(1, by.tenant());
+          statement.setString(2, by.id());
+          for (int i = 0; i < parameters.length; i++) {
+            statement.setString(3 + i, parameters[i]);
+          }
+        },
+        row ->
+            new Search(
+                row.getString("id"),
+                row.getString("title"),
+                ViewRows.fromJson(row.getString("query"), QUERY)));
+  }
+}

@@ -1,0 +1,71 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.storage.BulkRows;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Maintains and queries the list of each agent's sessions. Erased sessions are excluded. */
+final class SessionListProjection {
+  private final Map<SessionId, SessionEventBatch> latestBatches = new HashMap<>();
+
+  void add(SessionId session, SessionEventBatch batch) {
+    latestBatches.put(session, batch);
+  }
+
+  void store(Connection connection) throws SQLException {
+    BulkRows active = new BulkRows(4);
+    BulkRows halted = new BulkRows(5);
+    BulkRows erased = new BulkRows(3);
+    latestBatches.forEach(
+        (it, batch) -> {
+          halted.add(
+              it.tenant(),
+              it.agent(),
+              it.session(),
+              batch.halted().orElse(null),
+              batch.at().toString());
+          if (batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance)) {
+            erased.add(it.tenant(), it.agent(), it.session());
+          } else {
+            active.add(it.tenant(), it.agent(), it.session(), batch.at().toString());
+          }
+        });
+    active.execute(
+        connection,
+        """
+        insert into session_view (tenant, agent, id, last_at)
+        select tenant, agent, id, cast(at as timestamptz) from %s as row (tenant, agent, id, at)
+        on conflict (tenant, agent, id) do update set last_at = excluded.last_at
+        """);
+    halted.execute(
+        connection,
+        """
+        with now as (select * from %s as row (tenant, agent, id, why, at)),
+        going as (delete from halted_session where (tenant, agent, id) in (select tenant, agent, id from now where why is null))
+        insert into halted_session select tenant, agent, id, why, cast(at as timestamptz) from now where why is not null
+        on conflict (tenant, agent, id) do update set why = excluded.why
+        """);
+    erased.execute(
+        connection, "delete from session_view where (tenant, agent, id) in (select * from %s)");
+  }
+
+  static Reply page(Connection connection, ViewQuery.ListSessions query) throws SQLException {
+    PageQuery page = new PageQuery("session_view", "last_at", query.tenant());
+    page.where("agent = ?", query.agent());
+    page.where("coalesce(substring(id from '~.*$'), '') = ?", query.ending());
+    return page.read(
+        connection,
+        "split_part(id, '~', 1) as name",
+        query.limit(),
+        query.cursor(),
+        row -> new ViewQuery.SessionRow(row.getString("name"), ViewRows.instant(row, "last_at")),
+        Reply.Sessions::new);
+  }
+}

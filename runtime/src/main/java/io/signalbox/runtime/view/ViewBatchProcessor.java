@@ -1,0 +1,173 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.RecentRowCache;
+import io.signalbox.runtime.view.ViewOffsetTable.Offset;
+import io.signalbox.runtime.view.ViewOffsetTable.Position;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Applies the next journal rows to all views, and stores a signed checkpoint and the new offset.
+ * Everything happens in the caller's transaction, so a batch is applied completely or not at all. A
+ * full batch is split among several {@link ParallelSliceProcessor}, whose audit entries are
+ * committed first.
+ */
+final class ViewBatchProcessor {
+  private final ViewSettings settings;
+  private final Database database;
+  private final ParallelSliceProcessor readers;
+  private final CheckpointSigner signer;
+  private final RecentRowCache recent;
+  private final ContentKeyStore keys;
+
+  ViewBatchProcessor(
+      ViewSettings settings,
+      Database database,
+      CheckpointSigner signer,
+      RecentRowCache recent,
+      ContentKeyStore keys) {
+    this.settings = settings;
+    this.database = database;
+    this.readers = new ParallelSliceProcessor(database, settings);
+    this.keys = keys;
+    this.signer = signer;
+    this.recent = recent;
+  }
+
+  /** The rows after a full batch, which are fetched while that batch is processed. */
+  record Prefetch(Position after, CompletableFuture<List<StoredJournalRow>> rows) {}
+
+  /**
+   * The result of a batch. It is also empty while another node is reading.
+   *
+   * @param ahead present if more rows are probably available
+   * @param broken descriptions of rows that break their hash chain
+   */
+  record Result(Optional<Prefetch> ahead, List<String> broken) {
+    private static final Result NOTHING = new Result(Optional.empty(), List.of());
+
+    Result {
+      broken = List.copyOf(broken);
+    }
+  }
+
+  Result apply(Connection connection, Optional<Prefetch> prefetch) throws SQLException {
+    ViewOffsetTable journal = new ViewOffsetTable(connection, settings);
+    Optional<Offset> offset = journal.hasPendingWork() ? journal.tryLock() : Optional.empty();
+    if (offset.isEmpty()) {
+      return Result.NOTHING;
+    }
+    List<StoredJournalRow> rows = nextRows(journal, offset.get().position(), prefetch);
+    if (rows.isEmpty()) {
+      journal.clearFault();
+      return Result.NOTHING;
+    }
+    Position last = rows.getLast().position();
+    boolean full = journal.isFullBatch(rows);
+    Optional<Prefetch> next =
+        Optional.of(last)
+            .filter(_ -> full)
+            .map(
+                _ ->
+                    database.call(
+                        separate ->
+                            new ViewOffsetTable(separate, settings).withTimeouts().readAfter(last)))
+            .map(pending -> new Prefetch(last, pending.toCompletableFuture()));
+    ChainHeadTracker heads = project(connection, rows, offset.get(), full ? settings.readers() : 1);
+    journal.saveOffset(last, heads.entities());
+    return new Result(next, heads.brokenLinks());
+  }
+
+  private static List<StoredJournalRow> nextRows(
+      ViewOffsetTable journal, Position from, Optional<Prefetch> prefetch) throws SQLException {
+    List<StoredJournalRow> rows =
+        prefetch
+            .filter(it -> it.after().equals(from))
+            .map(
+                it ->
+                    it.rows()
+                        .exceptionally(_ -> List.of())
+                        .join()) // A failed prefetch is repeated below.
+            .orElse(List.of());
+    return rows.isEmpty() ? journal.readAfter(from) : rows;
+  }
+
+  private ChainHeadTracker project(
+      Connection connection, List<StoredJournalRow> rows, Offset from, int sliceCount)
+      throws SQLException {
+    long startedAt = System.nanoTime();
+    ChainHeadTracker heads = ChainHeadTracker.load(connection, rows, from.entities());
+    List<StoredJournalRow> unread = heads.unreadRows(rows);
+    ViewSlice.Context context = loadContext(connection, unread, heads);
+    startedAt = ViewWorkPhase.LOAD.recordSince(startedAt);
+    List<ViewSlice> slices =
+        ParallelSliceProcessor.project(ViewSlice.partition(unread, sliceCount), context);
+    ViewWorkPhase.PROJECT.recordSince(startedAt);
+    ParallelSliceProcessor.PendingWrites entries = readers.write(slices, connection, from);
+    startedAt = System.nanoTime();
+    for (ViewSlice slice : slices) {
+      slice.store(connection);
+      slice.headAdvances().forEach(heads::advance);
+    }
+    Position last = rows.getLast().position();
+    signer.createCheckpoint(
+        connection, heads.store(connection), heads.entities(), last.xid(), last.ordering());
+    ViewWorkPhase.STORE.recordSince(startedAt);
+    entries.finish();
+    return heads;
+  }
+
+  /**
+   * Loads the context of a batch. Rows that this node has just written need no parsing or key, and
+   * runs that start in these rows need no lookup.
+   */
+  private ViewSlice.Context loadContext(
+      Connection connection, List<StoredJournalRow> rows, ChainHeadTracker heads)
+      throws SQLException {
+    Map<StoredJournalRow, RunEventBatch> cached = new IdentityHashMap<>(rows.size());
+    Set<String> seen = new HashSet<>();
+    Set<String> encrypted = new HashSet<>();
+    List<RunId> existingRuns = new ArrayList<>();
+    for (StoredJournalRow row : rows) {
+      if (row.manifest().equals(ViewSlice.RUN)) {
+        String id = row.persistenceId();
+        Optional<RunEventBatch> batch =
+            recent.take(id, row.sequenceNumber(), row.payload(), RunEventBatch.class);
+        if (batch.isPresent()) {
+          cached.put(row, batch.get());
+        } else if (!encrypted.contains(id) && JournalRow.isEncrypted(row.payload())) {
+          encrypted.add(id);
+        }
+        if (seen.add(id) && row.sequenceNumber() > 1) {
+          existingRuns.add(RunId.parse(row.entityId()));
+        }
+      }
+    }
+    Map<String, ContentCipher> ciphers = keys.of(connection, encrypted);
+    return new ViewSlice.Context(
+        row ->
+            Optional.ofNullable(cached.get(row))
+                .orElseGet(
+                    () ->
+                        row.decrypt(
+                            Optional.ofNullable(ciphers.get(row.persistenceId())),
+                            RunEventBatch.class)),
+        new RunViewTables(connection).load(existingRuns),
+        heads::startedBy);
+  }
+}

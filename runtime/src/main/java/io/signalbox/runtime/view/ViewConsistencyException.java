@@ -1,0 +1,17 @@
+package io.signalbox.runtime.view;
+
+/**
+ * Thrown when the journal is inconsistent. The views stop at that point instead of showing wrong
+ * data.
+ */
+final class ViewConsistencyException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  ViewConsistencyException(String message) {
+    super(message);
+  }
+
+  ViewConsistencyException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

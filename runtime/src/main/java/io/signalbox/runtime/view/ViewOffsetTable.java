@@ -1,0 +1,179 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads the journal after the views' offset. A row is read only after every transaction that
+ * started no later has ended, because only then can no earlier row appear.
+ */
+final class ViewOffsetTable {
+  // The ordering makes the query use the index. With `exists`, the planner may scan the whole
+  // journal for a row that is not there.
+  private static final String PEEK =
+      """
+      select o.fault is not null as faulted,
+        (select true from event_journal_live j
+          where (j.xid, j.ordering) > (o.xid, o.ordering)
+            and j.xid < pg_snapshot_xmin(pg_current_snapshot())
+          order by j.xid, j.ordering limit 1) is not null as pending,
+        greatest(o.xid::text::numeric, coalesce(
+            (select j.xid::text::numeric from event_journal_live j order by j.xid desc limit 1), 0))
+          >= pg_snapshot_xmax(pg_current_snapshot())::text::numeric as ahead
+      from view_offset o where o.name = 'views'
+      """;
+  private static final String NEXT =
+      """
+      select j.xid::text, j.ordering, j.persistence_id, j.sequence_number, j.event_ser_manifest,
+        j.event_payload
+      from (
+        select *, sum(octet_length(event_payload)) over (
+            order by xid, ordering rows unbounded preceding) - octet_length(event_payload) as before
+        from (
+          select * from event_journal_live
+          where (xid, ordering) > (cast(? as xid8), ?)
+            and xid < pg_snapshot_xmin(pg_current_snapshot())
+          order by xid, ordering limit ?) next) j
+      where j.before < ?
+      order by j.xid, j.ordering
+      """;
+
+  /**
+   * The number of bytes read at once. A single row may be larger, and parsed rows take up to twenty
+   * times as much memory.
+   */
+  private static final long MAX_BYTES = 4 << 20;
+
+  private static final String RENUMBER_ADVICE =
+      "the journal carries transaction numbers that this database has not reached, which happens"
+          + " after a dump is restored into a new server; stop all nodes and run: call"
+          + " renumber_journal();";
+
+  private final Connection connection;
+  private final ViewSettings settings;
+
+  ViewOffsetTable(Connection connection, ViewSettings settings) {
+    this.connection = connection;
+    this.settings = settings;
+  }
+
+  /** Checks cheaply for new rows, without taking a lock or a transaction id. */
+  boolean hasPendingWork() throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setQueryTimeout(settings.statementSeconds());
+      try (ResultSet row = statement.executeQuery(PEEK)) {
+        if (!row.next()) {
+          throw new ViewConsistencyException(
+              "table view_offset has lost its row; insert ('views', '0', 0)");
+        }
+        if (row.getBoolean("ahead")) {
+          throw new ViewConsistencyException(RENUMBER_ADVICE);
+        }
+        return row.getBoolean("pending") || row.getBoolean("faulted");
+      }
+    }
+  }
+
+  /** The position of a row in reading order. */
+  record Position(String xid, long ordering) {}
+
+  /** The last row that was read, and the number of entities known up to that row. */
+  record Offset(Position position, long entities) {}
+
+  /** Sets timeouts, so that a node that hangs in this transaction does not block other readers. */
+  ViewOffsetTable withTimeouts() throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
+              .formatted(settings.statementTimeout().toMillis()));
+    }
+    Sql.forceCustomPlans(connection);
+    return this;
+  }
+
+  /**
+   * Locks the offset until this transaction ends. Returns nothing if another node holds the lock.
+   */
+  Optional<Offset> tryLock() throws SQLException {
+    return withTimeouts().readOffset(" for update skip locked");
+  }
+
+  boolean isAt(Offset offset) throws SQLException {
+    return readOffset("").filter(offset::equals).isPresent();
+  }
+
+  private Optional<Offset> readOffset(String lock) throws SQLException {
+    return Sql.query(
+            connection,
+            "select xid::text, ordering, entities from view_offset where name = 'views'" + lock,
+            row -> new Offset(new Position(row.getString(1), row.getLong(2)), row.getLong(3)))
+        .stream()
+        .findFirst();
+  }
+
+  /** Reads one batch. */
+  List<StoredJournalRow> readAfter(Position position) throws SQLException {
+    long startedAt = System.nanoTime();
+    try (PreparedStatement statement = connection.prepareStatement(NEXT)) {
+      Sql.bind(statement, position.xid(), position.ordering(), settings.batch(), MAX_BYTES);
+      List<StoredJournalRow> rows = new ArrayList<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          rows.add(
+              new StoredJournalRow(
+                  row.getString(1),
+                  row.getLong(2),
+                  row.getString(3),
+                  row.getLong(4),
+                  row.getString(5),
+                  row.getBytes(6)));
+        }
+      }
+      ViewWorkPhase.FETCH.recordSince(startedAt);
+      return rows;
+    }
+  }
+
+  /** Returns whether the batch is full, so that more rows may be available immediately. */
+  boolean isFullBatch(List<StoredJournalRow> rows) {
+    return rows.size() == settings.batch()
+        || rows.stream().mapToLong(row -> row.payload().length).sum() >= MAX_BYTES;
+  }
+
+  void saveOffset(Position last, long entities) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "update view_offset set xid = cast(? as xid8), ordering = ?, entities = ?, fault ="
+                + " null, fault_at = null where name = 'views'")) {
+      statement.setString(1, last.xid());
+      statement.setLong(2, last.ordering());
+      statement.setLong(3, entities);
+      statement.executeUpdate();
+    }
+  }
+
+  /** Clears the recorded fault once no unreadable row remains. */
+  void clearFault() throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.executeUpdate(
+          "update view_offset set fault = null, fault_at = null where name = 'views'");
+    }
+  }
+
+  /** Records why the views have stopped, so that every node can report it. */
+  static void recordFault(Connection connection, String description) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "update view_offset set fault = ?, fault_at = now() where name = 'views'")) {
+      statement.setString(1, description);
+      statement.executeUpdate();
+    }
+  }
+}

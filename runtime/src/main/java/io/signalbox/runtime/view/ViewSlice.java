@@ -1,0 +1,159 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.AuditEntryWriter;
+import io.signalbox.runtime.audit.ChainLink;
+import io.signalbox.runtime.view.ChainHeadTracker.Advance;
+import io.signalbox.runtime.view.WakeProjection.Wake;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The view changes that result from the rows of some entities, each in order. They are computed
+ * without the database, so several slices of a batch can be processed in parallel.
+ */
+final class ViewSlice {
+  static final String RUN = "turn";
+  private static final String SESSION = "session-turn";
+
+  private final Context context;
+  private final List<Advance> headAdvances = new ArrayList<>();
+  private final Map<String, String> starters = new HashMap<>();
+  private final Map<RunId, RunProjection> runs = new HashMap<>();
+  private final Map<String, Wake> wakes = new HashMap<>();
+  private final AuditEntryWriter entries = new AuditEntryWriter();
+  private final SubscriptionProjection subscriptions = new SubscriptionProjection();
+  private final NotificationProjection notifications = new NotificationProjection();
+  private final BlobReferenceProjection references = new BlobReferenceProjection();
+  private final RunDeletionProjection deletions = new RunDeletionProjection();
+  private final ErasureProjection erasures = new ErasureProjection();
+  private final AgentUsageProjection spending = new AgentUsageProjection();
+  private final SessionListProjection sessions = new SessionListProjection();
+  private final RunFailureProjection failures = new RunFailureProjection();
+  private final RunViewTables.PreparedRows runRows;
+
+  /**
+   * The state before a batch, which several threads read at once.
+   *
+   * @param batch parses a run's row
+   * @param runs the view state of runs that started earlier
+   * @param startedBy the starting principal by persistence id
+   */
+  record Context(
+      Function<StoredJournalRow, RunEventBatch> batch,
+      Map<RunId, RunProjection> runs,
+      UnaryOperator<String> startedBy) {}
+
+  ViewSlice(List<StoredJournalRow> rows, Context context) {
+    this.context = context;
+    for (StoredJournalRow row : rows) {
+      switch (row.manifest()) {
+        case RUN -> applyRunRow(row, context.batch().apply(row));
+        case SESSION -> applySessionRow(row, row.parse(SessionEventBatch.class).batch());
+        default -> applyOtherRow(row);
+      }
+    }
+    this.runRows = RunViewTables.prepare(runs.values());
+  }
+
+  /**
+   * Splits the rows into at most the given number of non-empty lists, keeping each entity's rows
+   * together.
+   */
+  static List<List<StoredJournalRow>> partition(List<StoredJournalRow> rows, int slices) {
+    return List.copyOf(
+        rows.stream()
+            .collect(
+                Collectors.groupingBy(row -> Math.floorMod(row.persistenceId().hashCode(), slices)))
+            .values());
+  }
+
+  private void applyRunRow(StoredJournalRow row, RunEventBatch batch) {
+    String id = row.persistenceId();
+    if (!batch.facts().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
+      starters.put(id, start.startedBy());
+    }
+    String startedBy = starters.computeIfAbsent(id, context.startedBy());
+    headAdvances.add(Advance.to(row, batch.previous(), startedBy));
+    references.add(row, batch.claims());
+    RunId runId = RunId.parse(row.entityId());
+    RunProjection current =
+        runs.computeIfAbsent(
+            runId, _ -> context.runs().getOrDefault(runId, RunProjection.empty(runId)));
+    boolean deleted = deletions.add(row, batch, current.row());
+    if (deleted) {
+      entries.markRunDeleted(id, row.sequenceNumber());
+      runs.put(runId, RunProjection.empty(runId));
+    } else {
+      RunProjection after = current.apply(batch);
+      runs.put(runId, after);
+      notifications.apply(runId, batch, current, after);
+    }
+    erasures.add(row, batch);
+    entries.addRunRow(id, row.sequenceNumber(), batch, startedBy);
+    failures.add(runId, batch);
+    subscriptions.apply(runId, batch);
+    wakes.put(id, WakeProjection.of(row.entityId(), row.sequenceNumber(), batch));
+  }
+
+  private void applySessionRow(StoredJournalRow row, SessionEventBatch batch) {
+    SessionId session = SessionId.parse(row.entityId());
+    headAdvances.add(Advance.to(row, batch.previous(), ""));
+    references.add(row, batch.claims());
+    spending.add(session, batch);
+    sessions.add(session, batch);
+    wakes.put(row.persistenceId(), WakeProjection.of(row.entityId(), row.sequenceNumber(), batch));
+    if (erasures.add(row, batch)
+        || batch.facts().stream()
+            .anyMatch(
+                it -> it instanceof SessionEvent.Steered || it instanceof SessionEvent.Continued)) {
+      entries.addOtherRow(
+          row.persistenceId(), row.sequenceNumber(), ChainLink.of(row.payload()).batch());
+    }
+  }
+
+  /** Applies the row of any other entity, which affects only the audit trail and erasure. */
+  private void applyOtherRow(StoredJournalRow row) {
+    ChainLink link = ChainLink.of(row.payload());
+    headAdvances.add(Advance.to(row, link.previous().orElse(""), ""));
+    entries.addOtherRow(row.persistenceId(), row.sequenceNumber(), link.batch());
+    if (row.persistenceId().startsWith("conversation|")) {
+      erasures.add(row, row.parse(ConversationEventBatch.class).batch());
+    }
+  }
+
+  List<Advance> headAdvances() {
+    return headAdvances;
+  }
+
+  AuditEntryWriter entries() {
+    return entries;
+  }
+
+  /** Writes all views except the audit entries. */
+  void store(Connection connection) throws SQLException {
+    subscriptions.store(connection);
+    new RunViewTables(connection).store(runRows);
+    new WakeTableWriter(connection).store(wakes.values());
+    failures.store(connection);
+    spending.store(connection);
+    sessions.store(connection);
+    notifications.store(connection);
+    references.store(connection);
+    deletions.store(connection);
+    erasures.store(connection);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.conversation;
+
+import org.jspecify.annotations.NullMarked;

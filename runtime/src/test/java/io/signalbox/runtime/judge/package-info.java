@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.judge;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.knowledge;
+
+import org.jspecify.annotations.NullMarked;

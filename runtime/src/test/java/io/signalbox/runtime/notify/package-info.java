@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.notify;
+
+import org.jspecify.annotations.NullMarked;

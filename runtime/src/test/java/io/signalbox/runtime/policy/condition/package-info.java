@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.policy.condition;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,49 @@
+package io.signalbox.runtime.run.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.runtime.run.interpreter.Play;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RunMemoryMonitorTest {
+  private final List<RunInput.MemoryExceeded> evicted = new ArrayList<>();
+
+  private RunMemoryMonitor growth(long most) {
+    return new RunMemoryMonitor(
+        new RunId("t", "r"), most, new RunMemoryAccounting(1, 1), evicted::add);
+  }
+
+  private static Play holding(int characters) {
+    return Play.of("- hold: {wait: {hours: 1}}").start("\"" + "x".repeat(characters) + "\"");
+  }
+
+  @Test
+  void whatIsHeldOnceCountsOnceHoweverOftenItIsMentioned() {
+    Play play = holding(60_000);
+    assertThat(
+            growth(100_000)
+                .afterBatch(
+                    play.state, play.state, JsonMemoryEstimator.of(play.turns.getFirst().facts())))
+        .isEmpty();
+  }
+
+  @Test
+  void moreThanMayBeHeldIsNoticed() {
+    Play play = holding(200_000);
+    assertThat(growth(100_000).afterBatch(play.state, play.state, 0).orElseThrow().bytes())
+        .isBetween(200_000L, 210_000L);
+  }
+
+  @Test
+  void anOrdinaryRunNeverHasToGoForOthers() {
+    growth(1 << 20).measure(holding(200_000).state);
+    assertThat(evicted).isEmpty();
+    growth(1 << 20).measure(holding(300_000).state);
+    assertThat(evicted).hasSize(1);
+  }
+}

@@ -1,0 +1,134 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.view.RunDiagnosis;
+import io.signalbox.protocol.view.RunDiagnosis.Alike;
+import io.signalbox.protocol.view.RunDiagnosis.Cause;
+import io.signalbox.protocol.view.RunDiagnosis.Kind;
+import io.signalbox.protocol.view.RunDiagnosis.State;
+import io.signalbox.runtime.diagnosis.DiagnosisHistory;
+import io.signalbox.runtime.diagnosis.RunDiagnoser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Faults that are put into runs of the real engine are found again, and none where there is none.
+ */
+class DiagnosisTest {
+  private static final int RUNS = 500;
+
+  private static RunDiagnosis of(Play play) {
+    return RunDiagnoser.diagnose(past(play), play.source(), Alike.NONE, play.now);
+  }
+
+  private static DiagnosisHistory past(Play play) {
+    DiagnosisHistory past = new DiagnosisHistory();
+    play.turns.forEach(past::append);
+    return past;
+  }
+
+  private static boolean right(Cause cause, Kind kind) {
+    return cause.kind() == kind
+        && (kind == Kind.INPUT ? cause.task().isEmpty() : cause.task().endsWith("/bad"));
+  }
+
+  @Test
+  void theRightStepComesFirstAndAlmostAlwaysAmongThree() {
+    int first = 0;
+    int amongThree = 0;
+    TreeMap<Kind, Integer> missed = new TreeMap<>();
+    List<String> told = new ArrayList<>();
+    for (int seed = 0; seed < RUNS; seed++) {
+      Kind kind = FaultyRun.KINDS.get(seed % FaultyRun.KINDS.size());
+      RunDiagnosis found = of(new FaultyRun(seed, Optional.of(kind)).run().play);
+      List<Cause> causes = found.causes();
+      if (!causes.isEmpty() && right(causes.getFirst(), kind)) {
+        first++;
+      } else {
+        missed.merge(kind, 1, Integer::sum);
+        told.add(seed + " " + kind + ": " + found.state() + " " + causes);
+      }
+      if (causes.stream().limit(3).anyMatch(it -> right(it, kind))) {
+        amongThree++;
+      }
+    }
+
+    String what = missed + "\n" + String.join("\n", told.subList(0, Math.min(12, told.size())));
+    assertThat(first).as(what).isGreaterThanOrEqualTo(RUNS * 95 / 100);
+    assertThat(amongThree).as(what).isGreaterThanOrEqualTo(RUNS * 99 / 100);
+  }
+
+  @Test
+  void whereAllIsWellNothingIsBlamed() {
+    long blamed =
+        IntStream.range(0, RUNS)
+            .mapToObj(seed -> new FaultyRun(seed, Optional.empty()).run().play)
+            .filter(it -> it.status() == RunStatus.COMPLETED) // some fail for good by chance
+            .map(DiagnosisTest::of)
+            .filter(it -> it.state() != State.WELL || !it.causes().isEmpty())
+            .count();
+    assertThat(blamed).isLessThanOrEqualTo(RUNS / 100);
+  }
+
+  @Test
+  void anAnswerThatLacksWhatALaterStepNeedsIsTheFirstCause() {
+    Play play =
+        Play.of(
+                """
+                - look: { call: tool, with: { tool: look } }
+                - note: { set: { sum: '${ .total }', n: 1 } }
+                - twice: { set: { sum: '${ .sum * 2 }' } }
+                """)
+            .tool("look", OnUnknownOutcome.ASK)
+            .start("{\"total\":5}");
+    play.succeed(play.lastSent().key(), 1, "{\"count\":3}");
+    RunDiagnosis found = of(play);
+    assertThat(found.causes().getFirst().task()).isEqualTo("/do/0/look");
+    assertThat(found.causes().getFirst().kind()).isEqualTo(Kind.RESULT);
+    assertThat(found.chain().getLast().why()).startsWith("the run failed");
+  }
+
+  @Test
+  void aRunThatWaitsTellsForWhomAndUntilWhen() {
+    Play play =
+        Play.of(
+                "- ask: { call: approval, with: { title: 'Ship it?', approvers: ['role:boss'],"
+                    + " expires: PT1H } }")
+            .start("{}");
+    RunDiagnosis found = of(play);
+    assertThat(found.state()).isEqualTo(State.WAITING);
+    assertThat(found.causes().getFirst().why())
+        .contains("Ship it?", "role:boss", "2026-01-01T01:00:00Z", "since 2026-01-01T00:00:00Z");
+  }
+
+  @Test
+  void whatDiffersFromTheLastGoodRunIsTold() {
+    String tasks = "- twice: { set: { sum: '${ .total * 2 }' } }";
+    Play good = Play.of(tasks).start("{\"total\":5}");
+    Play bad = Play.of(tasks).start("{\"total\":null}");
+    assertThat(RunDiagnoser.compare(past(bad), good.turns, "/do/0/twice"))
+        .containsExactly(new RunDiagnosis.Difference("input .total", "number", "null"));
+  }
+
+  @Test
+  void theCauseIsFoundAfterTenThousandSteps() {
+    Play play =
+        Play.of(
+                """
+                - all:
+                    for: { each: i, in: '${ [range(0; 5000)] }' }
+                    do: [ { a: { set: '${ . }' } }, { b: { set: '${ . }' } } ]
+                - bad: { set: { n: '${ {} * 1 }' } }
+                """)
+            .start("{}");
+    assertThat(play.turns.stream().mapToInt(it -> it.facts().size()).sum()).isGreaterThan(20_000);
+    assertThat(of(play).causes().getFirst().task()).isEqualTo("/do/1/bad");
+  }
+}

@@ -1,0 +1,231 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What guardrails found is written down, and what they hold waits for a person. */
+class GuardrailHoldHandlerTest {
+  private static final SessionId SESSION = new SessionId("default", "helper", "s");
+
+  private static Guardrail rail(String detector, GuardrailAction action, String options) {
+    return new Guardrail(
+        "rail",
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(
+            new GuardrailCheck(
+                detector, List.of(GuardrailStage.ARGUMENTS), action, Play.json(options))),
+        Optional.empty(),
+        List.of("role:boss"),
+        GuardrailAction.BLOCK);
+  }
+
+  private static Play calling() {
+    return Play.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+        .tool("t", OnUnknownOutcome.ASK)
+        .guardrail(rail("card", GuardrailAction.ASK, "{}"))
+        .start("{}");
+  }
+
+  private static GuardrailReport guarded(Verdict verdict, GuardrailAction action) {
+    var finding =
+        new GuardrailFinding(
+            "rail", "card", "card", GuardrailStage.ARGUMENTS, "/a", action, Optional.of(0.9));
+    return new GuardrailReport(verdict, List.of(finding), List.of("role:boss"), 10);
+  }
+
+  private static Outcome refused() {
+    return new Outcome.Failed("authorization", 403, "guardrail rail", Optional.empty());
+  }
+
+  private static String asked(Play play) {
+    return play.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
+  }
+
+  @Test
+  void aCallTakesTheGuardrailsThatFitAlong() {
+    var guards = calling().lastSent().guards().orElseThrow();
+    assertThat(guards.rules()).extracting(Guardrail::name).containsExactly("rail");
+    assertThat(guards.where().target()).isEqualTo("t");
+    assertThat(guards.cleared()).isFalse();
+  }
+
+  @Test
+  void whatIsHeldBeforeItIsSentIsSentClearedAfterTheYes() {
+    Play play = calling();
+    String key = play.lastSent().key();
+    play.give(
+        new RunInput.Performed(
+            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    assertThat(play.status()).isEqualTo(RunStatus.WAITING);
+    play.decide(asked(play), "approve", "user:bob", "boss");
+    assertThat(play.sent()).hasSize(2);
+    assertThat(play.lastSent().guards().orElseThrow().cleared()).isTrue();
+    play.succeed(key, 1, "{\"done\":true}");
+    assertThat(play.output().path("done").asBoolean()).isTrue();
+  }
+
+  @Test
+  void aSecondAttemptThatIsHeldStillLeavesTheFirstInDoubt() {
+    Play play =
+        Play.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+            .tool("t", OnUnknownOutcome.IDEMPOTENT)
+            .guardrail(rail("card", GuardrailAction.ASK, "{}"))
+            .start("{}")
+            .crash();
+    String key = play.lastSent().key();
+    play.give(
+        new RunInput.Performed(
+            key, 2, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.decide(asked(play), "approve", "user:bob", "boss").crash();
+    play.fail(key, play.lastSent().attempt(), "communication", 503);
+    assertThat(play.status()).isEqualTo(RunStatus.WAITING);
+    play.pass(Duration.ofMinutes(1));
+    play.give(
+        new RunInput.Performed(
+            key,
+            play.lastSent().attempt(),
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.decide(asked(play), "reject", "user:bob", "boss");
+    assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
+    assertThat(play.sent()).allMatch(it -> it.key().equals(key));
+  }
+
+  @Test
+  void aResultThatAPersonKeepsBackIsNotToldAsAFailure() {
+    Play play = calling();
+    play.give(
+        new RunInput.Performed(
+            play.lastSent().key(),
+            1,
+            new Outcome.Succeeded(Play.json("{\"card\":\"4111\"}"), Usage.NONE),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.decide(asked(play), "reject", "user:bob", "boss");
+    assertThat(play.output().path("withheld").asText()).contains("user:bob");
+    assertThat(play.sent()).hasSize(1);
+  }
+
+  @Test
+  void aClearedCallThatIsThenFrozenIsNotAskedAboutAgain() {
+    Play play = calling();
+    String key = play.lastSent().key();
+    play.give(
+        new RunInput.Performed(
+            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.curbs =
+        new TenantLimits(
+            List.of(), List.of(new Freeze("f1", Freeze.TOOL, "t", "drill", "a", Instant.EPOCH)));
+    play.decide(asked(play), "approve", "user:bob", "boss");
+    assertThat(play.sent()).hasSize(1);
+    play.crash();
+    play.curbs = TenantLimits.NONE;
+    play.pass(Duration.ofSeconds(1));
+    assertThat(play.lastSent().guards().orElseThrow().cleared()).isTrue();
+  }
+
+  @Test
+  void whatIsHeldAfterItCameBackIsNotSentAgain() {
+    Play play = calling();
+    var done = new Outcome.Succeeded(Play.json("{\"b\":2}"), new Usage(1, 2, 3, 4));
+    play.give(
+        new RunInput.Performed(
+            play.lastSent().key(),
+            1,
+            done,
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    assertThat(play.status()).isEqualTo(RunStatus.WAITING);
+    play.decide(asked(play), "approve", "user:bob", "boss");
+    assertThat(play.sent()).hasSize(1);
+    assertThat(play.output().path("b").asInt()).isEqualTo(2);
+    assertThat(play.view().usage()).isEqualTo(new Usage(1, 2, 3, 4));
+  }
+
+  @Test
+  void whatAPersonDoesNotLetPassFails() {
+    Play play = calling();
+    play.give(
+        new RunInput.Performed(
+            play.lastSent().key(),
+            1,
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.decide(asked(play), "reject", "user:bob", "boss");
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(play.sent()).hasSize(1);
+  }
+
+  @Test
+  void whatIsBlockedFailsAndFindingsAreWrittenDown() {
+    Play play = calling();
+    play.give(
+        new RunInput.Performed(
+            play.lastSent().key(),
+            1,
+            refused(),
+            Optional.of(guarded(Verdict.BLOCKED, GuardrailAction.BLOCK))));
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(play.facts(RunEvent.CallGuarded.class)).hasSize(1);
+  }
+
+  @Test
+  void anAgentThatWantsTheSameAgainAndAgainIsRefused() {
+    Play play =
+        Play.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
+            .agent("helper", "t")
+            .tool("t", ToolRisk.READ, OnUnknownOutcome.ASK)
+            .guardrail(rail("loop", GuardrailAction.BLOCK, "{\"max\":2}"))
+            .start("{}");
+    String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
+    for (int i = 1; i <= 3; i++) {
+      play.give(new RunInput.ToolRequested(SESSION, key, "c" + i, "t", Play.json("{\"a\":1}")));
+    }
+    assertThat(play.sent()).hasSize(2);
+    assertThat(play.facts(RunEvent.ToolRefused.class).getFirst().rule())
+        .isEqualTo("guardrail:rail");
+    play.give(new RunInput.ToolRequested(SESSION, key, "c4", "t", Play.json("{\"a\":2}")));
+    assertThat(play.sent()).hasSize(3);
+  }
+
+  @Test
+  void findingsInAMessageAreNotedWhileItIsUnderWayAndNotAfterwards() {
+    Play play =
+        Play.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
+            .agent("helper", "t")
+            .tool("t", OnUnknownOutcome.ASK)
+            .start("{}");
+    String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
+    play.give(new RunInput.GuardrailFindings(key, guarded(Verdict.PASSED, GuardrailAction.FLAG)));
+    assertThat(play.facts(RunEvent.CallGuarded.class)).hasSize(1);
+    play.give(
+        new RunInput.Performed(
+            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+    play.decide(asked(play), "approve", "user:bob", "boss");
+    play.succeed(key, 1, "{\"message\":\"hello\"}");
+    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+    play.give(new RunInput.GuardrailFindings(key, guarded(Verdict.PASSED, GuardrailAction.FLAG)));
+    assertThat(play.facts(RunEvent.CallGuarded.class)).hasSize(2);
+  }
+}

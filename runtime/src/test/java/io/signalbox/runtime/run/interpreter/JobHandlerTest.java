@@ -1,0 +1,65 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class JobHandlerTest {
+  private final Play job =
+      Play.whole(
+              """
+              document: { dsl: '1.0.3', namespace: signalbox, name: job, version: '1.0.0' }
+              do:
+                - job: { call: job, with: { idle: PT1H } }
+              """)
+          .tool("pay", OnUnknownOutcome.ASK)
+          .start("{}");
+
+  private static RunInput pay(String by, String key) {
+    return new RunInput.JobRequested(
+        new JobRequest.Tool("pay", "pay", Json.object(), Optional.empty(), Optional.of(key)),
+        by,
+        Optional.empty(),
+        "ticket");
+  }
+
+  @Test
+  void aCallIsSentOnceHoweverOftenItIsAskedFor() {
+    job.give(pay("user:ada", "1")).give(pay("user:ada", "1"));
+    job.succeed(job.lastSent().key(), 1, "{}").crash().give(pay("user:ada", "1"));
+    assertThat(job.sent()).hasSize(1);
+    assertThat(job.facts(RunEvent.JobRecalled.class)).hasSize(2);
+    assertThat(job.give(pay("user:ada", "2")).sent()).hasSize(2);
+  }
+
+  @Test
+  void aCallThatWasInFlightAtACrashIsNotSentAgainWhenItIsAskedFor() {
+    job.give(pay("user:ada", "1")).crash().pass(Duration.ofMinutes(1)).give(pay("user:ada", "1"));
+    assertThat(job.sent()).hasSize(1);
+    assertThat(job.facts(RunEvent.CallUnknown.class)).hasSize(1);
+  }
+
+  @Test
+  void nobodyButItsOwnerDrivesAJob() {
+    assertThat(job.give(pay("user:bob", "1")).refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    assertThat(job.sent()).isEmpty();
+  }
+
+  @Test
+  void aJobEndsWhenNothingWasAskedForItsIdleTime() {
+    job.pass(Duration.ofMinutes(50)).give(pay("user:ada", "1"));
+    job.succeed(job.lastSent().key(), 1, "{}");
+    assertThat(job.pass(Duration.ofMinutes(50)).status()).isNotEqualTo(RunStatus.COMPLETED);
+    assertThat(job.pass(Duration.ofMinutes(11)).output().path("endedBy").asText())
+        .isEqualTo("idle");
+    assertThat(job.give(pay("user:ada", "2")).refusal).containsInstanceOf(Refusal.Conflict.class);
+  }
+}

@@ -1,0 +1,28 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.state.RunState;
+import org.junit.jupiter.api.Test;
+
+class MigratedTest {
+  @Test
+  void aMigratedRunIsOfTheOtherVersionAndStandsWhereItStood() {
+    Play play = Play.of("- a: { wait: PT1H }\n").start("{}");
+    WorkflowRef other = new WorkflowRef("test", "play", "2.0.0");
+    RunEvent migrated =
+        new RunEvent.RunMigrated(
+            "user:ada",
+            play.state.startInfo().workflow(),
+            play.state.startInfo().digest(),
+            other,
+            "sha256:2");
+    RunState after = play.state.after(migrated, play.now);
+    Visited.EVER.happened(migrated, play.state, after);
+    assertThat(after.startInfo().workflow()).isEqualTo(other);
+    assertThat(after.startInfo().digest()).isEqualTo("sha256:2");
+    assertThat(after.live()).isEqualTo(play.state.live());
+  }
+}

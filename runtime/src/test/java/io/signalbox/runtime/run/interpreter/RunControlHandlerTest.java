@@ -1,0 +1,97 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.state.RunViews;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RunControlHandlerTest {
+  private static final String ONE_CALL =
+      """
+      - act: { call: tool, with: { tool: t, arguments: { a: 1 } } }
+      """;
+
+  private static Play oneCall(OnUnknownOutcome policy) {
+    return Play.of(ONE_CALL).tool("t", policy).start("{}");
+  }
+
+  @Test
+  void aSuspendedRunRecordsWhatArrivesAndGoesOnWhenResumed() {
+    Play play = oneCall(OnUnknownOutcome.ASK);
+    play.give(new RunInput.Control(Verb.SUSPEND, "user:ada", Optional.empty(), Optional.empty()));
+    play.succeed(play.lastSent().key(), 1, "{\"n\":1}");
+    assertThat(play.status()).isEqualTo(RunStatus.SUSPENDED);
+    assertThat(play.facts(RunEvent.TaskCompleted.class)).isEmpty();
+    play.give(new RunInput.Control(Verb.RESUME, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+  }
+
+  @Test
+  void cancellingRecordsThatTheOutcomeOfACallInFlightIsUnknown() {
+    Play play = oneCall(OnUnknownOutcome.ASK);
+    play.give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
+    assertThat(play.facts(RunEvent.CallUnknown.class)).hasSize(1);
+  }
+
+  @Test
+  void whatARunCannotDoNowIsAConflictAndLeavesNoFact() {
+    Play play = oneCall(OnUnknownOutcome.ASK);
+    int turns = play.turns.size();
+    play.give(new RunInput.Control(Verb.RESUME, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+    assertThat(play.turns).hasSize(turns);
+  }
+
+  @Test
+  void onlyAnEndedRunIsDeletedAndItsIdStaysUsed() {
+    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunInput delete =
+        new RunInput.Control(Verb.DELETE, "user:ada", Optional.of("old"), Optional.empty());
+    play.give(delete);
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+    play.succeed(play.lastSent().key(), 1, "{}");
+    play.give(delete);
+    assertThat(play.facts(RunEvent.RunDeleted.class))
+        .containsExactly(
+            new RunEvent.RunDeleted("user:ada", Optional.of("old"), RunStatus.COMPLETED));
+    assertThat(play.state.live()).isEmpty();
+    assertThat(play.state.begun()).isEmpty();
+    play.start("{}");
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+    play.give(delete);
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+  }
+
+  @Test
+  void onlyAnEndedRunIsErasedAndThenItCanOnlyBeDeleted() {
+    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunInput erase =
+        new RunInput.Control(Verb.ERASE, "user:ada", Optional.of("asked to"), Optional.empty());
+    play.give(erase);
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+    play.succeed(play.lastSent().key(), 1, "{}");
+    play.give(erase);
+    assertThat(play.facts(RunEvent.RunErased.class))
+        .containsExactly(new RunEvent.RunErased("user:ada", "asked to"));
+    assertThat(play.state.startInfo().input()).isEqualTo(ContentRestorer.ERASED);
+    assertThat(RunViews.status(play.state)).isEqualTo(RunStatus.COMPLETED);
+    play.give(erase);
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+    play.give(new RunInput.Control(Verb.DELETE, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(play.facts(RunEvent.RunDeleted.class)).hasSize(1);
+  }
+
+  @Test
+  void theSameRunIsNotStartedTwice() {
+    Play play = oneCall(OnUnknownOutcome.ASK).start("{}");
+    assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.storage;
+
+import org.jspecify.annotations.NullMarked;
