@@ -2,7 +2,6 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,25 +28,9 @@ class LauncherJourney {
 
   private record Said(int code, String text) {}
 
-  /** A distribution's own layout; its jars are what this test runs with. */
   @BeforeEach
   void unpack() throws IOException {
-    folder = Folder.make("launcher");
-    Files.copy(Path.of("../signalbox"), folder.resolve("signalbox"));
-    Files.createSymbolicLink(
-        folder.resolve("runtime"), Path.of(System.getProperty("java.home", "")));
-    Files.createDirectory(folder.resolve("cache")); // as where none could be made
-    Path lib = Files.createDirectory(folder.resolve("lib"));
-    List<String> names = new ArrayList<>();
-    for (String part : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {
-      if (Files.exists(Path.of(part))) {
-        String name = names.size() + "-" + Path.of(part).getFileName();
-        Files.createSymbolicLink(lib.resolve(name), Path.of(part).toAbsolutePath());
-        names.add(name);
-      }
-    }
-    Files.write(lib.resolve("cluster-config.jars"), names);
-    Files.write(lib.resolve("cli.jars"), names);
+    folder = TestDistribution.create("launcher");
   }
 
   @AfterEach

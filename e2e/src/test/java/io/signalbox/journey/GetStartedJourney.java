@@ -1,0 +1,138 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Executes the tutorials in {@code docs/get-started} as a reader would: every {@code sh} block,
+ * unchanged and in order, in one shell. Each block must succeed and print what its page shows.
+ *
+ * <p>The pages start their own server. The environment selects its port and data folder, and points
+ * the provider {@code openai} at the tutorials' stub.
+ */
+final class GetStartedJourney {
+  private static final Path TUTORIALS = Path.of("../docs/get-started");
+  private static final List<String> PAGES =
+      List.of("install.md", "first-model-call.md", "first-workflow.md", "durable-agent.md");
+  private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7420";
+  private static final int TIMEOUT_MINUTES = 4;
+
+  private Path folder = Path.of("");
+
+  @BeforeEach
+  void createFolder() throws IOException {
+    folder = TestDistribution.create("get-started");
+    Files.createSymbolicLink(folder.resolve("examples"), Path.of("../examples").toRealPath());
+  }
+
+  @AfterEach
+  void stopServer() throws Exception {
+    // The last page stops the server, but a failed test does not get that far.
+    run(shell("./signalbox stop"));
+    Folder.delete(folder);
+  }
+
+  @Test
+  void everyCommandPrintsWhatItsPageShows() throws Exception {
+    assumeTrue(
+        System.getenv("CI") != null
+            || run(shell("command -v curl && command -v jq && command -v python3")) == 0,
+        "The tutorials need curl, jq and python3.");
+    List<TutorialStep> steps = steps();
+    int port = Ports.free();
+    int stubPort = Ports.free();
+    ProcessBuilder shell = shell(script(steps));
+    shell
+        .environment()
+        .putAll(
+            Map.of(
+                "PORT",
+                Integer.toString(port),
+                "STUB_PORT",
+                Integer.toString(stubPort),
+                "OPENAI_BASE_URL",
+                "http://127.0.0.1:" + stubPort + "/v1",
+                "OPENAI_API_KEY",
+                "key-for-the-stub"));
+
+    int exitCode = run(shell);
+
+    for (int i = 0; i < steps.size(); i++) {
+      TutorialStep step = steps.get(i);
+      String output = read(i + ".out").replace("127.0.0.1:" + port, DOCUMENTED_ADDRESS);
+      assertThat(Files.exists(folder.resolve(i + ".done")) && step.matches(output))
+          .withFailMessage(
+              "%s:%n%s%nExpected success with:%n%s%nOutput:%n%s%nStandard error:%n%s",
+              step.page(), step.commands(), step.expected(), output, read(i + ".err"))
+          .isTrue();
+    }
+    assertThat(exitCode).isZero();
+  }
+
+  private static List<TutorialStep> steps() throws IOException {
+    try (Stream<Path> files = Files.list(TUTORIALS)) {
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .containsExactlyInAnyOrderElementsOf(PAGES);
+    }
+    List<TutorialStep> steps = new ArrayList<>();
+    for (String page : PAGES) {
+      List<TutorialStep> found =
+          TutorialStep.parse(page, Files.readString(TUTORIALS.resolve(page)));
+      assertThat(found).as("the commands of %s", page).isNotEmpty();
+      steps.addAll(found);
+    }
+    return steps;
+  }
+
+  /** Joins the steps into one script that stops at the first failure and leaves no job running. */
+  private static String script(List<TutorialStep> steps) {
+    StringBuilder script =
+        new StringBuilder("set -e -o pipefail\ntrap 'kill $(jobs -p) || true' EXIT\n");
+    for (int i = 0; i < steps.size(); i++) {
+      script.append(
+          "{\n%s} >%2$d.out 2>%2$d.err\n: >%2$d.done\n".formatted(steps.get(i).commands(), i));
+    }
+    return script.toString();
+  }
+
+  private ProcessBuilder shell(String script) {
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-c", script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    Map<String, String> environment = shell.environment();
+    environment.keySet().removeIf(name -> name.matches("(?i)SIGNALBOX_.*|MODEL|.*_PROXY"));
+    environment.put("SIGNALBOX_DATA", folder.resolve("data").toString());
+    // The server lives for seconds, so the optimising compiler would only take processor time.
+    environment.put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
+    return shell;
+  }
+
+  private static int run(ProcessBuilder shell) throws IOException, InterruptedException {
+    Process process = shell.start();
+    process.getOutputStream().close();
+    if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+      process.descendants().forEach(ProcessHandle::destroy);
+      process.destroyForcibly();
+    }
+    return process.waitFor();
+  }
+
+  private String read(String name) throws IOException {
+    Path file = folder.resolve(name);
+    return Files.exists(file) ? Files.readString(file) : "";
+  }
+}
