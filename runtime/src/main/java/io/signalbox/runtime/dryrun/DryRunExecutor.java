@@ -15,7 +15,7 @@ import io.signalbox.runtime.catalog.DryRunner;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
-import io.signalbox.runtime.run.interpreter.TimerHandler;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.view.HistoryEventMapper;
@@ -92,7 +92,7 @@ public final class DryRunExecutor {
     while (!pending.isEmpty() && !exceedsAnyLimit()) {
       decide(pending.remove());
       if (pending.isEmpty() && !stubs.waitsForMissingStub(state)) {
-        TimerHandler.nextDueTime(state).ifPresent(this::advanceClock);
+        DueTimes.nextDueTime(state).ifPresent(this::advanceClock);
       }
     }
     RunView view = RunViews.view(run, state);

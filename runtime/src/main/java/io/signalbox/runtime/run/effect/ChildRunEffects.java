@@ -6,7 +6,6 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.StartRun;
-import io.signalbox.runtime.run.interpreter.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
@@ -95,7 +94,7 @@ final class ChildRunEffects {
     return after.begun().flatMap(RunStartInfo::parent).filter(ParentRun::awaited).stream()
         .flatMap(
             parent ->
-                ChildRunHandler.outcome(RunViews.view(run, after)).stream()
+                ChildRunEventApplier.outcome(RunViews.view(run, after)).stream()
                     .map(
                         outcome ->
                             new RunEffect.ReportToParent(

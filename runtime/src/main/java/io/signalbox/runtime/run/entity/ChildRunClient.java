@@ -11,7 +11,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.run.interpreter.ChildRunHandler;
+import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.Optional;
@@ -89,7 +89,9 @@ final class ChildRunClient {
   /** Treats a failed child that cannot be retried, because it was compensated, as missing. */
   private static RunReply notFoundIfFailed(RunReply reply) {
     return reply instanceof RunReply.Is(RunView view)
-            && ChildRunHandler.outcome(view).map(it -> it instanceof Outcome.Failed).orElse(false)
+            && ChildRunEventApplier.outcome(view)
+                .map(it -> it instanceof Outcome.Failed)
+                .orElse(false)
         ? new RunReply.Refused(new Refusal.NotFound("Run " + view.id() + " cannot continue."))
         : reply;
   }
@@ -126,7 +128,7 @@ final class ChildRunClient {
     if (!expectedParent.map(ParentRun::awaited).orElse(false)) {
       return performed(childEffect, new Outcome.Succeeded(Json.object(), Usage.NONE));
     }
-    return ChildRunHandler.outcome(child)
+    return ChildRunEventApplier.outcome(child)
         .map(o -> performed(childEffect, o))
         .orElseGet(InternalRunCommand.Noted::new);
   }

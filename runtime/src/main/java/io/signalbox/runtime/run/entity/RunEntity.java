@@ -23,8 +23,8 @@ import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.interpreter.RunInput;
-import io.signalbox.runtime.run.interpreter.TimerHandler;
 import io.signalbox.runtime.run.state.ConversationProgress;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -1096,7 +1096,7 @@ public final class RunEntity
     responder.replyToBatch(replies, before.state(), events, persisted.state());
     followers.notifyOf(persisted.state());
     pollForThaw(rules, persisted.state());
-    TimerHandler.nextDueTime(persisted.state()).ifPresent(this::wakeAt);
+    DueTimes.nextDueTime(persisted.state()).ifPresent(this::wakeAt);
     if (!events.isEmpty() && !isActive(persisted.state()) && queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
       blobCache.clear();
@@ -1195,7 +1195,7 @@ public final class RunEntity
   }
 
   private boolean hasTimerSoon(RunState state) {
-    return TimerHandler.nextDueTime(state)
+    return DueTimes.nextDueTime(state)
         .map(
             at ->
                 at.isBefore(

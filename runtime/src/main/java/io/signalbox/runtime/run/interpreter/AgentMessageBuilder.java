@@ -20,6 +20,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.DeniedTools;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.state.ConversationProgress;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -122,7 +123,7 @@ public final class AgentMessageBuilder {
             .map(
                 asked ->
                     new MessageContext.Hop(
-                        with.path(AgentMessageTree.HOP).path("kind").asText(),
+                        with.path(DueTimes.HOP).path("kind").asText(),
                         new MessageContext.MessageRef(
                             asked.session(), run.id() + "-" + execution.parent()),
                         AgentMessageTree.openBetweenSameAgents(state, execution)

@@ -15,6 +15,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -82,7 +83,7 @@ final class AgentMessageHandler {
   }
 
   private static int depth(TaskState.Calling call) {
-    return call.arguments().path(AgentMessageTree.HOP).path("depth").asInt();
+    return call.arguments().path(DueTimes.HOP).path("depth").asInt();
   }
 
   private static Optional<PolicyDecision.Refused> refuse(String rule, String reason) {
@@ -231,7 +232,7 @@ final class AgentMessageHandler {
       with.putObject("data").set("topic", arguments.get("topic"));
     }
     ObjectNode hop =
-        with.putObject(AgentMessageTree.HOP)
+        with.putObject(DueTimes.HOP)
             .put("kind", kind)
             .put("from", call.target())
             .put("depth", depth(call) + 1);

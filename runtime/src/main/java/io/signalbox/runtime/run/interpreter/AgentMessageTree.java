@@ -1,12 +1,9 @@
 package io.signalbox.runtime.run.interpreter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,8 +20,6 @@ import java.util.stream.Stream;
  * executions. All methods are pure.
  */
 public final class AgentMessageTree {
-  /** The argument that marks an agent call made by another agent. */
-  static final String HOP = "hop";
 
   /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
   static final String RECEIVER_SEPARATOR = ">";
@@ -100,13 +95,5 @@ public final class AgentMessageTree {
       }
     }
     return reached.contains(from);
-  }
-
-  /** Returns the time at which the sender stops waiting. */
-  static Optional<Instant> deadline(TaskState.Calling call) {
-    JsonNode until = call.arguments().path(HOP).path("until");
-    return call.kind() == CallKind.AGENT && until.isTextual()
-        ? Optional.of(Instant.parse(until.textValue()))
-        : Optional.empty();
   }
 }

@@ -7,11 +7,11 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -166,25 +166,10 @@ public final class ApprovalHandler {
     refuse(execution, refusal.reason() + " (rule " + refusal.rule() + ")", refusal.rule());
   }
 
-  /**
-   * Returns the gateway's own refusal for an agent. It names its rule, which distinguishes it from
-   * a remote error.
-   */
-  public static Outcome.Failed refusal(String reason, String task, String rule) {
-    return new Outcome.Failed(
-        "authorization",
-        403,
-        reason,
-        Optional.empty(),
-        Optional.of(
-            WorkflowError.standard("authorization", 403, "Not allowed", reason, task)
-                .withRule(rule)));
-  }
-
   private void refuse(TaskExecution execution, String reason, String rule) {
     Optional<TaskState.Calling> unknownCall =
         execution.work() instanceof TaskState.Approving work
-            ? GuardrailHoldHandler.heldUnknownCall(context.state(), work.approval())
+            ? CallEventApplier.heldUnknownCall(context.state(), work.approval())
             : Optional.empty();
     if (unknownCall.isPresent()) {
       context.unknownOutcomes.referToPerson(
@@ -199,7 +184,7 @@ public final class ApprovalHandler {
               execution.id(),
               execution.task(),
               approvalId(execution),
-              refusal(reason, execution.task(), rule),
+              CallEventApplier.refusal(reason, execution.task(), rule),
               "person"));
       context.schedule(execution.id());
     } else {

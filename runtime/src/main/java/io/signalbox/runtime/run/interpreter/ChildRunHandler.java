@@ -5,18 +5,17 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -28,8 +27,6 @@ import java.util.Optional;
  * and the task execution's number, so starting it twice is harmless.
  */
 public final class ChildRunHandler {
-  /** The {@code settledBy} value of a call that a child run settled by ending. */
-  public static final String SETTLED_BY_CHILD = "child";
 
   /** The maximum length of a run id that can be stored. */
   private static final int MAX_ID_LENGTH = 120;
@@ -132,7 +129,11 @@ public final class ChildRunHandler {
   private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
     context.record(
         new RunEvent.CallSettled(
-            execution.id(), execution.task(), call.key(), outcome, SETTLED_BY_CHILD));
+            execution.id(),
+            execution.task(),
+            call.key(),
+            outcome,
+            ChildRunEventApplier.SETTLED_BY_CHILD));
     context.schedule(execution.id());
   }
 
@@ -165,26 +166,5 @@ public final class ChildRunHandler {
         error.retryAfter(),
         error.rule(),
         error.code());
-  }
-
-  /** Returns the outcome of a run for the task that awaits it; empty until the run has ended. */
-  public static Optional<Outcome> outcome(RunView run) {
-    return switch (run.status()) {
-      case COMPLETED ->
-          Optional.of(new Outcome.Succeeded(run.output().orElse(Json.object()), Usage.NONE));
-      case FAULTED -> {
-        String detail =
-            run.error().flatMap(WorkflowError::detail).orElse("run " + run.id() + " faulted");
-        int status = run.error().map(WorkflowError::status).orElse(500);
-        yield Optional.of(
-            new Outcome.Failed("runtime", status, detail, Optional.empty(), run.error()));
-      }
-      case CANCELLED ->
-          Optional.of(
-              new Outcome.Failed(
-                      "runtime", 500, "run " + run.id() + " was cancelled", Optional.empty())
-                  .withCode(ErrorCode.RUN_CANCELLED));
-      case PENDING, RUNNING, WAITING, SUSPENDED -> Optional.empty();
-    };
   }
 }

@@ -17,7 +17,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
-import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -30,7 +30,6 @@ import java.util.Set;
  * fetched again.
  */
 public final class GuardrailHoldHandler {
-  private static final String HELD_FIELD = "heldByGuardrail";
 
   private final DecisionContext context;
 
@@ -79,7 +78,7 @@ public final class GuardrailHoldHandler {
     }
     ObjectNode details = Json.object();
     details.set("findings", Json.tree(guarded.findings()));
-    details.set(HELD_FIELD, held);
+    details.set(CallEventApplier.HELD_FIELD, held);
     List<String> rules =
         guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
@@ -103,38 +102,12 @@ public final class GuardrailHoldHandler {
   }
 
   static boolean isGuardrailHold(ApprovalView approval) {
-    return approval.details().path(HELD_FIELD).isObject();
-  }
-
-  /** Returns the held call if an earlier attempt of it may have taken effect. */
-  public static Optional<TaskState.Calling> heldUnknownCall(RunState state, ApprovalView approval) {
-    JsonNode held = approval.details().path(HELD_FIELD);
-    if (!held.has("doubts") || held.has("result")) {
-      return Optional.empty();
-    }
-    CallKind kind = CallKind.valueOf(held.path("kind").asText());
-    String target = held.path("target").asText();
-    return Optional.of(
-        new TaskState.Calling(
-            held.path("key").asText(),
-            held.path("attempt").asInt(),
-            TaskState.Stage.SENT,
-            kind,
-            target,
-            approval.arguments().orElseGet(Json::object),
-            kind == CallKind.TOOL
-                ? Optional.ofNullable(state.tools().get(target))
-                : Optional.empty(),
-            OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
-            approval.requestedAt(),
-            Optional.of(approval.id()).filter(_ -> approval.status().equals("approved")),
-            held.path("doubts").asInt(),
-            Optional.of(approval.requestedAt())));
+    return approval.details().path(CallEventApplier.HELD_FIELD).isObject();
   }
 
   /** Continues a held call after approval. */
   void release(TaskExecution execution, ApprovalView approval) {
-    JsonNode held = approval.details().path(HELD_FIELD);
+    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
     if (held.has("result")) {
       Outcome outcome = new Outcome.Succeeded(held.get("result"), usage(held.path("usage")));
       context.record(
@@ -169,7 +142,8 @@ public final class GuardrailHoldHandler {
       context.approvals.refuse(execution, refusal);
       return;
     }
-    Optional<TaskState.Calling> unknownCall = heldUnknownCall(context.state(), approval);
+    Optional<TaskState.Calling> unknownCall =
+        CallEventApplier.heldUnknownCall(context.state(), approval);
     if (unknownCall.isPresent()) {
       context.calls.resend(execution, unknownCall.get(), "an approver released it");
       return;
@@ -196,7 +170,7 @@ public final class GuardrailHoldHandler {
    * call is not reported as failed, because it would then be repeated.
    */
   boolean withholdResult(TaskExecution execution, ApprovalView approval, String reason) {
-    JsonNode held = approval.details().path(HELD_FIELD);
+    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
     if (!held.has("result")
         || CallKind.valueOf(held.path("kind").asText()).durable()
         || held.path("kind").asText().equals(CallKind.MODEL.name())

@@ -9,8 +9,8 @@ import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.TaskExecution;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,9 +26,6 @@ final class HttpCallHandler {
   private static final Pattern HOST = Pattern.compile("^[a-z]+://[^/?#]+");
 
   private static final Set<String> READ_ONLY_METHODS = Set.of("GET", "HEAD", "OPTIONS");
-
-  private static final Set<String> IDEMPOTENT_METHODS =
-      Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
 
   private final DecisionContext context;
 
@@ -47,7 +44,9 @@ final class HttpCallHandler {
     SecretBindings.usedIn(arguments, context.state())
         .ifPresent(used -> arguments.set("secrets", used));
     String method =
-        task.kind() == CallKind.A2A ? arguments.path("method").asText() : method(arguments);
+        task.kind() == CallKind.A2A
+            ? arguments.path("method").asText()
+            : CallSideEffects.httpMethod(arguments);
     context.calls.dispatch(
         execution,
         task.kind(),
@@ -59,18 +58,9 @@ final class HttpCallHandler {
         unknownOutcomePolicy(execution, http, method));
   }
 
-  private static String method(JsonNode arguments) {
-    return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
-  }
-
   /** Whether an HTTP call changes nothing (RFC 9110, section 9.2.1). */
   static boolean isReadOnly(JsonNode arguments) {
-    return READ_ONLY_METHODS.contains(method(arguments));
-  }
-
-  /** Whether an HTTP call does the same however often it is made (RFC 9110, section 9.2.2). */
-  static boolean isIdempotent(JsonNode arguments) {
-    return IDEMPOTENT_METHODS.contains(method(arguments));
+    return READ_ONLY_METHODS.contains(CallSideEffects.httpMethod(arguments));
   }
 
   /**
@@ -136,7 +126,7 @@ final class HttpCallHandler {
     if (!http) {
       return OnUnknownOutcome.PROBE;
     }
-    return IDEMPOTENT_METHODS.contains(method) || !A2a.isMutating(method)
+    return CallSideEffects.IDEMPOTENT_METHODS.contains(method) || !A2a.isMutating(method)
         ? OnUnknownOutcome.IDEMPOTENT
         : OnUnknownOutcome.ASK;
   }

@@ -33,7 +33,6 @@ import java.util.Set;
  * new ones are checked and sent like any other call (decision 28).
  */
 public final class JobHandler {
-  public static final String IDLE_MILLIS = "idleMillis";
   private static final String EARLIER = "earlier";
   private static final String CHILD = "child";
 
@@ -57,7 +56,7 @@ public final class JobHandler {
             1,
             CallKind.JOB,
             JobRequest.JOB,
-            Json.object().put(IDLE_MILLIS, idle.toMillis()),
+            Json.object().put(JobEventApplier.IDLE_MILLIS, idle.toMillis()),
             Optional.empty(),
             OnUnknownOutcome.IDEMPOTENT,
             context.now.plus(idle),

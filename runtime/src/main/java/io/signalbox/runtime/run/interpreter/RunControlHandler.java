@@ -1,18 +1,24 @@
 package io.signalbox.runtime.run.interpreter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
-import io.signalbox.runtime.run.state.TaskDeadlines;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Handles the commands that suspend, resume, cancel, retry, delete and erase a run. */
@@ -64,9 +70,7 @@ final class RunControlHandler {
       case RETRY ->
           context.record(
               new RunEvent.RunRetried(
-                  control.by(),
-                  control.task(),
-                  Optional.of(TaskDeadlines.restartedDeadlines(context))));
+                  control.by(), control.task(), Optional.of(restartedDeadlines(context))));
       case DELETE ->
           context.record(
               new RunEvent.RunDeleted(
@@ -119,5 +123,39 @@ final class RunControlHandler {
                 execution.id() != RunState.ROOT && !(execution.work() instanceof TaskState.Leaving))
         .forEach(execution -> context.cancel(execution, "the run was cancelled"));
     context.record(new RunEvent.RunCancelled(control.by(), control.reason()));
+  }
+
+  /** Returns the deadlines with which a faulted run continues, counted from now. */
+  private static Map<Long, Instant> restartedDeadlines(DecisionContext context) {
+    Map<Long, Instant> deadlines = new HashMap<>();
+    for (TaskExecution execution : context.state().live().values()) {
+      timeoutOf(context, execution)
+          .ifPresent(timeout -> deadlines.put(execution.id(), context.now.plus(timeout)));
+    }
+    return deadlines;
+  }
+
+  private static Optional<Duration> timeoutOf(DecisionContext context, TaskExecution execution) {
+    Optional<JsonNode> declared =
+        execution.id() == RunState.ROOT
+            ? context.definition.timeout()
+            : Optional.ofNullable(context.definition.steps().get(execution.task()))
+                .flatMap(WorkflowStep::timeout);
+    try {
+      return declared.map(
+          it ->
+              context.duration(
+                  it,
+                  execution.input(),
+                  ExpressionVariables.of(
+                      context.run, context.definition, context.state(), execution)));
+    } catch (ExpressionException | IllegalArgumentException e) {
+      return execution
+          .deadline()
+          .map(
+              at ->
+                  Duration.between(
+                      execution.startedAt(), at)); // Fall back to the previous duration.
+    }
   }
 }

@@ -6,15 +6,13 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Handles the timeouts, timers and expiries that become due as time passes. */
 public final class TimerHandler {
@@ -62,7 +60,7 @@ public final class TimerHandler {
       case TaskState.Trying work when work.until().map(this::hasPassed).orElse(false) ->
           context.faults.onAttemptTimeout(execution);
       case TaskState.Calling work
-          when AgentMessageTree.deadline(work).filter(this::hasPassed).isPresent() ->
+          when DueTimes.deadline(work).filter(this::hasPassed).isPresent() ->
           context.unanswered.onTimeout(execution, work);
       case TaskState.Calling work
           when work.kind() == CallKind.JOB && hasPassed(work.leaseUntil()) ->
@@ -106,50 +104,5 @@ public final class TimerHandler {
 
   private static String name(TaskExecution execution) {
     return execution.task().isEmpty() ? "the run" : execution.task();
-  }
-
-  /** Returns the next time at which the run must act without input, if any. */
-  public static Optional<Instant> nextDueTime(RunState state) {
-    if (!(state.phase() instanceof RunPhase.Running)) {
-      return Optional.empty();
-    }
-    return state.census().nextDueTime();
-  }
-
-  /** Returns the time at which the task must act without input, if any. */
-  public static Optional<Instant> dueTime(TaskState work) {
-    return switch (work) {
-      case TaskState.Waiting w -> Optional.of(w.until());
-      case TaskState.Trying w -> w.backoff().or(w::until);
-      case TaskState.Calling w when w.kind() == CallKind.JOB -> Optional.of(w.leaseUntil());
-      case TaskState.Calling w when w.kind().durable() -> AgentMessageTree.deadline(w);
-      case TaskState.Calling w ->
-          w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());
-      case TaskState.Approving w when w.approval().status().equals("open") -> dueTime(w.approval());
-      case TaskState.Held w -> w.until();
-      case TaskState.Fresh _,
-          TaskState.Sequence _,
-          TaskState.Loop _,
-          TaskState.Forking _,
-          TaskState.Extending _ ->
-          Optional.empty();
-      case TaskState.Listening _,
-          TaskState.Emitting _,
-          TaskState.Approving _,
-          TaskState.Returned _ ->
-          Optional.empty();
-      case TaskState.Consuming _, TaskState.Leaving _ -> Optional.empty();
-      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
-          Optional.empty();
-    };
-  }
-
-  private static Optional<Instant> dueTime(ApprovalView approval) {
-    return Stream.concat(
-            approval.escalate().stream()
-                .skip(approval.escalated())
-                .map(ApprovalView.Escalation::at),
-            approval.expires().stream())
-        .min(Comparator.naturalOrder());
   }
 }

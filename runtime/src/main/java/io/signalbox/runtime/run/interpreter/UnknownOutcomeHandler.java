@@ -4,16 +4,15 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -193,24 +192,13 @@ public final class UnknownOutcomeHandler {
   static boolean reliesOnKey(TaskState.Calling call) {
     return call.onUnknownOutcome() == OnUnknownOutcome.IDEMPOTENT
         && call.kind() != CallKind.PROCESS
-        && hasSideEffects(call);
+        && CallSideEffects.hasSideEffects(call);
   }
 
   private static boolean writes(TaskState.Calling call) {
     return call.kind() == CallKind.HTTP
         ? !HttpCallHandler.isReadOnly(call.arguments())
-        : hasSideEffects(call);
-  }
-
-  /** Returns whether making the call twice has more effect than making it once. */
-  public static boolean hasSideEffects(TaskState.Calling call) {
-    return switch (call.kind()) {
-      case TOOL -> call.tool().map(it -> it.risk() != ToolRisk.READ).orElse(true);
-      case HTTP -> !HttpCallHandler.isIdempotent(call.arguments());
-      case OPENAPI, PROCESS -> true;
-      case A2A -> A2a.isMutating(call.arguments().path("method").asText());
-      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
-    };
+        : CallSideEffects.hasSideEffects(call);
   }
 
   /**

@@ -1,16 +1,16 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.run.interpreter.ChildRunHandler;
-import io.signalbox.runtime.run.interpreter.GuardrailHoldHandler;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,6 +18,9 @@ import java.util.function.UnaryOperator;
 
 /** Applies call and approval events to the run state. All methods are pure and total. */
 public final class CallEventApplier {
+  /** The field of the details of an approval that describes a call held by a guardrail. */
+  public static final String HELD_FIELD = "heldByGuardrail";
+
   private CallEventApplier() {}
 
   static RunState dispatched(RunState state, RunEvent.CallDispatched event) {
@@ -131,7 +134,7 @@ public final class CallEventApplier {
       return Optional.of(asCalling(work));
     }
     return execution.work() instanceof TaskState.Approving work
-        ? GuardrailHoldHandler.heldUnknownCall(state, work.approval())
+        ? heldUnknownCall(state, work.approval())
         : Optional.empty();
   }
 
@@ -185,7 +188,7 @@ public final class CallEventApplier {
             ? UnsettledCall.settled(state, event)
             : open.withTaskState(event.id(), new TaskState.Returned(event.outcome()));
     Usage failed =
-        event.settledBy().equals(ChildRunHandler.SETTLED_BY_CHILD)
+        event.settledBy().equals(ChildRunEventApplier.SETTLED_BY_CHILD)
             ? Usage.NONE
             : new Usage(1, 0, 0, 0);
     Usage usage = event.outcome() instanceof Outcome.Succeeded ok ? ok.usage() : failed;
@@ -209,5 +212,46 @@ public final class CallEventApplier {
         execution.with(
             new TaskState.Approving(
                 change.apply(((TaskState.Approving) execution.work()).approval()))));
+  }
+
+  /** Returns the held call if an earlier attempt of it may have taken effect. */
+  public static Optional<TaskState.Calling> heldUnknownCall(RunState state, ApprovalView approval) {
+    JsonNode held = approval.details().path(HELD_FIELD);
+    if (!held.has("doubts") || held.has("result")) {
+      return Optional.empty();
+    }
+    CallKind kind = CallKind.valueOf(held.path("kind").asText());
+    String target = held.path("target").asText();
+    return Optional.of(
+        new TaskState.Calling(
+            held.path("key").asText(),
+            held.path("attempt").asInt(),
+            TaskState.Stage.SENT,
+            kind,
+            target,
+            approval.arguments().orElseGet(Json::object),
+            kind == CallKind.TOOL
+                ? Optional.ofNullable(state.tools().get(target))
+                : Optional.empty(),
+            OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+            approval.requestedAt(),
+            Optional.of(approval.id()).filter(_ -> approval.status().equals("approved")),
+            held.path("doubts").asInt(),
+            Optional.of(approval.requestedAt())));
+  }
+
+  /**
+   * Returns the gateway's own refusal for an agent. It names its rule, which distinguishes it from
+   * a remote error.
+   */
+  public static Outcome.Failed refusal(String reason, String task, String rule) {
+    return new Outcome.Failed(
+        "authorization",
+        403,
+        reason,
+        Optional.empty(),
+        Optional.of(
+            WorkflowError.standard("authorization", 403, "Not allowed", reason, task)
+                .withRule(rule)));
   }
 }

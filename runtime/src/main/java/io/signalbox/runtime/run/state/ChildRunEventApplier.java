@@ -1,8 +1,14 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +16,9 @@ import java.util.Optional;
 
 /** Applies child run events to the run state. All methods are pure and total. */
 public final class ChildRunEventApplier {
+  /** The {@code settledBy} value of a call that a child run settled by ending. */
+  public static final String SETTLED_BY_CHILD = "child";
+
   private ChildRunEventApplier() {}
 
   /** Records the child's run id and workflow version in the call. */
@@ -83,5 +92,26 @@ public final class ChildRunEventApplier {
         Optional.empty(),
         Optional.empty(),
         work);
+  }
+
+  /** Returns the outcome of a run for the task that awaits it; empty until the run has ended. */
+  public static Optional<Outcome> outcome(RunView run) {
+    return switch (run.status()) {
+      case COMPLETED ->
+          Optional.of(new Outcome.Succeeded(run.output().orElse(Json.object()), Usage.NONE));
+      case FAULTED -> {
+        String detail =
+            run.error().flatMap(WorkflowError::detail).orElse("run " + run.id() + " faulted");
+        int status = run.error().map(WorkflowError::status).orElse(500);
+        yield Optional.of(
+            new Outcome.Failed("runtime", status, detail, Optional.empty(), run.error()));
+      }
+      case CANCELLED ->
+          Optional.of(
+              new Outcome.Failed(
+                      "runtime", 500, "run " + run.id() + " was cancelled", Optional.empty())
+                  .withCode(ErrorCode.RUN_CANCELLED));
+      case PENDING, RUNNING, WAITING, SUSPENDED -> Optional.empty();
+    };
   }
 }

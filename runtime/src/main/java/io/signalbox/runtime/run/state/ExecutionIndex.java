@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.state;
 
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.runtime.run.interpreter.TimerHandler;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,7 +126,7 @@ public record ExecutionIndex(
   private static List<Due> dueTimesOf(TaskExecution execution) {
     List<Due> found = new ArrayList<>(2);
     execution.deadline().ifPresent(at -> found.add(new Due(at, execution.id())));
-    TimerHandler.dueTime(execution.work()).ifPresent(at -> found.add(new Due(at, execution.id())));
+    DueTimes.dueTime(execution.work()).ifPresent(at -> found.add(new Due(at, execution.id())));
     return found.size() == 2 && found.get(0).equals(found.get(1)) ? found.subList(0, 1) : found;
   }
 

@@ -8,8 +8,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
-import io.signalbox.runtime.run.interpreter.ChildRunHandler;
-import io.signalbox.runtime.run.interpreter.JobHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +18,9 @@ import java.util.Optional;
  * pure.
  */
 public final class JobEventApplier {
+  /** The argument of a job that holds its idle timeout in milliseconds. */
+  public static final String IDLE_MILLIS = "idleMillis";
+
   /** The placeholder session of a job's calls, whose agent is unknown to the gateway. */
   public static final SessionId NO_SESSION = new SessionId("", "", "");
 
@@ -84,7 +85,7 @@ public final class JobEventApplier {
               Duration timeout =
                   open
                       ? BUSY_TIMEOUT
-                      : Duration.ofMillis(work.arguments().path(JobHandler.IDLE_MILLIS).asLong());
+                      : Duration.ofMillis(work.arguments().path(IDLE_MILLIS).asLong());
               return state.withTaskState(
                   execution.id(), work.withStage(work.attempt(), work.stage(), at.plus(timeout)));
             })
@@ -100,7 +101,7 @@ public final class JobEventApplier {
           call,
           recalled,
           output,
-          ChildRunHandler.outcome(view),
+          ChildRunEventApplier.outcome(view),
           view.waitingFor().stream().findFirst());
     }
     TaskExecution execution = state.live().get(call);

@@ -8,7 +8,6 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.run.interpreter.ApprovalHandler;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +152,7 @@ public record RunState(
                   at,
                   new TaskExecution.ToolCallOrigin(
                       f.session(), f.callId(), f.tool(), f.arguments()),
-                  new TaskState.Returned(ApprovalHandler.refusal(f.why(), f.task(), f.rule()))));
+                  new TaskState.Returned(CallEventApplier.refusal(f.why(), f.task(), f.rule()))));
       case RunEvent.CallDispatched f -> CallEventApplier.dispatched(this, f);
       case RunEvent.CallHeld f -> CallEventApplier.held(this, f);
       case RunEvent.CallUnknown f -> CallEventApplier.unknown(this, f);

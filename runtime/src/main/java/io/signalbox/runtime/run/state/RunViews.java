@@ -7,7 +7,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.RunView.WaitingFor;
-import io.signalbox.runtime.run.interpreter.TimerHandler;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Duration;
 import java.time.Instant;
@@ -214,7 +213,7 @@ public final class RunViews {
    */
   public static Optional<Instant> nextWakeUp(
       RunState state, Instant now, Duration recheckInterval) {
-    Optional<Instant> nextTimer = TimerHandler.nextDueTime(state);
+    Optional<Instant> nextTimer = DueTimes.nextDueTime(state);
     boolean expectsInput =
         status(state) == RunStatus.RUNNING
             || state.phase() instanceof RunPhase.Frozen

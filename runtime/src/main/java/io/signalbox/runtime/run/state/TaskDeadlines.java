@@ -1,13 +1,7 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.WorkflowStep;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.run.interpreter.DecisionContext;
-import io.signalbox.runtime.run.interpreter.ExpressionVariables;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -19,40 +13,6 @@ import org.pcollections.PMap;
  */
 public final class TaskDeadlines {
   private TaskDeadlines() {}
-
-  /** Returns the deadlines with which a faulted run continues, counted from now. */
-  public static Map<Long, Instant> restartedDeadlines(DecisionContext context) {
-    Map<Long, Instant> deadlines = new HashMap<>();
-    for (TaskExecution execution : context.state().live().values()) {
-      timeoutOf(context, execution)
-          .ifPresent(timeout -> deadlines.put(execution.id(), context.now.plus(timeout)));
-    }
-    return deadlines;
-  }
-
-  private static Optional<Duration> timeoutOf(DecisionContext context, TaskExecution execution) {
-    Optional<JsonNode> declared =
-        execution.id() == RunState.ROOT
-            ? context.definition.timeout()
-            : Optional.ofNullable(context.definition.steps().get(execution.task()))
-                .flatMap(WorkflowStep::timeout);
-    try {
-      return declared.map(
-          it ->
-              context.duration(
-                  it,
-                  execution.input(),
-                  ExpressionVariables.of(
-                      context.run, context.definition, context.state(), execution)));
-    } catch (ExpressionException | IllegalArgumentException e) {
-      return execution
-          .deadline()
-          .map(
-              at ->
-                  Duration.between(
-                      execution.startedAt(), at)); // Fall back to the previous duration.
-    }
-  }
 
   /** Shifts the deadlines so that each has as much time left as when the run paused. */
   static RunState shift(RunState state, Optional<Instant> since, Instant at) {

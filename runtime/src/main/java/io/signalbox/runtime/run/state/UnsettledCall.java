@@ -5,8 +5,6 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.runtime.run.interpreter.GuardrailHoldHandler;
-import io.signalbox.runtime.run.interpreter.UnknownOutcomeHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +52,7 @@ public record UnsettledCall(
         switch (execution.work()) {
           case TaskState.Calling work when !work.kind().durable() -> Optional.of(work);
           case TaskState.Held work -> Optional.of(CallEventApplier.asCalling(work));
-          case TaskState.Approving work ->
-              GuardrailHoldHandler.heldUnknownCall(state, work.approval());
+          case TaskState.Approving work -> CallEventApplier.heldUnknownCall(state, work.approval());
           case TaskState.Calling _, TaskState.Fresh _, TaskState.Returned _, TaskState.Waiting _ ->
               Optional.empty();
           case TaskState.Sequence _, TaskState.Loop _, TaskState.Trying _, TaskState.Forking _ ->
@@ -71,7 +68,7 @@ public record UnsettledCall(
                 execution.asked().isEmpty()
                     && work.doubts() > 0
                     && work.onUnknownOutcome() != OnUnknownOutcome.FAIL
-                    && UnknownOutcomeHandler.hasSideEffects(work))
+                    && CallSideEffects.hasSideEffects(work))
         .map(work -> new UnsettledCall(execution.id(), execution.task(), work, Optional.empty()));
   }
 

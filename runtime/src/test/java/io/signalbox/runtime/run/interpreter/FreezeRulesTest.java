@@ -17,6 +17,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -139,7 +140,7 @@ class FreezeRulesTest {
     play.fail(play.lastSent().key(), 2, "communication", 503);
     curbed(play, frozen(Freeze.TOOL, "pay")).pass(Duration.ofMinutes(1));
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("freeze");
-    assertThat(TimerHandler.nextDueTime(play.state)).isEmpty();
+    assertThat(DueTimes.nextDueTime(play.state)).isEmpty();
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.lastSent().attempt()).isEqualTo(3);
     play.fail(play.lastSent().key(), 3, "communication", 503);

@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.state.DueTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ class RetryTest {
     Play play = tries(ToolRisk.READ, "{ limit: { attempt: { count: 2, duration: PT3S } } }");
     play.fail(play.lastSent().key(), 1, "communication", 503);
     Instant begun = play.now;
-    assertThat(TimerHandler.nextDueTime(play.state)).contains(begun.plusSeconds(3));
+    assertThat(DueTimes.nextDueTime(play.state)).contains(begun.plusSeconds(3));
     play.pass(Duration.ofSeconds(3)).crash();
     assertThat(play.sent()).hasSize(3);
     play.pass(Duration.ofSeconds(3));

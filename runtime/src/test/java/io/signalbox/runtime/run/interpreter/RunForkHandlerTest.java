@@ -13,6 +13,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
@@ -144,7 +145,7 @@ class RunForkHandlerTest {
     String tasks = "- a: { wait: PT1H, timeout: { after: PT2H } }\n- b: { set: { n: 1 } }\n";
     Play play = Play.of(tasks).start("{}").pass(Duration.ofMinutes(10));
     Forked forked = fork(play, tasks);
-    assertThat(TimerHandler.nextDueTime(forked.state()))
+    assertThat(DueTimes.nextDueTime(forked.state()))
         .contains(play.now.plus(Duration.ofDays(1)).plus(Duration.ofMinutes(50)));
   }
 

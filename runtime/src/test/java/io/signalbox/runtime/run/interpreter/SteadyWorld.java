@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -117,7 +118,7 @@ final class SteadyWorld {
                     a.deadline().stream(),
                     a.work() instanceof TaskState.Calling
                         ? Stream.of()
-                        : TimerHandler.nextDueTime(only(state, a)).stream()))
+                        : DueTimes.nextDueTime(only(state, a)).stream()))
         .min(Comparator.naturalOrder());
   }
 

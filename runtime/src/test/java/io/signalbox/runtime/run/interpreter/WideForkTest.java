@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.state.DueTimes;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,7 +53,7 @@ class WideForkTest {
     Play play = Play.of(branches("{ wait: { seconds: # } }")).start("{}");
     play.pass(Duration.ZERO);
     for (int i = 1; i < WIDE; i++) {
-      assertThat(TimerHandler.nextDueTime(play.state)).contains(play.now.plusSeconds(1));
+      assertThat(DueTimes.nextDueTime(play.state)).contains(play.now.plusSeconds(1));
       play.pass(Duration.ofSeconds(1));
       assertThat(play.turns.getLast().facts()).hasSizeLessThanOrEqualTo(3);
     }

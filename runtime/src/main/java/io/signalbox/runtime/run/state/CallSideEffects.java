@@ -1,0 +1,36 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.Locale;
+import java.util.Set;
+
+/** Determines whether a call can be repeated without further effect. */
+public final class CallSideEffects {
+  /** The HTTP methods that are idempotent (RFC 9110, section 9.2.2). */
+  public static final Set<String> IDEMPOTENT_METHODS =
+      Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
+
+  private CallSideEffects() {}
+
+  /** Returns whether making the call twice has more effect than making it once. */
+  public static boolean hasSideEffects(TaskState.Calling call) {
+    return switch (call.kind()) {
+      case TOOL -> call.tool().map(it -> it.risk() != ToolRisk.READ).orElse(true);
+      case HTTP -> !isIdempotent(call.arguments());
+      case OPENAPI, PROCESS -> true;
+      case A2A -> A2a.isMutating(call.arguments().path("method").asText());
+      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
+    };
+  }
+
+  private static boolean isIdempotent(JsonNode arguments) {
+    return IDEMPOTENT_METHODS.contains(httpMethod(arguments));
+  }
+
+  /** Returns the method of an HTTP call in upper case. The default is GET. */
+  public static String httpMethod(JsonNode arguments) {
+    return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
+  }
+}

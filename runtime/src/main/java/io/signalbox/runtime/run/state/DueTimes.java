@@ -1,0 +1,71 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Computes the times at which a run or one of its tasks must act without any input. */
+public final class DueTimes {
+  /** The argument that marks an agent call made by another agent. */
+  public static final String HOP = "hop";
+
+  private DueTimes() {}
+
+  /** Returns the next time at which the run must act without input, if any. */
+  public static Optional<Instant> nextDueTime(RunState state) {
+    if (!(state.phase() instanceof RunPhase.Running)) {
+      return Optional.empty();
+    }
+    return state.census().nextDueTime();
+  }
+
+  /** Returns the time at which the task must act without input, if any. */
+  public static Optional<Instant> dueTime(TaskState work) {
+    return switch (work) {
+      case TaskState.Waiting w -> Optional.of(w.until());
+      case TaskState.Trying w -> w.backoff().or(w::until);
+      case TaskState.Calling w when w.kind() == CallKind.JOB -> Optional.of(w.leaseUntil());
+      case TaskState.Calling w when w.kind().durable() -> deadline(w);
+      case TaskState.Calling w ->
+          w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());
+      case TaskState.Approving w when w.approval().status().equals("open") -> dueTime(w.approval());
+      case TaskState.Held w -> w.until();
+      case TaskState.Fresh _,
+          TaskState.Sequence _,
+          TaskState.Loop _,
+          TaskState.Forking _,
+          TaskState.Extending _ ->
+          Optional.empty();
+      case TaskState.Listening _,
+          TaskState.Emitting _,
+          TaskState.Approving _,
+          TaskState.Returned _ ->
+          Optional.empty();
+      case TaskState.Consuming _, TaskState.Leaving _ -> Optional.empty();
+      case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ ->
+          Optional.empty();
+    };
+  }
+
+  private static Optional<Instant> dueTime(ApprovalView approval) {
+    return Stream.concat(
+            approval.escalate().stream()
+                .skip(approval.escalated())
+                .map(ApprovalView.Escalation::at),
+            approval.expires().stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Returns the time at which the sender of an agent message stops waiting for the answer. */
+  public static Optional<Instant> deadline(TaskState.Calling call) {
+    JsonNode until = call.arguments().path(HOP).path("until");
+    return call.kind() == CallKind.AGENT && until.isTextual()
+        ? Optional.of(Instant.parse(until.textValue()))
+        : Optional.empty();
+  }
+}
