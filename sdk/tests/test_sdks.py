@@ -7,7 +7,7 @@ import pytest
 from packages import HOME, MADE
 from signalbox import SignalboxError, job
 
-PYTHON = ("sdk", "bench/frameworks", "examples/frameworks")
+PYTHON = ("sdk", "bench/frameworks", "examples/frameworks", "examples/get-started")
 
 
 def test_the_python_is_formatted_linted_and_typed(succeeds):
