@@ -119,11 +119,11 @@ public final class AgentsModule {
     return system.systemActorOf(
         Behaviors.supervise(
                 NotificationDispatcher.create(
-                    settings.courier(),
+                    settings.notifications(),
                     () ->
                         new OutboundHttpTransport(
-                            settings.hands().web(), settings.hands().egress(), clock),
-                    new SecretStore(settings.hands().secrets(), clock),
+                            settings.tools().http(), settings.tools().egress(), clock),
+                    new SecretStore(settings.tools().secrets(), clock),
                     clock))
             .onFailure(RESTART),
         "signalbox-courier",
@@ -146,9 +146,9 @@ public final class AgentsModule {
       SharedAgentServices sharedServices) {
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
-            settings.guard(), new EgressGuard(settings.hands().egress()), pseudonyms);
+            settings.guardrails(), new EgressGuard(settings.tools().egress()), pseudonyms);
     ClusterSharding sharding = ClusterSharding.get(system);
-    ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.hands().egress());
+    ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.tools().egress());
     QuotaAccounting accounts =
         new QuotaAccounting(
             QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
@@ -175,19 +175,19 @@ public final class AgentsModule {
             // flight.
             .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
             .withRole(NodeRole.AGENTS.text()));
-    McpConnectionPool servers = openMcpServers(settings.hands(), McpSessionClient.sharded(system));
+    McpConnectionPool servers = openMcpServers(settings.tools(), McpSessionClient.sharded(system));
     ActorRef<McpDirectRequest> mcp =
         system.systemActorOf(McpQueryService.create(servers), "signalbox-mcp", Props.empty());
     InlineExecutor inlineExecutor = new InlineExecutor();
-    SecretStore secrets = new SecretStore(settings.hands().secrets(), InstantSource.system());
-    FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.hands().maxInFlight());
+    SecretStore secrets = new SecretStore(settings.tools().secrets(), InstantSource.system());
+    FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.tools().maxInFlight());
     ToolCircuitBreakers circuitBreakers =
-        new ToolCircuitBreakers(settings.hands().fuse(), system.classicSystem().scheduler());
+        new ToolCircuitBreakers(settings.tools().circuitBreaker(), system.classicSystem().scheduler());
     ActorRef<Perform> dispatcher =
         system.systemActorOf(
             Behaviors.supervise(
                     CallDispatcher.create(
-                        settings.hands(),
+                        settings.tools(),
                         servers,
                         builtinOrConnector(
                             new SharedServiceExecutor(sharedServices),
@@ -208,8 +208,8 @@ public final class AgentsModule {
         dispatcher,
         mcp,
         servers,
-        CallDispatcher.builtins(settings.hands()),
-        settings.hands().processes().kinds(),
+        CallDispatcher.builtins(settings.tools()),
+        settings.tools().processes().kinds(),
         circuitBreakers,
         permits,
         secrets::has,
@@ -222,7 +222,7 @@ public final class AgentsModule {
       AgentsSettings settings,
       McpConnectionPool servers,
       ActorRef<CatalogCommand> catalog) {
-    McpServerMonitor.start(system, settings.hands().mcp(), servers, catalog);
+    McpServerMonitor.start(system, settings.tools().mcp(), servers, catalog);
   }
 
   private static McpConnectionPool openMcpServers(
@@ -231,7 +231,7 @@ public final class AgentsModule {
         dispatcher.mcp(),
         dispatcher.secrets(),
         dispatcher.tokens(),
-        dispatcher.web(),
+        dispatcher.http(),
         dispatcher.egress(),
         sessions);
   }
@@ -259,7 +259,7 @@ public final class AgentsModule {
     return address -> {
       try (OutboundHttpTransport transport =
           new OutboundHttpTransport(
-              settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+              settings.tools().http(), settings.tools().egress(), InstantSource.system())) {
         return DocumentFetcher.get(
                 transport
                     .scope(Duration.ofMinutes(1))
@@ -286,7 +286,7 @@ public final class AgentsModule {
     return (push, state) -> {
       try (OutboundHttpTransport transport =
           new OutboundHttpTransport(
-              settings.hands().web(), settings.hands().egress(), InstantSource.system())) {
+              settings.tools().http(), settings.tools().egress(), InstantSource.system())) {
         return A2aPushSender.send(transport.scope(Duration.ofSeconds(15)), push, state);
       }
     };

@@ -18,12 +18,12 @@ import java.util.Optional;
 public record AgentsSettings(
     SessionSettings sessions,
     ModelsSettings models,
-    ToolSettings hands,
-    NotificationSettings courier,
+    ToolSettings tools,
+    NotificationSettings notifications,
     QuotaTimeouts quota,
     TokenEstimateSettings estimate,
-    GuardrailSettings guard,
-    TextEmbeddingModel meaning) {
+    GuardrailSettings guardrails,
+    TextEmbeddingModel embeddings) {
   /**
    * Reads {@code signalbox.agents} from the root configuration.
    *
@@ -31,17 +31,17 @@ public record AgentsSettings(
    */
   public static AgentsSettings from(Config config, Optional<GatewayDatabase> gateway) {
     Config section = config.getConfig("signalbox.agents");
-    ToolSettings hands = ToolSettings.from(config, gateway);
+    ToolSettings tools = ToolSettings.from(config, gateway);
     return new AgentsSettings(
         SessionSettings.from(section.getConfig("sessions")),
         ModelsSettings.from(section.getConfig("models")),
-        hands,
+        tools,
         NotificationSettings.from(section.getConfig("courier")),
         QuotaTimeouts.from(section.getConfig("quota")),
         TokenEstimateSettings.from(section.getConfig("quota")),
         GuardrailSettings.from(section.getConfig("guard")),
         section.getString("embeddings.model").isEmpty()
             ? new LocalEmbedder()
-            : new RemoteEmbedder(section.getConfig("embeddings"), hands.egress()));
+            : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()));
   }
 }

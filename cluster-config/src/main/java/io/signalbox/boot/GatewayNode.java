@@ -76,7 +76,7 @@ public final class GatewayNode implements AutoCloseable {
     this.assembly = assembly;
     this.address = address;
     this.stopTimeout = settings.stopTimeout();
-    this.leaveNotice = settings.leaveNotice();
+    this.leaveNotice = settings.shutdownDelay();
     this.drained = drained;
     this.downed = downed;
   }

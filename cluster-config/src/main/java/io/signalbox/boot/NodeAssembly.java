@@ -111,7 +111,7 @@ final class NodeAssembly implements AutoCloseable {
             system,
             database,
             settings.runtime().memories(),
-            settings.agents().meaning(),
+            settings.agents().embeddings(),
             AgentsModule.documentFetcher(settings.agents()),
             AgentsModule.pushNotifier(settings.agents()));
     AgentsModule.Services agents =
@@ -203,7 +203,7 @@ final class NodeAssembly implements AutoCloseable {
   }
 
   private boolean isHomedElsewhere(String tenant) {
-    return settings.http().homes().findRemoteHome(tenant).isPresent();
+    return settings.http().homeClusters().findRemoteHome(tenant).isPresent();
   }
 
   private boolean hasApiRole() {

@@ -326,7 +326,7 @@ class MemoryJourney {
           new PostgresMemoryStore(
               new Database(pool, Runnable::run),
               ContentKeyStore.of(config),
-              AgentsSettings.from(config, Optional.empty()).meaning(),
+              AgentsSettings.from(config, Optional.empty()).embeddings(),
               MemorySettings.from(config.getConfig("signalbox.runtime.memories")));
       Function<String, Long> best =
           query ->

@@ -39,8 +39,8 @@ final class ApiEndpoints {
             system,
             settings.host(),
             settings.mcp(),
-            settings.patience(),
-            settings.callPatience(),
+            settings.askTimeout(),
+            settings.callTimeout(),
             settings.heartbeat(),
             dependencies.mcp());
     RestEndpoints rest =
@@ -48,12 +48,12 @@ final class ApiEndpoints {
             system,
             clock,
             new RequestTimeouts(
-                settings.patience(),
+                settings.askTimeout(),
                 settings.waitLimit(),
-                settings.callPatience(),
+                settings.callTimeout(),
                 settings.heartbeat(),
-                settings.poll(),
-                settings.pollMost()),
+                settings.minPollInterval(),
+                settings.maxPollInterval()),
             settings.hooks(),
             dependencies.blobs(),
             dependencies.sharedServices(),
@@ -74,7 +74,7 @@ final class ApiEndpoints {
                     streamLimiter,
                     new McpOriginPolicy(settings.host(), settings.mcp()))
                 .endpoints(),
-            new ConsoleSessionRoutes(modules.access(), new ConsoleSessionCookie(settings.site()))
+            new ConsoleSessionRoutes(modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
                 .endpoints())
         .flatMap(List::stream)
         .toList();

@@ -92,8 +92,8 @@ public record HttpDependencies(
             system,
             settings),
         client(links(), _ -> Optional.empty(), system, settings),
-        new RunEntityClient(system, blobs(), settings.patience()),
-        new BlobInliner(blobs(), settings.showMost(), CpuScheduler.of(system.classicSystem())));
+        new RunEntityClient(system, blobs(), settings.askTimeout()),
+        new BlobInliner(blobs(), settings.maxInlineBytes(), CpuScheduler.of(system.classicSystem())));
   }
 
   private static <Q, A> ModuleClient<Q, A> client(
@@ -101,6 +101,6 @@ public record HttpDependencies(
       Function<A, Optional<Refusal>> refusal,
       ActorSystem<?> system,
       HttpSettings settings) {
-    return new ModuleClient<>(actor, refusal, settings.patience(), system.scheduler());
+    return new ModuleClient<>(actor, refusal, settings.askTimeout(), system.scheduler());
   }
 }

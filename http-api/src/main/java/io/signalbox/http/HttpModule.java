@@ -119,7 +119,7 @@ public final class HttpModule {
         new ConsoleRoute(
             ConsoleAssets.empty()); // The console would have no API to call on this node.
     List<HttpEndpoint> site =
-        siteEndpoints(settings.openAlone(), prometheus, health, ready::get, console);
+        siteEndpoints(settings.openMetricsWithoutApi(), prometheus, health, ready::get, console);
     return new HttpModule(
             system, settings.bodyLimit(), site, console, ready, "This node does not serve the API.")
         .bindAndGetPort(settings);
@@ -174,7 +174,7 @@ public final class HttpModule {
         : ConnectorEndpoint.bind(
             system,
             settings.connectors().get(),
-            settings.homes(),
+            settings.homeClusters(),
             dependencies.thenApply(HttpDependencies::blobs));
   }
 
@@ -230,7 +230,7 @@ public final class HttpModule {
         new RequestRouter(Stream.concat(site.stream(), api.stream()).toList(), console::find),
         new RequestAuthenticator(modules.access()),
         new HomeClusterProxy(
-            system, settings.homes(), settings.maxRequestDuration().plusSeconds(10)),
+            system, settings.homeClusters(), settings.maxRequestDuration().plusSeconds(10)),
         new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),
         new NamespaceScopeGuard(modules.runs()),
         modules.blobInliner(),

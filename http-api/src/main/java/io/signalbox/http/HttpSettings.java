@@ -18,33 +18,33 @@ import java.util.Set;
  * The validated settings of the HTTP module, read once from {@code signalbox.http}.
  *
  * @param openMetrics whether metrics are served without authentication
- * @param openAlone the same for a node without the API, which cannot verify credentials
- * @param site the gateway's public URL, if one is configured
+ * @param openMetricsWithoutApi the same for a node without the API, which cannot verify credentials
+ * @param publicUrl the gateway's public URL, if one is configured
  */
 public record HttpSettings(
     String host,
     int port,
     boolean credentialsConfigured,
     boolean openMetrics,
-    boolean openAlone,
+    boolean openMetricsWithoutApi,
     long bodyLimit,
     long bodyBudget,
     long targetLimit,
-    Duration bodyPatience,
+    Duration bodyTimeout,
     int connections,
-    Duration patience,
+    Duration askTimeout,
     Duration waitLimit,
-    Duration callPatience,
+    Duration callTimeout,
     Duration heartbeat,
-    Duration poll,
-    Duration pollMost,
-    long showMost,
+    Duration minPollInterval,
+    Duration maxPollInterval,
+    long maxInlineBytes,
     Map<String, WebhookSettings> hooks,
     McpHttpSettings mcp,
     Optional<ConnectorEndpointSettings> connectors,
     AdmissionSettings admission,
-    HomeClusters homes,
-    Optional<String> site) {
+    HomeClusters homeClusters,
+    Optional<String> publicUrl) {
   private static final String PATH = "signalbox.http";
 
   /** The public URL, which both the links in notifications and the console use. */
@@ -79,17 +79,17 @@ public record HttpSettings(
     require(port >= 0 && port <= 65_535, "port must be from 0 to 65535");
     require(bodyLimit > 0 && targetLimit > 0, "body-limit and target-limit must be positive");
     require(bodyBudget >= bodyLimit, "body-budget must not be less than body-limit");
-    require(showMost >= 0, "show-most must not be negative");
+    require(maxInlineBytes >= 0, "show-most must not be negative");
     require(connections > 0, "connections must be positive");
     for (Duration duration :
         new Duration[] {
-          bodyPatience, patience, waitLimit, callPatience, heartbeat, poll, pollMost
+          bodyTimeout, askTimeout, waitLimit, callTimeout, heartbeat, minPollInterval, maxPollInterval
         }) {
       require(duration.isPositive(), "every duration must be positive");
     }
-    List<String> misplaced = findMisplacedHooks(hooks, homes);
+    List<String> misplaced = findMisplacedHooks(hooks, homeClusters);
     require(misplaced.isEmpty(), String.join("; ", misplaced));
-    require(poll.compareTo(pollMost) <= 0, "poll must not be longer than poll-most");
+    require(minPollInterval.compareTo(maxPollInterval) <= 0, "poll must not be longer than poll-most");
     require(
         credentialsConfigured || isLoopback(host),
         "host is "
@@ -144,16 +144,16 @@ public record HttpSettings(
 
   /** Returns the longest time that a request can take before this module responds by itself. */
   Duration maxRequestDuration() {
-    return (waitLimit.compareTo(callPatience) > 0 ? waitLimit : callPatience)
-        .plus(bodyPatience)
-        .plus(patience);
+    return (waitLimit.compareTo(callTimeout) > 0 ? waitLimit : callTimeout)
+        .plus(bodyTimeout)
+        .plus(askTimeout);
   }
 
   /**
    * Returns the number of connections that one tenant's streams and long polls may hold in total.
    */
   int maxLongLivedConnections() {
-    return (int) Math.ceil(connections * admission.lasting());
+    return (int) Math.ceil(connections * admission.longRequestShare());
   }
 
   /**
@@ -161,11 +161,11 @@ public record HttpSettings(
    * cluster.
    */
   private static List<String> findMisplacedHooks(
-      Map<String, WebhookSettings> hooks, HomeClusters homes) {
+      Map<String, WebhookSettings> hooks, HomeClusters homeClusters) {
     return hooks.values().stream()
         .flatMap(
             hook ->
-                homes.findRemoteHome(hook.tenant()).stream()
+                homeClusters.findRemoteHome(hook.tenant()).stream()
                     .map(
                         home ->
                             "hooks.%s belongs to tenant %s, whose home cluster is %s. Configure the hook there."

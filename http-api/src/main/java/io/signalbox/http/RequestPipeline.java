@@ -202,7 +202,7 @@ final class RequestPipeline {
               throw ProblemException.unsupported(
                   "Content-Encoding " + encoding + " is not supported. Send the body without it.");
             });
-    return RequestBodyReader.read(request, settings.bodyLimit(), settings.bodyPatience(), system)
+    return RequestBodyReader.read(request, settings.bodyLimit(), settings.bodyTimeout(), system)
         .thenApply(
             body ->
                 new ApiCall(

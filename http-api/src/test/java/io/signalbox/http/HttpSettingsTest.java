@@ -38,8 +38,8 @@ class HttpSettingsTest {
   void metricsAreOpenWhereNobodysKeyCanBeTold() {
     HttpSettings keys = with("signalbox.http.credentials = configured");
     assertThat(keys.openMetrics()).isFalse();
-    assertThat(keys.openAlone()).isTrue();
-    assertThat(with("signalbox.http.open-metrics = false").openAlone()).isFalse();
+    assertThat(keys.openMetricsWithoutApi()).isTrue();
+    assertThat(with("signalbox.http.open-metrics = false").openMetricsWithoutApi()).isFalse();
   }
 
   @Test

@@ -148,7 +148,7 @@ public final class RuntimeModule {
                 settings.definitions(),
                 settings.schemas().load(),
                 new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
-            DryRunExecutor.withBounds(settings.bounds()));
+            DryRunExecutor.withBounds(settings.limits()));
     ActorRef<CatalogCommand> catalogActor = spawn(system, catalog.actor(), "catalog");
     ActorRef<EventCommand> events =
         spawn(
@@ -157,7 +157,7 @@ public final class RuntimeModule {
             "events");
     RunDependencies parts =
         new RunDependencies(
-            new RunInterpreter(settings.bounds(), secrets),
+            new RunInterpreter(settings.limits(), secrets),
             catalog.definitions(),
             catalog.tenantRules(),
             inlineExecutor,
@@ -202,7 +202,7 @@ public final class RuntimeModule {
                         AuditLogEntity.create(
                             AuditLogId.parse(context.getEntityId()),
                             clock,
-                            settings.audit().gates(),
+                            settings.audit().log(),
                             context.getShard()))
                 .withStopMessage(AuditLogEntity.stop())
                 .withRole(NodeRole.RUNTIME.text())

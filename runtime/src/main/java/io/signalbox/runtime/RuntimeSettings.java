@@ -27,11 +27,11 @@ import java.time.Duration;
 /** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(
     RunDependencies.Settings runs,
-    RunInterpreter.Bounds bounds,
+    RunInterpreter.Bounds limits,
     RunMemoryShares memory,
     ViewSettings views,
     EventSettings events,
-    Duration refresh,
+    Duration catalogRefresh,
     DefinitionLimits definitions,
     SchemaDirectories schemas,
     ExpressionLimits expressions,

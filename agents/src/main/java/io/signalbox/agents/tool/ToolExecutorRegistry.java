@@ -60,7 +60,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
       ToolExecutor clusterExecutor,
       InstantSource clock) {
     this.clock = clock;
-    this.transport = new OutboundHttpTransport(settings.web(), settings.egress(), clock);
+    this.transport = new OutboundHttpTransport(settings.http(), settings.egress(), clock);
     this.datasources = new SqlDatasourceRegistry(settings.datasources(), settings.gateway());
     this.builtins = new BuiltinToolRegistry(settings, transport);
     this.secretStore = new SecretStore(settings.secrets(), clock);
@@ -74,7 +74,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;
     this.a2a = new A2aExecutor(http, settings.credentials(), clock);
-    this.sqlTool = new SqlToolExecutor(datasources, clock, settings.web().maxResponseBytes());
+    this.sqlTool = new SqlToolExecutor(datasources, clock, settings.http().maxResponseBytes());
   }
 
   /** Opens a registry without MCP servers and connectors. */

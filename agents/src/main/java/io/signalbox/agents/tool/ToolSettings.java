@@ -28,7 +28,7 @@ import java.util.TreeSet;
  */
 public record ToolSettings(
     int maxInFlight,
-    OutboundHttpSettings web,
+    OutboundHttpSettings http,
     EgressSettings egress,
     Map<String, ToolCredential> credentials,
     GitHubSettings github,
@@ -41,7 +41,7 @@ public record ToolSettings(
     Optional<GatewayDatabase> gateway,
     ProcessSettings processes,
     McpSettings mcp,
-    ToolResilienceSettings fuse) {
+    ToolResilienceSettings circuitBreaker) {
   public ToolSettings {
     credentials = Map.copyOf(credentials);
     datasources = Map.copyOf(datasources);
@@ -60,7 +60,7 @@ public record ToolSettings(
     credentials.values().forEach(it -> trusted.add(EgressSettings.hostAndPort(it.origin())));
     return new ToolSettings(
         maxInFlight,
-        web,
+        http,
         new EgressSettings(egress.hosts(), egress.networks(), egress.loopback(), trusted),
         credentials,
         github,
@@ -73,7 +73,7 @@ public record ToolSettings(
         gateway,
         processes,
         mcp,
-        fuse);
+        circuitBreaker);
   }
 
   /** Returns whether the gateway accepts connections only from this machine. */

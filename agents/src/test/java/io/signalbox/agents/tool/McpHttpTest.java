@@ -45,7 +45,7 @@ class McpHttpTest {
                 settings.mcp(),
                 settings.secrets(),
                 settings.tokens(),
-                settings.web(),
+                settings.http(),
                 settings.egress(),
                 McpSessionClient.none());
         ToolExecutorRegistry toolbox =

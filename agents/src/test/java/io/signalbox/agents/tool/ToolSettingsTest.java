@@ -12,8 +12,8 @@ class ToolSettingsTest {
   void withoutAnyWordTheServicesArePublicAndNothingIsConfigured() {
     var settings = Workbench.settings("", Optional.empty());
     assertThat(settings.maxInFlight()).isEqualTo(512);
-    assertThat(settings.web().timeout()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.web().maxResponseBytes()).isEqualTo(8L * 1024 * 1024);
+    assertThat(settings.http().timeout()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(settings.http().maxResponseBytes()).isEqualTo(8L * 1024 * 1024);
     assertThat(settings.jira().searchLag()).isEqualTo(Duration.ofMinutes(3));
     assertThat(settings.datasources()).isEmpty();
   }
@@ -33,7 +33,7 @@ class ToolSettingsTest {
             }
             """,
             Optional.empty());
-    assertThat(settings.web().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(settings.http().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
     assertThat(settings.github().token().value()).isEqualTo("gh");
     assertThat(settings.jira().email()).isEqualTo("a@b");
     assertThat(settings.slack().baseUrl()).hasPath("/slack");

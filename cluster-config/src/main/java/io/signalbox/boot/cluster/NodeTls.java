@@ -28,7 +28,7 @@ public final class NodeTls implements SSLEngineProvider {
         new TlsFiles(
             settings.certificate(), settings.key(), settings.authority(), Optional.empty());
     // The caller logs the reason for a rejection.
-    return new NodeTls(ReloadingTlsContext.of(files, (_, _, _) -> {}, settings.reread()));
+    return new NodeTls(ReloadingTlsContext.of(files, (_, _, _) -> {}, settings.reloadInterval()));
   }
 
   @Override

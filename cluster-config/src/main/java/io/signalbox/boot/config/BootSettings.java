@@ -17,7 +17,7 @@ public record BootSettings(
     DatabaseSettings database,
     ClusterSettings cluster,
     LogSettings log,
-    Duration leaveNotice,
+    Duration shutdownDelay,
     Duration stopTimeout) {
   private static final int MIN_KEY_LENGTH = 20;
 

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The PEM files for mutual TLS between nodes, from {@code signalbox.cluster.tls}. */
-public record TlsSettings(Path certificate, Path key, Path authority, Duration reread) {
+public record TlsSettings(Path certificate, Path key, Path authority, Duration reloadInterval) {
   public TlsSettings {
     requireReadable("certificate", certificate);
     requireReadable("key", key);
     requireReadable("authority", authority);
     SettingCheck.require(
-        reread.toMillis() >= 100, "signalbox.cluster.tls.reread", "must be at least 100ms");
+        reloadInterval.toMillis() >= 100, "signalbox.cluster.tls.reread", "must be at least 100ms");
   }
 
   private static void requireReadable(String name, Path file) {

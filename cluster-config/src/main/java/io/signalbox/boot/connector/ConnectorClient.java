@@ -50,7 +50,7 @@ final class ConnectorClient implements AutoCloseable {
       ConnectorToolAllowlist allowed,
       BiConsumer<ConnectorId, URI> onConnected) {
     this.settings = settings;
-    this.retryDelay = settings.retryShortest();
+    this.retryDelay = settings.minBackoff();
     this.tls = tls;
     this.onConnected = onConnected;
     this.clock = new GatewayClock(System::nanoTime, InstantSource.system());
@@ -91,9 +91,9 @@ final class ConnectorClient implements AutoCloseable {
         long since = System.nanoTime();
         String reason = awaitRenewal(next.get());
         LOG.info("Opening a new connection: {}", reason);
-        boolean wasStable = System.nanoTime() - since > settings.retryLongest().toNanos();
+        boolean wasStable = System.nanoTime() - since > settings.maxBackoff().toNanos();
         if (wasStable) {
-          retryDelay = settings.retryShortest();
+          retryDelay = settings.minBackoff();
         }
         // Back off if the gateway accepts connections and immediately closes them.
         if (next.get().closed().isDone() || (next.get().leaving().isDone() && !wasStable)) {
@@ -105,7 +105,7 @@ final class ConnectorClient implements AutoCloseable {
 
   private String awaitRenewal(GatewayConnection connection) throws InterruptedException {
     try {
-      return connection.leaving().get(jittered(settings.renew()).toMillis(), TimeUnit.MILLISECONDS);
+      return connection.leaving().get(jittered(settings.maxConnectionAge()).toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
       return "the current one is due for renewal";
     } catch (ExecutionException e) {
@@ -137,7 +137,7 @@ final class ConnectorClient implements AutoCloseable {
       // The delay has passed, so try again.
     }
     Duration longer = retryDelay.multipliedBy(2);
-    retryDelay = longer.compareTo(settings.retryLongest()) < 0 ? longer : settings.retryLongest();
+    retryDelay = longer.compareTo(settings.maxBackoff()) < 0 ? longer : settings.maxBackoff();
   }
 
   private GatewayConnection connect(URI gateway)
@@ -147,7 +147,7 @@ final class ConnectorClient implements AutoCloseable {
     settings.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
     HttpClient client = builder.build();
     GatewayConnection connection =
-        new GatewayConnection(client, executor, settings.places(), clock);
+        new GatewayConnection(client, executor, settings.maxConcurrentCalls(), clock);
     try {
       WebSocket socket =
           client
@@ -158,7 +158,7 @@ final class ConnectorClient implements AutoCloseable {
               .get(TIMEOUT.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS);
       ConnectorFrame.Hello hello =
           new ConnectorFrame.Hello(
-              BuildInfo.version().orElse("development"), settings.tools(), settings.places());
+              BuildInfo.version().orElse("development"), settings.tools(), settings.maxConcurrentCalls());
       ConnectorId id = connection.handshake(socket, hello, TIMEOUT);
       LOG.info(
           "The connector is connected to {} as {} of tenant {}.", gateway, id.name(), id.tenant());

@@ -16,18 +16,18 @@ record ConnectorSettings(
     List<URI> gateways,
     TlsFiles tls,
     List<String> tools,
-    int places,
+    int maxConcurrentCalls,
     Optional<InetSocketAddress> proxy,
-    Duration renew,
-    Duration retryShortest,
-    Duration retryLongest) {
+    Duration maxConnectionAge,
+    Duration minBackoff,
+    Duration maxBackoff) {
   ConnectorSettings {
     gateways = List.copyOf(gateways);
     tools = List.copyOf(tools);
-    require(places > 0 && places <= 10_000, "places", "must be from 1 to 10000");
-    require(renew.toSeconds() >= 1, "renew", "must be at least 1s");
+    require(maxConcurrentCalls > 0 && maxConcurrentCalls <= 10_000, "places", "must be from 1 to 10000");
+    require(maxConnectionAge.toSeconds() >= 1, "renew", "must be at least 1s");
     require(
-        retryShortest.isPositive() && retryShortest.compareTo(retryLongest) <= 0,
+        minBackoff.isPositive() && minBackoff.compareTo(maxBackoff) <= 0,
         "retry-shortest",
         "must be positive and at most retry-longest");
     require(!gateways.isEmpty(), "gateways", "names no gateway; set one with --gateway URL");

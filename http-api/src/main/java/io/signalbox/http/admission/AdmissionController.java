@@ -74,7 +74,7 @@ public final class AdmissionController {
     this.dispatcher = dispatcher;
     this.journalLatency = journalLatency;
     this.heapFull = heapFull;
-    this.queues = new FairShareQueues<>(settings.burst(), settings.waiting());
+    this.queues = new FairShareQueues<>(settings.burst(), settings.maxQueued());
   }
 
   /**
@@ -175,7 +175,7 @@ public final class AdmissionController {
       double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
       lastDistributionNanos = now;
       overdue =
-          queues.removeExpired(it -> now - it.enqueuedNanos() > settings.patience().toNanos());
+          queues.removeExpired(it -> now - it.enqueuedNanos() > settings.queueTimeout().toNanos());
       next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
       admitted += next.size();
     }
@@ -196,15 +196,15 @@ public final class AdmissionController {
     admitted = 0;
     boolean multipleTenants = queues.tenants() > 1;
     boolean overdue =
-        medianDelay() > (multipleTenants ? settings.delay() : settings.alone()).toNanos()
-            || journalLatency.get().compareTo(settings.journal()) > 0;
-    double busy = cpuLoad.getAsDouble() / settings.busy();
+        medianDelay() > (multipleTenants ? settings.delay() : settings.singleTenantDelay()).toNanos()
+            || journalLatency.get().compareTo(settings.journalDelay()) > 0;
+    double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     int waiting = queues.waiting();
     WAITING.withoutTags().update(waiting);
     double load = queues.isDemandUneven() ? busy : 0;
     rate =
         rate.adjust(
-            new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.least());
+            new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.minRate());
     queues.decay(IDLE_WINDOWS);
     checkMemory();
   }

@@ -8,25 +8,25 @@ import java.util.Set;
  * The settings of admission control. reference.conf describes each key.
  *
  * @param delay the tolerated dispatcher delay while several tenants are active
- * @param alone the tolerated dispatcher delay while one tenant is active
- * @param busy the fraction of CPU that may be used while tenants' demand is uneven
- * @param least the number of requests per second that are always admitted
+ * @param singleTenantDelay the tolerated dispatcher delay while one tenant is active
+ * @param targetCpu the fraction of CPU that may be used while tenants' demand is uneven
+ * @param minRate the number of requests per second that are always admitted
  * @param burst the number of requests that a tenant may start at once after an idle period
- * @param waiting the number of requests of one tenant that may wait
+ * @param maxQueued the number of requests of one tenant that may wait
  * @param heap the fraction of the old generation that may be in use after a collection
- * @param lasting the fraction of connections that one tenant's streams and long polls may hold
+ * @param longRequestShare the fraction of connections that one tenant's streams and long polls may hold
  */
 public record AdmissionSettings(
     Duration delay,
-    Duration alone,
-    Duration journal,
-    double busy,
-    int least,
+    Duration singleTenantDelay,
+    Duration journalDelay,
+    double targetCpu,
+    int minRate,
     int burst,
-    int waiting,
-    Duration patience,
+    int maxQueued,
+    Duration queueTimeout,
     double heap,
-    double lasting) {
+    double longRequestShare) {
   private static final Set<String> KEYS =
       Set.of(
           "delay",
@@ -41,13 +41,13 @@ public record AdmissionSettings(
           "lasting");
 
   public AdmissionSettings {
-    for (Duration it : new Duration[] {delay, alone, journal, patience}) {
+    for (Duration it : new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout}) {
       require(it.isPositive(), "every duration must be positive");
     }
-    require(least > 0 && burst > 0 && waiting > 0, "least, burst and waiting must be positive");
-    require(busy > 0 && busy <= 1, "busy must be above 0 and at most 1");
+    require(minRate > 0 && burst > 0 && maxQueued > 0, "least, burst and waiting must be positive");
+    require(targetCpu > 0 && targetCpu <= 1, "busy must be above 0 and at most 1");
     require(heap > 0 && heap <= 1, "heap must be above 0 and at most 1");
-    require(lasting > 0 && lasting <= 1, "lasting must be above 0 and at most 1");
+    require(longRequestShare > 0 && longRequestShare <= 1, "lasting must be above 0 and at most 1");
   }
 
   /** Reads the settings from the {@code signalbox.http.admission} section. */

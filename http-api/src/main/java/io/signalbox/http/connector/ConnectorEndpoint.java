@@ -194,8 +194,8 @@ public final class ConnectorEndpoint {
     X509Certificate[] chain = peerCertificates(request);
     ConnectorAuthenticator.AuthenticatedConnector connector =
         authenticator.authenticate(chain, address, tls);
-    if (Collections.frequency(links.values(), connector.id()) >= settings.each()) {
-      throw authenticator.tooManyConnections(connector, settings.each());
+    if (Collections.frequency(links.values(), connector.id()) >= settings.connectionsPerConnector()) {
+      throw authenticator.tooManyConnections(connector, settings.connectionsPerConnector());
     }
     WebSocketUpgrade upgrade =
         request
@@ -239,7 +239,7 @@ public final class ConnectorEndpoint {
     ConnectorFrameBuffer frames =
         new ConnectorFrameBuffer(
             system,
-            settings.places() * 2 + CONTROL_FRAME_CAPACITY,
+            settings.maxConcurrentCalls() * 2 + CONTROL_FRAME_CAPACITY,
             settings.frameLimit(),
             sharedBufferCapacity);
     ConnectorTransport transport =
@@ -253,7 +253,7 @@ public final class ConnectorEndpoint {
             frames::close);
     ActorRef<ConnectorConnectionActor.Command> link =
         system.systemActorOf(
-            ConnectorConnectionActor.create(transport, blobStore, settings.places()),
+            ConnectorConnectionActor.create(transport, blobStore, settings.maxConcurrentCalls()),
             "signalbox-connector-" + connectionCounter.incrementAndGet(),
             Props.empty());
     links.put(link, connector.id());

@@ -8,8 +8,8 @@ import java.util.Set;
 /**
  * The settings of the connector listener. reference.conf describes each key.
  *
- * @param each the maximum number of connections of one connector
- * @param places the maximum number of concurrent calls on one connection
+ * @param connectionsPerConnector the maximum number of connections of one connector
+ * @param maxConcurrentCalls the maximum number of concurrent calls on one connection
  * @param frameLimit the maximum length of one message, in characters
  * @param framesLimit the maximum number of characters buffered for all connections together
  */
@@ -18,8 +18,8 @@ public record ConnectorEndpointSettings(
     int port,
     TlsFiles tls,
     int connections,
-    int each,
-    int places,
+    int connectionsPerConnector,
+    int maxConcurrentCalls,
     long frameLimit,
     long framesLimit) {
   private static final Set<String> KEYS =
@@ -40,7 +40,7 @@ public record ConnectorEndpointSettings(
   public ConnectorEndpointSettings {
     require(port >= 0 && port <= 65_535, "port must be from 0 to 65535");
     require(
-        connections > 0 && each > 0 && places > 0,
+        connections > 0 && connectionsPerConnector > 0 && maxConcurrentCalls > 0,
         "connections, connections-each and places must be positive");
     require(frameLimit >= 65_536, "frame-limit must be at least 64k");
     require(framesLimit >= frameLimit, "frames-limit must be at least frame-limit");

@@ -157,7 +157,7 @@ public final class HomeClusterProxy {
         .withProtocol(HttpProtocols.HTTP_1_1)
         // The body is streamed and never buffered, so the home cluster enforces the size limit.
         .withEntity((RequestEntity) request.entity().withoutSizeLimit())
-        .addHeader(RawHeader.create(FORWARDED_HEADER, homeClusters.here()));
+        .addHeader(RawHeader.create(FORWARDED_HEADER, homeClusters.local()));
   }
 
   private static HttpRequest withoutHopByHopHeaders(HttpRequest request) {

@@ -11,10 +11,10 @@ import java.util.Set;
 /**
  * Maps each tenant to its home cluster. reference.conf describes each key.
  *
- * @param here the name of this cluster, or empty if no home clusters are configured
+ * @param local the name of this cluster, or empty if no home clusters are configured
  * @param connections the maximum number of connections from one node to one home cluster
  */
-public record HomeClusters(String here, List<HomeCluster> all, int connections) {
+public record HomeClusters(String local, List<HomeCluster> clusters, int connections) {
   /** The tenant of a cluster's operators. Each cluster has its own. */
   private static final String OPERATOR_TENANT = "default";
 
@@ -22,7 +22,7 @@ public record HomeClusters(String here, List<HomeCluster> all, int connections) 
   private static final int MAX_CONNECTIONS = 10_000;
 
   public HomeClusters {
-    all = List.copyOf(all);
+    clusters = List.copyOf(clusters);
   }
 
   /**
@@ -35,10 +35,10 @@ public record HomeClusters(String here, List<HomeCluster> all, int connections) 
     config.root().keySet().stream()
         .filter(key -> !KEYS.contains(key))
         .forEach(key -> errors.add("unknown key " + key));
-    List<HomeCluster> all =
+    List<HomeCluster> clusters =
         config.getConfigList("all").stream().map(home -> HomeCluster.from(home, errors)).toList();
     HomeClusters homeClusters =
-        new HomeClusters(config.getString("here"), all, config.getInt("connections"));
+        new HomeClusters(config.getString("here"), clusters, config.getInt("connections"));
     homeClusters.validate(errors);
     if (!errors.isEmpty()) {
       throw new IllegalArgumentException("signalbox.http.homes: " + String.join("; ", errors));
@@ -49,7 +49,7 @@ public record HomeClusters(String here, List<HomeCluster> all, int connections) 
   private void validate(List<String> errors) {
     Map<String, String> homeByTenant = new HashMap<>();
     Map<String, HomeCluster> homesByName = new HashMap<>();
-    for (HomeCluster home : all) {
+    for (HomeCluster home : clusters) {
       if (homesByName.put(home.name(), home) != null) {
         errors.add("home '" + home.name() + "' is listed twice");
       }
@@ -67,16 +67,16 @@ public record HomeClusters(String here, List<HomeCluster> all, int connections) 
           "tenant 'default' cannot be assigned to a home, because each cluster has its own for its"
               + " operators");
     }
-    if (all.size() > 1 && !homeByTenant.containsKey(HomeCluster.WILDCARD_TENANT)) {
+    if (clusters.size() > 1 && !homeByTenant.containsKey(HomeCluster.WILDCARD_TENANT)) {
       errors.add(
           "one home must have the tenant \"*\", which assigns all unlisted tenants to that"
               + " cluster");
     }
-    if (!all.isEmpty() && !homesByName.containsKey(here)) {
+    if (!clusters.isEmpty() && !homesByName.containsKey(local)) {
       errors.add("here must name this cluster's home, one of " + homesByName.keySet());
     }
-    if (all.isEmpty() && !here.isEmpty()) {
-      errors.add("here is '" + here + "', but the list 'all' is empty");
+    if (clusters.isEmpty() && !local.isEmpty()) {
+      errors.add("here is '" + local + "', but the list 'all' is empty");
     }
     if (connections < 1 || connections > MAX_CONNECTIONS) {
       errors.add("connections must be from 1 to " + MAX_CONNECTIONS);
@@ -89,10 +89,10 @@ public record HomeClusters(String here, List<HomeCluster> all, int connections) 
         ? Optional.empty()
         : homeOf(tenant)
             .or(() -> homeOf(HomeCluster.WILDCARD_TENANT))
-            .filter(home -> !home.name().equals(here));
+            .filter(home -> !home.name().equals(local));
   }
 
   private Optional<HomeCluster> homeOf(String tenant) {
-    return all.stream().filter(home -> home.tenants().contains(tenant)).findFirst();
+    return clusters.stream().filter(home -> home.tenants().contains(tenant)).findFirst();
   }
 }

@@ -555,7 +555,7 @@ final class McpCallHandler {
   }
 
   private long deadline() {
-    return System.nanoTime() + settings.longest().toNanos();
+    return System.nanoTime() + settings.maxRequestDuration().toNanos();
   }
 
   /**
@@ -621,7 +621,7 @@ final class McpCallHandler {
    * Asks for the decision on the request's own stream. A rejected submission counts as no decision.
    */
   private CompletionStage<Boolean> elicitApproval(PendingRequest it, ApprovalView approval) {
-    Duration timeout = settings.decision();
+    Duration timeout = settings.approvalTimeout();
     return sessions
         .entity(it.call().tenant(), it.session())
         .<McpSessionCommand.ClientReply>ask(

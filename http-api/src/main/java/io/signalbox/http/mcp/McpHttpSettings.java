@@ -15,18 +15,18 @@ import java.util.Set;
  *     call
  * @param polling how long an idle stream of a call stays open before the client is asked to
  *     reconnect
- * @param decision how long a client's user has to decide an approval that a call is waiting for
+ * @param approvalTimeout how long a client's user has to decide an approval that a call is waiting for
  */
 public record McpHttpSettings(
     List<String> hosts,
     List<String> origins,
     Optional<String> resource,
     List<String> authorizationServers,
-    Duration idle,
+    Duration idleTimeout,
     Duration polling,
     Duration retry,
-    Duration longest,
-    Duration decision,
+    Duration maxRequestDuration,
+    Duration approvalTimeout,
     Duration taskAfter,
     int streams,
     int events) {
@@ -49,7 +49,7 @@ public record McpHttpSettings(
     hosts = List.copyOf(hosts);
     origins = List.copyOf(origins);
     authorizationServers = List.copyOf(authorizationServers);
-    for (Duration it : new Duration[] {idle, polling, retry, longest, decision, taskAfter}) {
+    for (Duration it : new Duration[] {idleTimeout, polling, retry, maxRequestDuration, approvalTimeout, taskAfter}) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(streams > 0 && events > 0, "streams and events must be positive");

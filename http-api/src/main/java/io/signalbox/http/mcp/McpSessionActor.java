@@ -506,7 +506,7 @@ public final class McpSessionActor {
    */
   private Behavior<McpSessionCommand> resetIdleTimer() {
     boolean finished = client.isEmpty() || (isStateless() && activeCalls.isEmpty());
-    Duration idleTimeout = finished ? Duration.ofSeconds(5) : settings.idle();
+    Duration idleTimeout = finished ? Duration.ofSeconds(5) : settings.idleTimeout();
     timers.startSingleTimer(new Own.Idle(), new Own.Idle(), idleTimeout);
     return Behaviors.same();
   }

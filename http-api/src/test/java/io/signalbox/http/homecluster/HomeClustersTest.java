@@ -18,7 +18,7 @@ class HomeClustersTest {
       """;
 
   private static HomeClusters with(String hocon) {
-    return settings("signalbox.http.homes { " + hocon + " }").homes();
+    return settings("signalbox.http.homes { " + hocon + " }").homeClusters();
   }
 
   private static HttpSettings settings(String hocon) {

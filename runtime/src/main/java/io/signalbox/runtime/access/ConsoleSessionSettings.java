@@ -6,14 +6,14 @@ import java.time.Duration;
 /**
  * The lifetime of console sessions.
  *
- * @param idle the time without activity after which a session ends
- * @param longest the maximum lifetime
+ * @param idleTimeout the time without activity after which a session ends
+ * @param maxLifetime the maximum lifetime
  */
-public record ConsoleSessionSettings(Duration idle, Duration longest) {
+public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime) {
   private static final Duration MIN_IDLE = Duration.ofMinutes(1);
 
   public ConsoleSessionSettings {
-    if (idle.compareTo(MIN_IDLE) < 0 || longest.compareTo(idle) < 0) {
+    if (idleTimeout.compareTo(MIN_IDLE) < 0 || maxLifetime.compareTo(idleTimeout) < 0) {
       throw new IllegalArgumentException(
           "signalbox.runtime.sessions: idle must be at least 1m, and longest no shorter than idle");
     }

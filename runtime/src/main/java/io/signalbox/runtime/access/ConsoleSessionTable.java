@@ -48,8 +48,8 @@ final class ConsoleSessionTable {
       statement.setString(1, hash);
       statement.setString(2, origin instanceof Origin.Key(String key) ? key : null);
       statement.setString(3, origin instanceof Origin.Claims it ? it.claims().toString() : null);
-      statement.setLong(4, settings.idle().toSeconds());
-      statement.setLong(5, settings.longest().toSeconds());
+      statement.setLong(4, settings.idleTimeout().toSeconds());
+      statement.setLong(5, settings.maxLifetime().toSeconds());
       statement.executeUpdate();
     }
     if (origin instanceof Origin.Key(String key)) {
@@ -76,7 +76,7 @@ final class ConsoleSessionTable {
             "select key_hash, claims, began_at, idle_at < now() + ? * interval '1 second'"
                 + " from console_session where secret_hash = ? and idle_at > now()"
                 + " and ends_at > now()")) {
-      statement.setLong(1, settings.idle().minus(RENEWAL_INTERVAL).toSeconds());
+      statement.setLong(1, settings.idleTimeout().minus(RENEWAL_INTERVAL).toSeconds());
       statement.setString(2, hash);
       try (ResultSet row = statement.executeQuery()) {
         if (!row.next()) {
@@ -108,7 +108,7 @@ final class ConsoleSessionTable {
         connection.prepareStatement(
             "update console_session set idle_at = now() + ? * interval '1 second'"
                 + " where secret_hash = ?")) {
-      statement.setLong(1, settings.idle().toSeconds());
+      statement.setLong(1, settings.idleTimeout().toSeconds());
       statement.setString(2, hash);
       statement.executeUpdate();
     }

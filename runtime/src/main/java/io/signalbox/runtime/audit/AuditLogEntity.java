@@ -93,7 +93,7 @@ public final class AuditLogEntity
     this.clock = clock;
     this.settings = settings;
     this.id = id;
-    this.repeats = new RepeatedNoteAggregator(settings.repeats(), settings.refusalsPerMinute());
+    this.repeats = new RepeatedNoteAggregator(settings.aggregationWindow(), settings.refusalsPerMinute());
   }
 
   /** Returns the message that stops the entity once everything is written. */
@@ -126,8 +126,8 @@ public final class AuditLogEntity
 
   private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> onEnter(GateCommand.Enter it) {
     Instant now = clock.instant();
-    if (pending.size() >= settings.held() || !repeats.isNew(it.note(), now)) {
-      if (pending.size() >= settings.held()) {
+    if (pending.size() >= settings.maxQueued() || !repeats.isNew(it.note(), now)) {
+      if (pending.size() >= settings.maxQueued()) {
         context
             .getLog()
             .error(
@@ -137,7 +137,7 @@ public final class AuditLogEntity
       }
       it.replyTo().ifPresent(to -> to.tell(new GateReply.Counted()));
       if (!timers.isTimerActive(Own.COUNT)) {
-        timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.repeats());
+        timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.aggregationWindow());
       }
       return Effect().noReply();
     }
@@ -192,7 +192,7 @@ public final class AuditLogEntity
               Optional.empty()));
     }
     if (!repeats.isEmpty()) {
-      timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.repeats());
+      timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.aggregationWindow());
     }
     return Effect().noReply();
   }
@@ -224,7 +224,7 @@ public final class AuditLogEntity
 
   /** After a failed write, queues again the entries that are not in the last stored row. */
   private void onRecovered(AuditLogState state) {
-    context.setReceiveTimeout(settings.idle(), Own.IDLE);
+    context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE);
     pending =
         new ArrayList<>(
             Stream.concat(

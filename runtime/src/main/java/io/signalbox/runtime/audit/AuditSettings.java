@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** The settings of the audit trail. Each key is described in reference.conf. */
-public record AuditSettings(Path keyFile, EntitySettings gates, CheckpointSettings ledger) {
+public record AuditSettings(Path keyFile, EntitySettings log, CheckpointSettings ledger) {
   /** The settings of the audit log entities. */
   public record EntitySettings(
-      Duration repeats, int refusalsPerMinute, int held, Duration idle, int snapshotEvery) {
+      Duration aggregationWindow, int refusalsPerMinute, int maxQueued, Duration idleTimeout, int snapshotEvery) {
     public EntitySettings {
-      requirePositive("gates.repeats", repeats);
+      requirePositive("gates.repeats", aggregationWindow);
       requireRange("gates.refusals-per-minute", refusalsPerMinute, 1, 100_000);
-      requireRange("gates.held", held, 1, 1_000_000);
-      requirePositive("gates.idle", idle);
+      requireRange("gates.held", maxQueued, 1, 1_000_000);
+      requirePositive("gates.idle", idleTimeout);
       requireRange("gates.snapshot-every", snapshotEvery, 1, 100_000);
     }
   }
@@ -28,16 +28,16 @@ public record AuditSettings(Path keyFile, EntitySettings gates, CheckpointSettin
 
   /** Reads {@code signalbox.runtime.audit}. */
   public static AuditSettings from(Config audit) {
-    Config gates = audit.getConfig("gates");
+    Config log = audit.getConfig("gates");
     Config ledger = audit.getConfig("ledger");
     return new AuditSettings(
         Path.of(audit.getString("key-file")),
         new EntitySettings(
-            gates.getDuration("repeats"),
-            gates.getInt("refusals-per-minute"),
-            gates.getInt("held"),
-            gates.getDuration("idle"),
-            gates.getInt("snapshot-every")),
+            log.getDuration("repeats"),
+            log.getInt("refusals-per-minute"),
+            log.getInt("held"),
+            log.getDuration("idle"),
+            log.getInt("snapshot-every")),
         new CheckpointSettings(
             ledger.getDuration("statement-timeout"), ledger.getDuration("keep-checkpoints")));
   }

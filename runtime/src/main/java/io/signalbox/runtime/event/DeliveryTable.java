@@ -120,8 +120,8 @@ final class DeliveryTable {
           statement,
           settings.deliveries(),
           settings.deliveries(),
-          (double) settings.retryLongest().toMillis(),
-          (double) settings.retryShortest().toMillis());
+          (double) settings.maxBackoff().toMillis(),
+          (double) settings.minBackoff().toMillis());
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           CloudEvent event = Sql.parseJson(rows.getString(5), CloudEvent.class);

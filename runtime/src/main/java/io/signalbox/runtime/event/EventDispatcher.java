@@ -69,7 +69,7 @@ final class EventDispatcher {
     for (EventDelivery delivery : deliveries) {
       String tenant = delivery.run().tenant();
       // Each tenant can always queue one delivery, however many the others have.
-      if (queued < settings.deliveriesHeld() || !queues.containsKey(tenant)) {
+      if (queued < settings.maxQueuedDeliveries() || !queues.containsKey(tenant)) {
         queues.computeIfAbsent(tenant, _ -> new ArrayDeque<>()).add(delivery);
         queued++;
       }
@@ -85,7 +85,7 @@ final class EventDispatcher {
 
   /** Returns whether the queue can hold the result of one poll of the table. */
   boolean hasCapacity() {
-    return queued + settings.deliveries() <= settings.deliveriesHeld();
+    return queued + settings.deliveries() <= settings.maxQueuedDeliveries();
   }
 
   private void dispatchQueued() {
@@ -121,7 +121,7 @@ final class EventDispatcher {
         .entityRefFor(RunCommand.KEY, delivery.run().text())
         .ask(
             replyTo -> new RunCommand.Deliver(delivery.target(), event, replyTo),
-            settings.deliveryPatience());
+            settings.deliveryTimeout());
   }
 
   private CompletionStage<RunReply> start(EventDelivery delivery, WorkflowDefinition definition) {
@@ -145,7 +145,7 @@ final class EventDispatcher {
                         "event:" + delivery.event().source(),
                         false),
                     replyTo),
-            settings.deliveryPatience());
+            settings.deliveryTimeout());
   }
 
   private static Attempt classify(EventDelivery delivery, RunReply answer, Throwable failure) {

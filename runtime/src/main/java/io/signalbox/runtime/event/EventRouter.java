@@ -101,7 +101,7 @@ public final class EventRouter {
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(new Poll(), settings.lookInterval());
+                      timers.startTimerWithFixedDelay(new Poll(), settings.pollInterval());
                       timers.startTimerWithFixedDelay(new Trim(), settings.trimInterval());
                       return new EventRouter(
                               context, timers, database, definitions, blobs, settings)

@@ -9,16 +9,16 @@ public record EventSettings(
     int batch,
     int writers,
     int deliveries,
-    int deliveriesHeld,
-    Duration deliveryPatience,
-    Duration lookInterval,
-    Duration retryShortest,
-    Duration retryLongest,
+    int maxQueuedDeliveries,
+    Duration deliveryTimeout,
+    Duration pollInterval,
+    Duration minBackoff,
+    Duration maxBackoff,
     int attempts,
-    Duration remember,
-    Duration late,
+    Duration deduplicationWindow,
+    Duration lookback,
     Duration keepDeadLetters,
-    Duration keepGathered,
+    Duration keepCorrelated,
     Duration trimInterval,
     int trimBatch) {
   public EventSettings {
@@ -26,25 +26,25 @@ public record EventSettings(
     atLeastOne("batch", batch);
     atLeastOne("writers", writers);
     atLeastOne("deliveries", deliveries);
-    atLeastOne("deliveries-held", deliveriesHeld);
+    atLeastOne("deliveries-held", maxQueuedDeliveries);
     atLeastOne("attempts", attempts);
     atLeastOne("trim-batch", trimBatch);
-    positive("delivery-patience", deliveryPatience);
-    positive("look-interval", lookInterval);
-    positive("retry-shortest", retryShortest);
-    positive("remember", remember);
+    positive("delivery-patience", deliveryTimeout);
+    positive("look-interval", pollInterval);
+    positive("retry-shortest", minBackoff);
+    positive("remember", deduplicationWindow);
     positive("trim-interval", trimInterval);
     positive("keep-dead-letters", keepDeadLetters);
-    positive("keep-gathered", keepGathered);
-    if (late.isNegative() || late.compareTo(remember) > 0) {
+    positive("keep-gathered", keepCorrelated);
+    if (lookback.isNegative() || lookback.compareTo(deduplicationWindow) > 0) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.events.late must be from 0 to 'remember', but is " + late);
+          "signalbox.runtime.events.late must be from 0 to 'remember', but is " + lookback);
     }
-    if (deliveriesHeld < deliveries) {
+    if (maxQueuedDeliveries < deliveries) {
       throw new IllegalArgumentException(
           "signalbox.runtime.events.deliveries-held must not be less than deliveries");
     }
-    if (retryLongest.compareTo(retryShortest) < 0) {
+    if (maxBackoff.compareTo(minBackoff) < 0) {
       throw new IllegalArgumentException(
           "signalbox.runtime.events.retry-longest must not be less than retry-shortest");
     }
@@ -86,6 +86,6 @@ public record EventSettings(
   }
 
   boolean lateSubscribers() {
-    return !late.isZero();
+    return !lookback.isZero();
   }
 }

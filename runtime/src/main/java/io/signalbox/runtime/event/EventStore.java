@@ -139,7 +139,7 @@ final class EventStore {
   /** Returns deliveries to other subscriptions of the same runs that may want these events. */
   CompletionStage<List<EventDelivery>> reroute(List<EventDelivery> batch) {
     return database.call(
-        connection -> LateSubscriberMatcher.reroute(connection, batch, settings.retryShortest()));
+        connection -> LateSubscriberMatcher.reroute(connection, batch, settings.minBackoff()));
   }
 
   CompletionStage<Boolean> recordFailure(EventDelivery delivery, String reason) {
@@ -192,9 +192,9 @@ final class EventStore {
     int max = settings.trimBatch();
     return database.call(
         connection ->
-            DeliveryTable.trim(connection, settings.late(), max)
-                + EventInbox.trim(connection, settings.remember(), max)
-                + CorrelatedEventBuffer.trim(connection, settings.keepGathered(), max)
+            DeliveryTable.trim(connection, settings.lookback(), max)
+                + EventInbox.trim(connection, settings.deduplicationWindow(), max)
+                + CorrelatedEventBuffer.trim(connection, settings.keepCorrelated(), max)
                 + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max));
   }
 }

@@ -47,9 +47,9 @@ final class LateSubscriberMatcher {
         connection -> {
           List<EventDelivery> found = new ArrayList<>();
           for (Subscription subscription : subscriptions) {
-            found.addAll(find(connection, subscription, settings.late(), settings.batch()));
+            found.addAll(find(connection, subscription, settings.lookback(), settings.batch()));
           }
-          DeliveryTable.insert(connection, found, settings.retryShortest());
+          DeliveryTable.insert(connection, found, settings.minBackoff());
           return found;
         });
   }

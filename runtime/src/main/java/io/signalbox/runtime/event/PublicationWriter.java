@@ -79,11 +79,11 @@ final class PublicationWriter {
     }
 
     void add(List<EventDelivery> part) throws SQLException {
-      int capacity = Math.max(0, settings.deliveriesHeld() - immediate.size());
+      int capacity = Math.max(0, settings.maxQueuedDeliveries() - immediate.size());
       List<EventDelivery> inMemory = part.subList(0, Math.min(capacity, part.size()));
       List<EventDelivery> overflow = part.subList(inMemory.size(), part.size());
       immediate.addAll(inMemory);
-      DeliveryTable.insert(connection, inMemory, settings.retryShortest());
+      DeliveryTable.insert(connection, inMemory, settings.minBackoff());
       DeliveryTable.insert(connection, overflow, Duration.ZERO);
       more |= !overflow.isEmpty();
     }

@@ -14,8 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Extracts passages from documents, with at most two child processes at a time. Throws {@link
- * RefusalException} with the cause of a failure.
+ * Extracts passages from documents, with at most two child processes at a time. Throws {@link RefusalException} with the cause of a failure.
  */
 final class DocumentExtractor {
   private final Semaphore permits = new Semaphore(2, true);
@@ -33,7 +32,7 @@ final class DocumentExtractor {
       return PlainTextExtractor.extract(content);
     }
     try {
-      if (!permits.tryAcquire(settings.readerTime().toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!permits.tryAcquire(settings.readerTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
         throw RefusalException.busy("Too many documents are being read. Try again later.")
             .withCode(ErrorCode.OVERLOADED);
       }
@@ -60,7 +59,7 @@ final class DocumentExtractor {
     Path folder = Files.createTempDirectory("signalbox-document");
     try {
       Path result = folder.resolve("result");
-      long millis = settings.readerTime().toMillis();
+      long millis = settings.readerTimeout().toMillis();
       ProcessBuilder builder =
           new ProcessBuilder(
               Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),

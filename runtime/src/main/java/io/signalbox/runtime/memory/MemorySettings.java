@@ -19,10 +19,10 @@ public record MemorySettings(
     Optional<Duration> keep,
     Map<String, List<Path>> folders,
     long readerHeap,
-    Duration readerTime) {
+    Duration readerTimeout) {
   public MemorySettings {
     folders = Map.copyOf(folders);
-    if (scopeSize < 1 || cache < scopeSize || !readerTime.isPositive()) {
+    if (scopeSize < 1 || cache < scopeSize || !readerTimeout.isPositive()) {
       throw new IllegalArgumentException(
           "In signalbox.runtime.memories, scope-size and reader-time must be positive, and cache"
               + " must be at least scope-size.");

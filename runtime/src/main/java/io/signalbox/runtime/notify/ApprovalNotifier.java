@@ -81,7 +81,7 @@ public final class ApprovalNotifier {
   }
 
   private Behavior<Object> start(TimerScheduler<Object> timers) {
-    timers.startTimerWithFixedDelay(new Poll(), settings.lookInterval());
+    timers.startTimerWithFixedDelay(new Poll(), settings.pollInterval());
     timers.startTimerWithFixedDelay(new Trim(), CLEANUP_INTERVAL);
     return Behaviors.receiveMessage(
         message -> {
@@ -116,7 +116,7 @@ public final class ApprovalNotifier {
     Instant now = clock.instant();
     // These leases expired without a result, so any node may take the messages again.
     inFlight.values().removeIf(it -> it.errand().leaseUntil().isBefore(now));
-    int capacity = settings.atOnce() - inFlight.size();
+    int capacity = settings.maxConcurrent() - inFlight.size();
     if (polling || capacity < 1) {
       return;
     }
@@ -191,7 +191,7 @@ public final class ApprovalNotifier {
   }
 
   private Duration backoff(int attempts) {
-    return new ExponentialBackoff(settings.retryShortest(), settings.retryLongest())
+    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff())
         .after(attempts);
   }
 

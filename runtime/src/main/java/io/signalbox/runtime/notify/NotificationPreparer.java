@@ -118,7 +118,7 @@ final class NotificationPreparer {
           connection,
           due,
           "the approval request itself has not been delivered yet",
-          settings.retryShortest());
+          settings.minBackoff());
     } else {
       NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
     }
@@ -139,8 +139,8 @@ final class NotificationPreparer {
           Json.MAPPER
               .writerWithDefaultPrettyPrinter()
               .writeValueAsString(approval.arguments().orElse(approval.details()));
-      return text.length() > settings.showMost()
-          ? text.substring(0, settings.showMost()) + " ... (shortened)"
+      return text.length() > settings.maxPreviewCharacters()
+          ? text.substring(0, settings.maxPreviewCharacters()) + " ... (shortened)"
           : text;
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);

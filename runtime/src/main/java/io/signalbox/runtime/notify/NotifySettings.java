@@ -9,14 +9,14 @@ public record NotifySettings(
     String publicUrl,
     String linkKey,
     Duration linkLifetime,
-    Duration lookInterval,
-    int atOnce,
+    Duration pollInterval,
+    int maxConcurrent,
     Duration lease,
-    Duration retryShortest,
-    Duration retryLongest,
+    Duration minBackoff,
+    Duration maxBackoff,
     int attempts,
     Duration keep,
-    int showMost) {
+    int maxPreviewCharacters) {
   public NotifySettings {
     URI uri = URI.create(publicUrl);
     require(
@@ -25,13 +25,13 @@ public record NotifySettings(
     require(
         linkKey.isEmpty() || linkKey.length() >= 32, "link-key must have at least 32 characters");
     for (Duration duration :
-        new Duration[] {linkLifetime, lookInterval, lease, retryShortest, retryLongest, keep}) {
+        new Duration[] {linkLifetime, pollInterval, lease, minBackoff, maxBackoff, keep}) {
       require(duration.isPositive(), "every duration must be positive");
     }
-    require(atOnce > 0 && attempts > 0, "at-once and attempts must be 1 or more");
-    require(showMost >= 100 && showMost <= 2500, "show-most must be from 100 to 2500");
+    require(maxConcurrent > 0 && attempts > 0, "at-once and attempts must be 1 or more");
+    require(maxPreviewCharacters >= 100 && maxPreviewCharacters <= 2500, "show-most must be from 100 to 2500");
     require(
-        retryShortest.compareTo(retryLongest) <= 0, "retry-shortest must not exceed retry-longest");
+        minBackoff.compareTo(maxBackoff) <= 0, "retry-shortest must not exceed retry-longest");
   }
 
   /** Reads {@code signalbox.runtime.notifications}. */

@@ -40,10 +40,10 @@ final class OidcTokenVerifier {
         JWKSourceBuilder.create(jwks)
             // The second argument limits the wait for another thread's fetch, which reads at most
             // two documents.
-            .cache(settings.keysFor().toMillis(), 2 * settings.timeout().toMillis())
+            .cache(settings.keyCacheTtl().toMillis(), 2 * settings.timeout().toMillis())
             .refreshAheadCache(false)
-            .rateLimited(settings.refetch().toMillis())
-            .outageTolerant(settings.keysFor().plus(settings.outage()).toMillis())
+            .rateLimited(settings.refetchInterval().toMillis())
+            .outageTolerant(settings.keyCacheTtl().plus(settings.outageGracePeriod()).toMillis())
             .build();
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(

@@ -13,11 +13,11 @@ import java.util.Set;
 public record TokenSettings(
     List<OidcIssuer> issuers,
     Duration clockSkew,
-    Duration keysFor,
-    Duration refetch,
-    Duration outage,
+    Duration keyCacheTtl,
+    Duration refetchInterval,
+    Duration outageGracePeriod,
     Duration timeout,
-    long bytes) {
+    long maxResponseBytes) {
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
   public TokenSettings {
@@ -27,10 +27,10 @@ public record TokenSettings(
     require(
         !clockSkew.isNegative() && clockSkew.compareTo(MAX_CLOCK_SKEW) <= 0,
         "clock-skew must be from 0 s to " + MAX_CLOCK_SKEW);
-    require(refetch.isPositive() && timeout.isPositive(), "every duration must be positive");
-    require(keysFor.compareTo(refetch) > 0, "keys-for must be longer than refetch");
-    require(!outage.isNegative(), "outage must not be negative");
-    require(bytes >= 1024, "bytes must be at least 1 KiB");
+    require(refetchInterval.isPositive() && timeout.isPositive(), "every duration must be positive");
+    require(keyCacheTtl.compareTo(refetchInterval) > 0, "keys-for must be longer than refetch");
+    require(!outageGracePeriod.isNegative(), "outage must not be negative");
+    require(maxResponseBytes >= 1024, "bytes must be at least 1 KiB");
   }
 
   /** Reads {@code signalbox.runtime.tokens}. */

@@ -119,7 +119,7 @@ public final class QuotaEntity
   public SignalHandler<Kept> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(
-            RecoveryCompleted.instance(), _ -> context.setReceiveTimeout(settings.idle(), Own.IDLE))
+            RecoveryCompleted.instance(), _ -> context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE))
         .build();
   }
 
@@ -156,7 +156,7 @@ public final class QuotaEntity
    */
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueue(
       QuotaCommand command, ActorRef<QuotaReply> replyTo) {
-    if (queue.size() >= settings.maxArrived()) {
+    if (queue.size() >= settings.maxQueuedRequests()) {
       return Effect().reply(replyTo, new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
     queue.add(command);
@@ -170,7 +170,7 @@ public final class QuotaEntity
   /** Queues a settlement. No caller waits for it, so it can share a row with the next request. */
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueueSettle(
       QuotaCommand.Settle command) {
-    if (queue.size() >= settings.maxArrived()) {
+    if (queue.size() >= settings.maxQueuedRequests()) {
       return Effect().reply(command.replyTo(), new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
     if (queue.isEmpty() && !flushing) {

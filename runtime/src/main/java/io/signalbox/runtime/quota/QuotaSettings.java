@@ -6,27 +6,27 @@ import java.time.Duration;
 /**
  * The settings of a tenant's quota entity.
  *
- * @param maxArrived the number of requests queued during a write; further ones are answered with
+ * @param maxQueuedRequests the number of requests queued during a write; further ones are answered with
  *     "busy"
  * @param counters the maximum number of counters per tenant
- * @param remember how long the key of an ended call is remembered
+ * @param deduplicationWindow how long the key of an ended call is remembered
  * @param sweepEvery the interval at which expired entries are removed
  * @param snapshotEvery the number of event batches between snapshots
- * @param idle the time without a message after which the entity is passivated
+ * @param idleTimeout the time without a message after which the entity is passivated
  */
 public record QuotaSettings(
-    int maxArrived,
+    int maxQueuedRequests,
     int counters,
-    Duration remember,
+    Duration deduplicationWindow,
     Duration sweepEvery,
     int snapshotEvery,
-    Duration idle) {
+    Duration idleTimeout) {
   public QuotaSettings {
-    if (maxArrived < 1 || counters < 1 || snapshotEvery < 1) {
+    if (maxQueuedRequests < 1 || counters < 1 || snapshotEvery < 1) {
       throw new IllegalArgumentException(
           "signalbox.runtime.quota: max-arrived, counters and snapshot-every must be at least 1");
     }
-    if (!remember.isPositive() || !sweepEvery.isPositive() || !idle.isPositive()) {
+    if (!deduplicationWindow.isPositive() || !sweepEvery.isPositive() || !idleTimeout.isPositive()) {
       throw new IllegalArgumentException(
           "signalbox.runtime.quota: remember, sweep-every and idle must be positive");
     }
@@ -44,6 +44,6 @@ public record QuotaSettings(
   }
 
   QuotaDecider.Bounds bounds() {
-    return new QuotaDecider.Bounds(counters, remember);
+    return new QuotaDecider.Bounds(counters, deduplicationWindow);
   }
 }

@@ -63,7 +63,7 @@ public final class JournalReader {
             RecentRowCache.of(Adapter.toClassic(context.getSystem())),
             ContentKeyStore.of(Adapter.toClassic(context.getSystem())));
     this.onTampering = onTampering;
-    this.backoff = new ExponentialBackoff(settings.retryShortest(), settings.retryLongest());
+    this.backoff = new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff());
   }
 
   /**

@@ -48,8 +48,8 @@ public final class ViewActor {
     this.database = database;
     this.settings = settings;
     this.keys = ContentKeyStore.of(Adapter.toClassic(context.getSystem()));
-    this.limiter = new FairConcurrencyLimiter(settings.queriesAtOnce());
-    this.diagnosisLimiter = new FairConcurrencyLimiter(2, settings.queriesAtOnce());
+    this.limiter = new FairConcurrencyLimiter(settings.maxConcurrentQueries());
+    this.diagnosisLimiter = new FairConcurrencyLimiter(2, settings.maxConcurrentQueries());
   }
 
   public static Behavior<ViewQuery> create(Database database, ViewSettings settings) {

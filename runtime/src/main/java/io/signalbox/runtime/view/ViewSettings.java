@@ -6,24 +6,24 @@ import java.time.Duration;
 /** The settings for reading the journal into views. Each key is described in reference.conf. */
 public record ViewSettings(
     Duration pollInterval,
-    Duration pollLongest,
+    Duration maxPollInterval,
     int batch,
     int readers,
     Duration statementTimeout,
-    Duration retryShortest,
-    Duration retryLongest,
-    int queriesAtOnce,
+    Duration minBackoff,
+    Duration maxBackoff,
+    int maxConcurrentQueries,
     int traceRows,
     WakerSettings waker) {
   public ViewSettings {
     requirePositive("poll-interval", pollInterval);
-    requireOrdered("poll-interval", pollInterval, "poll-longest", pollLongest);
+    requireOrdered("poll-interval", pollInterval, "poll-longest", maxPollInterval);
     requireRange("batch", batch, 1, 10_000);
     requireRange("readers", readers, 1, 64);
     requirePositive("statement-timeout", statementTimeout);
-    requirePositive("retry-shortest", retryShortest);
-    requireOrdered("retry-shortest", retryShortest, "retry-longest", retryLongest);
-    requireRange("queries-at-once", queriesAtOnce, 1, 10_000);
+    requirePositive("retry-shortest", minBackoff);
+    requireOrdered("retry-shortest", minBackoff, "retry-longest", maxBackoff);
+    requireRange("queries-at-once", maxConcurrentQueries, 1, 10_000);
     requireRange("trace-rows", traceRows, 1, 1_000_000);
   }
 
@@ -31,17 +31,17 @@ public record ViewSettings(
   public record WakerSettings(
       Duration interval,
       int batch,
-      Duration againShortest,
-      Duration againLongest,
-      Duration sweepPace,
-      Duration sweepPatience) {
+      Duration minBackoff,
+      Duration maxBackoff,
+      Duration sweepInterval,
+      Duration sweepTimeout) {
     public WakerSettings {
       requirePositive("waker.interval", interval);
       requireRange("waker.batch", batch, 1, 10_000);
-      requirePositive("waker.again-shortest", againShortest);
-      requireOrdered("waker.again-shortest", againShortest, "waker.again-longest", againLongest);
-      requirePositive("waker.sweep-pace", sweepPace);
-      requirePositive("waker.sweep-patience", sweepPatience);
+      requirePositive("waker.again-shortest", minBackoff);
+      requireOrdered("waker.again-shortest", minBackoff, "waker.again-longest", maxBackoff);
+      requirePositive("waker.sweep-pace", sweepInterval);
+      requirePositive("waker.sweep-patience", sweepTimeout);
     }
   }
 
@@ -78,7 +78,7 @@ public record ViewSettings(
     Duration pause = elapsed.multipliedBy(3);
     return pause.compareTo(pollInterval) < 0
         ? pollInterval
-        : pause.compareTo(pollLongest) > 0 ? pollLongest : pause;
+        : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
   }
 
   /** Returns the statement timeout for JDBC, in whole seconds and at least one. */

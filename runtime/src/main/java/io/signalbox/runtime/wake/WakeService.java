@@ -79,7 +79,7 @@ public final class WakeService {
     this.settings = settings.waker();
     this.rows = new WakeTableReader(settings);
     this.entities = entities;
-    this.backoff = new ExponentialBackoff(settings.retryShortest(), settings.retryLongest());
+    this.backoff = new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff());
   }
 
   /** Starts the cluster singleton. Sharding for the entities must already be initialized. */
@@ -98,7 +98,7 @@ public final class WakeService {
             });
     SupervisorStrategy restart =
         SupervisorStrategy.restartWithBackoff(
-            settings.retryShortest(), settings.retryLongest(), 0.2);
+            settings.minBackoff(), settings.maxBackoff(), 0.2);
     return ClusterSingleton.get(system)
         .init(
             SingletonActor.of(Behaviors.supervise(waker).onFailure(restart), "waker")
@@ -148,7 +148,7 @@ public final class WakeService {
         due.pings().forEach(entities);
         backlogged = due.pings().size() == settings.batch();
         timers.startSingleTimer(
-            new Poll(), backlogged ? settings.sweepPace() : settings.interval());
+            new Poll(), backlogged ? settings.sweepInterval() : settings.interval());
       }
       case PollFailed failed -> {
         failures++;
@@ -186,7 +186,7 @@ public final class WakeService {
 
   private void onSwept(WakeSweep.Step step) {
     step.pings().forEach(entities);
-    step.next().ifPresent(next -> handle(next, settings.sweepPace()));
+    step.next().ifPresent(next -> handle(next, settings.sweepInterval()));
     if (step.next().isEmpty() && nodeLost) {
       nodeLost = false;
       timers.startSingleTimer(new SweepAll(), SECOND_SWEEP_DELAY);

@@ -25,7 +25,7 @@ sealed interface WakeSweep {
     public Step step(
         Connection connection, WakeTableReader rows, ViewSettings.WakerSettings settings)
         throws SQLException {
-      long remainingChecks = settings.sweepPatience().dividedBy(settings.sweepPace());
+      long remainingChecks = settings.sweepTimeout().dividedBy(settings.sweepInterval());
       return new CatchUp(rows.currentMark(connection), remainingChecks)
           .step(connection, rows, settings);
     }

@@ -90,8 +90,8 @@ final class WakeTableReader {
       if (roundRobin) {
         statement.setInt(next++, waker.batch());
       }
-      statement.setDouble(next++, waker.againLongest().toMillis() / 1000.0);
-      statement.setDouble(next, waker.againShortest().toMillis() / 1000.0);
+      statement.setDouble(next++, waker.maxBackoff().toMillis() / 1000.0);
+      statement.setDouble(next, waker.minBackoff().toMillis() / 1000.0);
       return readPings(statement);
     }
   }
@@ -106,7 +106,7 @@ final class WakeTableReader {
       statement.setObject(1, after.nextCheck());
       statement.setString(2, after.kind());
       statement.setString(3, after.entityId());
-      statement.setDouble(4, 2 * waker.againLongest().toMillis() / 1000.0);
+      statement.setDouble(4, 2 * waker.maxBackoff().toMillis() / 1000.0);
       statement.setInt(5, waker.batch());
       List<WakePing> pings = new ArrayList<>();
       Position last = after;

@@ -19,7 +19,7 @@ class AuditSettingsTest {
   void theDefaultsAreThoseThatAreDocumented() {
     AuditSettings settings = with("");
     assertThat(settings.keyFile()).isEqualTo(Path.of("audit.key"));
-    assertThat(settings.gates())
+    assertThat(settings.log())
         .isEqualTo(
             new AuditSettings.EntitySettings(
                 Duration.ofSeconds(60), 300, 10_000, Duration.ofMinutes(2), 200));

@@ -42,7 +42,7 @@ class LimitsTest {
     RuntimeSettings settings = RuntimeSettings.from(DEFAULTS);
     assertThat(settings.definitions()).isEqualTo(DefinitionLimits.DEFAULTS);
     assertThat(settings.expressions()).isEqualTo(ExpressionLimits.DEFAULTS);
-    assertThat(settings.bounds().limits()).isEqualTo(RunLimits.STANDARD);
+    assertThat(settings.limits().limits()).isEqualTo(RunLimits.STANDARD);
     assertThat(settings.schemas()).isEqualTo(new SchemaDirectories(List.of(), 1000, 1 << 20));
   }
 

@@ -33,11 +33,11 @@ class TokenSettingsTest {
     TokenSettings settings = read("");
     assertThat(settings.issuers()).isEmpty();
     assertThat(settings.clockSkew()).isEqualTo(Duration.ofSeconds(60));
-    assertThat(settings.keysFor()).isEqualTo(Duration.ofMinutes(5));
-    assertThat(settings.refetch()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.outage()).isEqualTo(Duration.ofHours(1));
+    assertThat(settings.keyCacheTtl()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(settings.refetchInterval()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(settings.outageGracePeriod()).isEqualTo(Duration.ofHours(1));
     assertThat(settings.timeout()).isEqualTo(Duration.ofSeconds(3));
-    assertThat(settings.bytes()).isEqualTo(256 * 1024);
+    assertThat(settings.maxResponseBytes()).isEqualTo(256 * 1024);
   }
 
   @Test

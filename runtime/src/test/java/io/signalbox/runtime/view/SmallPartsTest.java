@@ -74,7 +74,7 @@ class SmallPartsTest {
     ViewSettings settings = ViewSettings.from(config);
     assertThat(settings.pollInterval()).isEqualTo(Duration.ofMillis(100));
     assertThat(settings.batch()).isEqualTo(5000);
-    assertThat(settings.waker().againLongest()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(settings.waker().maxBackoff()).isEqualTo(Duration.ofMinutes(5));
     var wrong = ConfigFactory.parseString("retry-longest = 1 ms").withFallback(config);
     assertThatThrownBy(() -> ViewSettings.from(wrong))
         .hasMessageContaining("signalbox.runtime.views.retry-longest")

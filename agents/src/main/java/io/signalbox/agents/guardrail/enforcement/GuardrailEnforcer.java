@@ -58,8 +58,8 @@ public final class GuardrailEnforcer {
    */
   public static GuardrailEnforcer create(
       GuardrailSettings settings, EgressGuard egress, PseudonymStore pseudonyms) {
-    var embedder = new MiniLmEmbedder(settings.remembered());
-    var client = HttpClient.newBuilder().connectTimeout(settings.patience()).build();
+    var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
+    var client = HttpClient.newBuilder().connectTimeout(settings.requestTimeout()).build();
     var detectors =
         DetectorRegistry.builtIn(
             new InjectionDetector(embedder, InjectionClassifier.loadBundled()),
@@ -67,9 +67,9 @@ public final class GuardrailEnforcer {
             new JudgeDetector(client, egress, settings.credentials()),
             settings.region());
     return new GuardrailEnforcer(
-        new GuardrailEvaluator(detectors, settings.mostCharacters(), settings.longest()),
+        new GuardrailEvaluator(detectors, settings.maxCharacters(), settings.scanTimeout()),
         pseudonyms,
-        settings.patience());
+        settings.requestTimeout());
   }
 
   /** Returns the detectors that checks can name. */

@@ -8,27 +8,27 @@ import java.util.TreeMap;
 /**
  * Guardrail settings, read at startup.
  *
- * @param mostCharacters the maximum number of characters inspected in one piece of content
- * @param longest the time limit for inspecting one piece of content
+ * @param maxCharacters the maximum number of characters inspected in one piece of content
+ * @param scanTimeout the time limit for inspecting one piece of content
  * @param region the region of phone numbers without a country code, or empty for any common region
- * @param remembered the maximum number of cached embeddings
- * @param patience the timeout for the pseudonym store
+ * @param maxCachedEmbeddings the maximum number of cached embeddings
+ * @param requestTimeout the timeout for the pseudonym store
  * @param credentials the credentials sent to external judges, by name
  */
 public record GuardrailSettings(
-    int mostCharacters,
-    Duration longest,
+    int maxCharacters,
+    Duration scanTimeout,
     String region,
-    int remembered,
-    Duration patience,
+    int maxCachedEmbeddings,
+    Duration requestTimeout,
     Map<String, String> credentials) {
   public GuardrailSettings {
     credentials = Map.copyOf(credentials);
-    if (mostCharacters < 1 || remembered < 1) {
+    if (maxCharacters < 1 || maxCachedEmbeddings < 1) {
       throw new IllegalArgumentException(
           "The settings most-characters and remembered must be at least 1.");
     }
-    if (!patience.isPositive() || !longest.isPositive()) {
+    if (!requestTimeout.isPositive() || !scanTimeout.isPositive()) {
       throw new IllegalArgumentException(
           "The settings patience and longest must be positive durations.");
     }

@@ -10,11 +10,11 @@ import java.nio.charset.StandardCharsets;
  * Estimates the maximum number of tokens of a model call before it is made.
  *
  * @param bytesPerToken the minimum number of text bytes per token
- * @param perLine the token overhead of each message and each tool
+ * @param tokensPerMessage the token overhead of each message and each tool
  */
-public record TokenEstimateSettings(double bytesPerToken, int perLine) {
+public record TokenEstimateSettings(double bytesPerToken, int tokensPerMessage) {
   public TokenEstimateSettings {
-    if (!(bytesPerToken >= 1 && bytesPerToken <= 16) || perLine < 0 || perLine > 1000) {
+    if (!(bytesPerToken >= 1 && bytesPerToken <= 16) || tokensPerMessage < 0 || tokensPerMessage > 1000) {
       throw new IllegalArgumentException(
           "signalbox.agents.quota: bytes-per-token must be from 1 to 16, tokens-per-line from 0 to"
               + " 1000");
@@ -59,7 +59,7 @@ public record TokenEstimateSettings(double bytesPerToken, int perLine) {
    */
   public Usage estimate(long bytes, int lines, long output) {
     return new Usage(
-        1, (long) Math.ceil(bytes / bytesPerToken) + (1L + lines) * perLine, output, 0);
+        1, (long) Math.ceil(bytes / bytesPerToken) + (1L + lines) * tokensPerMessage, output, 0);
   }
 
   private static long bytes(String text) {

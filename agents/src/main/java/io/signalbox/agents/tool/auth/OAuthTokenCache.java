@@ -28,7 +28,7 @@ public final class OAuthTokenCache {
   public OAuthTokenCache(OAuthTokenSettings settings) {
     this.settings = settings;
     this.entries =
-        CacheBuilder.newBuilder().maximumSize(settings.most()).<String, Entry>build().asMap();
+        CacheBuilder.newBuilder().maximumSize(settings.maxCached()).<String, Entry>build().asMap();
   }
 
   /** Returns a token that is currently valid. */
@@ -57,8 +57,8 @@ public final class OAuthTokenCache {
       entry.validUntil =
           grant
               .expires()
-              .map(it -> it.minus(settings.margin()))
-              .orElseGet(() -> http.now().plus(settings.unstated()));
+              .map(it -> it.minus(settings.refreshMargin()))
+              .orElseGet(() -> http.now().plus(settings.defaultLifetime()));
       return grant.token();
     } finally {
       entry.lock.unlock();
@@ -96,7 +96,7 @@ public final class OAuthTokenCache {
     }
     if (entry.endpoint.isEmpty() || !http.now().isBefore(entry.endpointValidUntil)) {
       entry.endpoint = Optional.of(OAuthIssuerClient.discoverTokenEndpoint(http, request));
-      entry.endpointValidUntil = http.now().plus(settings.discovery());
+      entry.endpointValidUntil = http.now().plus(settings.discoveryTtl());
     }
     return entry.endpoint.get();
   }

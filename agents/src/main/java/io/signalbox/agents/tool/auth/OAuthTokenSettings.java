@@ -6,17 +6,17 @@ import java.time.Duration;
 /**
  * The size and lifetimes of the OAuth token cache.
  *
- * @param most the maximum number of tokens on this node; the least recently used is evicted first
- * @param margin how long before its expiry a token is renewed
- * @param unstated the assumed lifetime of a token without an expiry
- * @param discovery how long an issuer's metadata is cached
+ * @param maxCached the maximum number of tokens on this node; the least recently used is evicted first
+ * @param refreshMargin how long before its expiry a token is renewed
+ * @param defaultLifetime the assumed lifetime of a token without an expiry
+ * @param discoveryTtl how long an issuer's metadata is cached
  */
-public record OAuthTokenSettings(int most, Duration margin, Duration unstated, Duration discovery) {
+public record OAuthTokenSettings(int maxCached, Duration refreshMargin, Duration defaultLifetime, Duration discoveryTtl) {
   public OAuthTokenSettings {
-    if (most < 1) {
+    if (maxCached < 1) {
       throw new IllegalArgumentException("tokens.most must be at least 1");
     }
-    if (margin.isNegative() || unstated.isNegative() || discovery.isNegative()) {
+    if (refreshMargin.isNegative() || defaultLifetime.isNegative() || discoveryTtl.isNegative()) {
       throw new IllegalArgumentException("Token durations must not be negative.");
     }
   }

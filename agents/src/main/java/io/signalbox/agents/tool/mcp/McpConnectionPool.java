@@ -128,7 +128,7 @@ public final class McpConnectionPool implements AutoCloseable {
 
   /** Closes idle connections and connections to servers that no longer exist. */
   void evictUnless(Predicate<McpConnectionKey> current) throws CallException {
-    Instant idleCutoff = Instant.now().minus(settings().idle());
+    Instant idleCutoff = Instant.now().minus(settings().idleTimeout());
     List<McpConnection> evicted = new ArrayList<>();
     synchronized (slots) {
       slots
@@ -181,7 +181,7 @@ public final class McpConnectionPool implements AutoCloseable {
     McpSettings limits = settings();
     McpClientTransport transport =
         transports.orElseThrow(McpConnectionPool::unsupported).create(connectionKey);
-    McpClientRelay relay = new McpClientRelay(connectionKey, sessions, limits.clientPatience());
+    McpClientRelay relay = new McpClientRelay(connectionKey, sessions, limits.clientTimeout());
     try {
       return McpConnection.open(limits, transport, relay, clientCapabilities(connectionKey));
     } catch (RuntimeException e) {
@@ -240,11 +240,11 @@ public final class McpConnectionPool implements AutoCloseable {
   private void evictIdle(McpConnectionKey requested, List<McpConnection> evicted)
       throws CallException {
     McpSettings limits = settings();
-    Instant idleCutoff = Instant.now().minus(limits.idle());
+    Instant idleCutoff = Instant.now().minus(limits.idleTimeout());
     long processes = slots.keySet().stream().filter(McpConnectionPool::isProcess).count();
     boolean overLimit =
-        slots.size() > limits.most()
-            || (isProcess(requested) && processes > limits.stdio().atOnce());
+        slots.size() > limits.maxConnections()
+            || (isProcess(requested) && processes > limits.stdio().maxProcesses());
     List<Map.Entry<McpConnectionKey, Slot>> idle =
         slots.entrySet().stream()
             .filter(it -> !it.getKey().equals(requested) && it.getValue().isFree())

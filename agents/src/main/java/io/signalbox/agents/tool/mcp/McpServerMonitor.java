@@ -86,7 +86,7 @@ public final class McpServerMonitor {
         Behaviors.supervise(McpConnectionReaper.create(servers, catalog))
             .onFailure(
                 SupervisorStrategy.restartWithBackoff(
-                    settings.retryShortest(), settings.retryLongest(), 0.2)),
+                    settings.minBackoff(), settings.maxBackoff(), 0.2)),
         "signalbox-mcp-tidy",
         Props.empty());
     Behavior<Message> monitor =
@@ -103,7 +103,7 @@ public final class McpServerMonitor {
                     Behaviors.supervise(monitor)
                         .onFailure(
                             SupervisorStrategy.restartWithBackoff(
-                                settings.retryShortest(), settings.retryLongest(), 0.2)),
+                                settings.minBackoff(), settings.maxBackoff(), 0.2)),
                     "mcp-watch")
                 .withSettings(
                     ClusterSingletonSettings.create(system).withRole(NodeRole.AGENTS.text())));
@@ -166,7 +166,7 @@ public final class McpServerMonitor {
         name,
         new NextCheck(
             it.digest(),
-            Instant.now().plus(failed ? retryDelay(failures) : settings.watch()),
+            Instant.now().plus(failed ? retryDelay(failures) : settings.healthCheckInterval()),
             failures));
     boolean changed =
         last == null
@@ -192,7 +192,7 @@ public final class McpServerMonitor {
   }
 
   private Duration retryDelay(int failures) {
-    return new ExponentialBackoff(settings.retryShortest(), settings.retryLongest())
+    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff())
         .after(failures);
   }
 

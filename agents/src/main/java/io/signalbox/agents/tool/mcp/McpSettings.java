@@ -8,19 +8,19 @@ import java.util.Optional;
 /**
  * The settings of connections to MCP servers. The reference configuration describes each key.
  *
- * @param most the maximum number of connections on one node
- * @param recheck the maximum age of a connection's tool list when a tool is called
- * @param clientPatience how long a client may take to answer a server's request
+ * @param maxConnections the maximum number of connections on one node
+ * @param recheckInterval the maximum age of a connection's tool list when a tool is called
+ * @param clientTimeout how long a client may take to answer a server's request
  */
 public record McpSettings(
-    int most,
-    Duration idle,
+    int maxConnections,
+    Duration idleTimeout,
     Duration connectTimeout,
-    Duration recheck,
-    Duration watch,
-    Duration retryShortest,
-    Duration retryLongest,
-    Duration clientPatience,
+    Duration recheckInterval,
+    Duration healthCheckInterval,
+    Duration minBackoff,
+    Duration maxBackoff,
+    Duration clientTimeout,
     int maxMessageBytes,
     int maxItems,
     Stdio stdio) {
@@ -33,14 +33,14 @@ public record McpSettings(
   public record Stdio(
       boolean enabled,
       List<String> commands,
-      int atOnce,
+      int maxProcesses,
       long memory,
       int files,
       long fileSize,
       Optional<String> user) {
     public Stdio {
       commands = List.copyOf(commands);
-      if (atOnce < 1 || memory < 1 || files < 1 || fileSize < 0) {
+      if (maxProcesses < 1 || memory < 1 || files < 1 || fileSize < 0) {
         throw new IllegalArgumentException("mcp.stdio: every limit must be 1 or more");
       }
     }
@@ -58,13 +58,13 @@ public record McpSettings(
   }
 
   public McpSettings {
-    if (most < 1 || maxItems < 1 || maxMessageBytes < 1024) {
+    if (maxConnections < 1 || maxItems < 1 || maxMessageBytes < 1024) {
       throw new IllegalArgumentException(
           "mcp: most and max-items must be 1 or more, max-message-bytes at least 1 KiB");
     }
     for (Duration it :
         List.of(
-            idle, connectTimeout, recheck, watch, retryShortest, retryLongest, clientPatience)) {
+            idleTimeout, connectTimeout, recheckInterval, healthCheckInterval, minBackoff, maxBackoff, clientTimeout)) {
       if (!it.isPositive()) {
         throw new IllegalArgumentException("mcp: every duration must be positive");
       }

@@ -47,7 +47,7 @@ final class OpenApiDocumentCache {
   synchronized Entry entry(String tenant, String document, Instant now) {
     entries.values().removeIf(it -> !now.isBefore(it.expiresAt));
     var entry = entries.computeIfAbsent(tenant + " " + document, _ -> new Entry(tenant));
-    if (entries.size() > settings.most()) {
+    if (entries.size() > settings.maxCached()) {
       entries.values().remove(entries.values().iterator().next());
     }
     return entry;
@@ -55,7 +55,7 @@ final class OpenApiDocumentCache {
 
   synchronized void put(Entry entry, OpenApiSource.Compressed text, Instant now) {
     entry.text = Optional.of(text);
-    entry.expiresAt = now.plus(settings.keep());
+    entry.expiresAt = now.plus(settings.cacheTtl());
     entry.bytes += text.size();
     evictToFit(entry.tenant);
   }
@@ -69,10 +69,10 @@ final class OpenApiDocumentCache {
   private void evictToFit(String tenant) {
     var all = entries.values();
     while (totalBytes(all.stream().filter(it -> it.tenant.equals(tenant)).toList())
-        > settings.mostBytes() / 2) {
+        > settings.cacheSize() / 2) {
       all.remove(all.stream().filter(it -> it.tenant.equals(tenant)).findFirst().orElseThrow());
     }
-    while (totalBytes(all) > settings.mostBytes()) {
+    while (totalBytes(all) > settings.cacheSize()) {
       all.remove(all.iterator().next());
     }
   }

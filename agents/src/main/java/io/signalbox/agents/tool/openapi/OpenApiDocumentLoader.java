@@ -18,7 +18,7 @@ public final class OpenApiDocumentLoader {
   public OpenApiDocumentLoader(OpenApiSettings settings) {
     this.settings = settings;
     this.cache = new OpenApiDocumentCache(settings);
-    this.parseLimiter = new DocumentParseLimiter(settings.atOnce());
+    this.parseLimiter = new DocumentParseLimiter(settings.maxConcurrentLoads());
   }
 
   /**

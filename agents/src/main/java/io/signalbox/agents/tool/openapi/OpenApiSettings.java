@@ -8,20 +8,20 @@ import java.util.List;
 /**
  * The allowed sources of OpenAPI documents and the limits of their cache.
  *
- * @param most the maximum number of documents on this node; the least recently used is evicted
+ * @param maxCached the maximum number of documents on this node; the least recently used is evicted
  *     first
- * @param mostBytes the maximum total size, of which one tenant may use half
- * @param atOnce the maximum number of documents parsed concurrently on this node, of which one
+ * @param cacheSize the maximum total size, of which one tenant may use half
+ * @param maxConcurrentLoads the maximum number of documents parsed concurrently on this node, of which one
  *     tenant may use half
- * @param keep how long a document is cached before it is loaded again
+ * @param cacheTtl how long a document is cached before it is loaded again
  * @param maxBytes the maximum size of one document
  * @param folders the folders that may contain {@code file:} documents
  */
 public record OpenApiSettings(
-    int most, int mostBytes, int atOnce, Duration keep, int maxBytes, List<Path> folders) {
+    int maxCached, int cacheSize, int maxConcurrentLoads, Duration cacheTtl, int maxBytes, List<Path> folders) {
   public OpenApiSettings {
     folders = List.copyOf(folders);
-    if (most < 1 || atOnce < 1 || mostBytes < 1024 || keep.isNegative() || maxBytes < 1024) {
+    if (maxCached < 1 || maxConcurrentLoads < 1 || cacheSize < 1024 || cacheTtl.isNegative() || maxBytes < 1024) {
       throw new IllegalArgumentException(
           "openapi.most and at-once must be at least 1, openapi.keep not negative,"
               + " openapi.max-bytes and most-bytes 1 KiB or more");

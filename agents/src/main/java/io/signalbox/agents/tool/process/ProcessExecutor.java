@@ -48,7 +48,7 @@ public final class ProcessExecutor implements ToolExecutor {
   public ProcessExecutor(ProcessSettings settings, InstantSource clock) {
     this.settings = settings;
     this.clock = clock;
-    this.permits = new Semaphore(settings.limits().atOnce());
+    this.permits = new Semaphore(settings.limits().maxConcurrent());
   }
 
   @Override

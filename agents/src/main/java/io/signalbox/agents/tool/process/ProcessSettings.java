@@ -33,14 +33,14 @@ public record ProcessSettings(
   /**
    * The resource limits of every process.
    *
-   * @param atOnce the maximum number of concurrent processes on one node
+   * @param maxConcurrent the maximum number of concurrent processes on one node
    * @param output the maximum bytes of standard output, and separately of standard error
    * @param memory the maximum bytes of address space per process
    */
   public record ResourceLimits(
-      int atOnce, long output, long memory, Duration cpu, int processes, int files, long fileSize) {
+      int maxConcurrent, long output, long memory, Duration cpu, int processes, int files, long fileSize) {
     public ResourceLimits {
-      if (atOnce < 1 || output < 1 || memory < 1 || processes < 1 || files < 1 || fileSize < 0) {
+      if (maxConcurrent < 1 || output < 1 || memory < 1 || processes < 1 || files < 1 || fileSize < 0) {
         throw new IllegalArgumentException("processes.limits: every limit must be 1 or more");
       }
       if (cpu.toSeconds() < 1) {

@@ -47,7 +47,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
     this.quotas = quotas;
     this.timeouts = timeouts;
     this.clock = clock;
-    this.prefetched = CacheBuilder.newBuilder().expireAfterWrite(timeouts.whole()).build();
+    this.prefetched = CacheBuilder.newBuilder().expireAfterWrite(timeouts.totalTimeout()).build();
   }
 
   @Override
@@ -72,7 +72,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
 
   private CompletableFuture<QuotaReply> requestReservation(Bill bill, Instant until) {
     return quotas
-        .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), timeouts.ask())
+        .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), timeouts.attemptTimeout())
         .toCompletableFuture();
   }
 
@@ -98,7 +98,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
 
   /** Reserves quota for the bill. Returns the failure if that is not possible. */
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
-    Instant deadline = clock.instant().plus(timeouts.whole());
+    Instant deadline = clock.instant().plus(timeouts.totalTimeout());
     String reason = "it did not answer";
     while (clock.instant().isBefore(deadline)) {
       try {
@@ -106,7 +106,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
             Optional.ofNullable(prefetched.asMap().remove(bill))
                 .filter(prefetchedReply -> !isStaleRefusal(prefetchedReply))
                 .orElseGet(() -> requestReservation(bill, until))
-                .get(timeouts.whole().toMillis(), TimeUnit.MILLISECONDS);
+                .get(timeouts.totalTimeout().toMillis(), TimeUnit.MILLISECONDS);
         switch (reply) {
           case QuotaReply.Granted _ -> {
             return Optional.empty();
@@ -168,7 +168,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
    * reservation remains counted.
    */
   public void settle(Bill bill, End end, Optional<QuotaAmounts> actual) {
-    settle(bill, end, actual, timeouts.settling());
+    settle(bill, end, actual, timeouts.settleAttempts());
   }
 
   private void settle(Bill bill, End end, Optional<QuotaAmounts> actual, int attemptsLeft) {
@@ -176,7 +176,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
         .ask(
             bill.tenant(),
             to -> new QuotaCommand.Settle(bill.key(), end, actual, to),
-            timeouts.ask())
+            timeouts.attemptTimeout())
         .whenComplete(
             (reply, failure) -> {
               if (failure == null && reply instanceof QuotaReply.Done) {

@@ -6,13 +6,13 @@ import java.time.Duration;
 /**
  * The timeouts of requests to the quota entity.
  *
- * @param ask the timeout of one request, after which it is repeated
- * @param whole the total time after which a call without a reservation fails unsent
- * @param settling the number of attempts to report how a call ended
+ * @param attemptTimeout the timeout of one request, after which it is repeated
+ * @param totalTimeout the total time after which a call without a reservation fails unsent
+ * @param settleAttempts the number of attempts to report how a call ended
  */
-public record QuotaTimeouts(Duration ask, Duration whole, int settling) {
+public record QuotaTimeouts(Duration attemptTimeout, Duration totalTimeout, int settleAttempts) {
   public QuotaTimeouts {
-    if (!ask.isPositive() || whole.compareTo(ask) < 0 || settling < 1) {
+    if (!attemptTimeout.isPositive() || totalTimeout.compareTo(attemptTimeout) < 0 || settleAttempts < 1) {
       throw new IllegalArgumentException(
           "quota: ask must be positive, whole at least as long, settling at least 1");
     }

@@ -47,7 +47,7 @@ final class ToolCircuitBreaker {
     this.settings = settings;
     this.tool = tool;
     this.tags = TagSet.of("tool", tool).withTag("tenant", tenant);
-    this.permits = new Semaphore(settings.calls(), true);
+    this.permits = new Semaphore(settings.maxConcurrentCalls(), true);
     this.scheduler = scheduler;
     this.breaker =
         new CircuitBreaker(
@@ -85,12 +85,12 @@ final class ToolCircuitBreaker {
 
   Outcome execute(Supplier<Outcome> call) {
     try {
-      if (!permits.tryAcquire(settings.patience().toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!permits.tryAcquire(settings.queueTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
         return reject(
             "bulkhead",
             "%d calls of %s are in flight on this node, which is its limit"
-                .formatted(settings.calls(), tool)
-                .formatted(settings.calls(), tool),
+                .formatted(settings.maxConcurrentCalls(), tool)
+                .formatted(settings.maxConcurrentCalls(), tool),
             Duration.ofSeconds(1));
       }
     } catch (InterruptedException e) {
@@ -164,7 +164,7 @@ final class ToolCircuitBreaker {
 
   boolean isIdle() {
     return breaker.status(now()).phase() == CircuitBreaker.Phase.CLOSED
-        && permits.availablePermits() == settings.calls();
+        && permits.availablePermits() == settings.maxConcurrentCalls();
   }
 
   ToolHealth health() {
@@ -176,6 +176,6 @@ final class ToolCircuitBreaker {
           case OPEN -> "open";
         },
         status.phase() == CircuitBreaker.Phase.CLOSED ? status.failures() : settings.failures(),
-        settings.calls() - permits.availablePermits());
+        settings.maxConcurrentCalls() - permits.availablePermits());
   }
 }

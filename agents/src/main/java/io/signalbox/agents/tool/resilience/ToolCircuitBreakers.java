@@ -37,7 +37,7 @@ public final class ToolCircuitBreakers implements ToolHealth.Source {
   /** Returns the tool's breaker. A tool whose settings have changed gets a new one. */
   private ToolCircuitBreaker breakerFor(String tenant, ToolDefinition tool) {
     ToolResilienceSettings effective = settings.withOverrides(tool.fuse());
-    if (breakers.size() > settings.most()) {
+    if (breakers.size() > settings.maxTrackedTools()) {
       breakers.values().removeIf(ToolCircuitBreaker::isIdle);
     }
     return breakers.compute(

@@ -10,18 +10,18 @@ import java.util.Optional;
  *
  * @param failures the number of consecutive failures that opens the circuit; 0 disables it
  * @param resetAfter how long an open circuit rejects calls
- * @param calls the maximum number of concurrent calls of one tool on a node
- * @param patience how long a further call waits for a permit
- * @param most the maximum number of tools tracked on a node
+ * @param maxConcurrentCalls the maximum number of concurrent calls of one tool on a node
+ * @param queueTimeout how long a further call waits for a permit
+ * @param maxTrackedTools the maximum number of tools tracked on a node
  */
 public record ToolResilienceSettings(
-    int failures, Duration resetAfter, int calls, Duration patience, int most) {
+    int failures, Duration resetAfter, int maxConcurrentCalls, Duration queueTimeout, int maxTrackedTools) {
   public ToolResilienceSettings {
     if (failures < 0
         || !resetAfter.isPositive()
-        || calls < 1
-        || patience.isNegative()
-        || most < 1) {
+        || maxConcurrentCalls < 1
+        || queueTimeout.isNegative()
+        || maxTrackedTools < 1) {
       throw new IllegalArgumentException(
           "signalbox.agents.hands.fuse: failures and patience must not be negative, reset-after"
               + " must be positive, and calls and most must be at least 1");
@@ -46,9 +46,9 @@ public record ToolResilienceSettings(
                 new ToolResilienceSettings(
                     it.failures().orElse(failures),
                     it.resetAfter().orElse(resetAfter),
-                    it.calls().orElse(calls),
-                    it.patience().orElse(patience),
-                    most))
+                    it.calls().orElse(maxConcurrentCalls),
+                    it.patience().orElse(queueTimeout),
+                    maxTrackedTools))
         .orElse(this);
   }
 }

@@ -145,11 +145,11 @@ public final class SecretStore {
     }
     settings.environment().forEach((name, value) -> all.put(name, parse(value)));
     settings.values().forEach((name, value) -> all.put(name, parse(value)));
-    if (all.size() > settings.most()) {
+    if (all.size() > settings.maxSecrets()) {
       throw configurationError(
           "There are %d secrets, more than signalbox.agents.hands.secrets.most = %d."
-              .formatted(all.size(), settings.most())
-              .formatted(all.size(), settings.most()));
+              .formatted(all.size(), settings.maxSecrets())
+              .formatted(all.size(), settings.maxSecrets()));
     }
     return all;
   }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param folder a directory with one file per secret, or one subdirectory per secret that has
  *     several values
  * @param refresh the maximum age of values read from the directory
- * @param most the maximum number of secrets
+ * @param maxSecrets the maximum number of secrets
  */
 public record SecretsSettings(
     Map<String, String> values,
@@ -26,11 +26,11 @@ public record SecretsSettings(
     Map<String, String> environment,
     Optional<Path> folder,
     Duration refresh,
-    int most) {
+    int maxSecrets) {
   public SecretsSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
-    if (refresh.isNegative() || most < 1) {
+    if (refresh.isNegative() || maxSecrets < 1) {
       throw new IllegalArgumentException(
           "secrets.refresh must not be negative and secrets.most must be at least 1");
     }

@@ -58,7 +58,7 @@ class McpProcessTest {
         hands.mcp(),
         hands.secrets(),
         hands.tokens(),
-        hands.web(),
+        hands.http(),
         hands.egress(),
         McpSessionClient.none());
   }

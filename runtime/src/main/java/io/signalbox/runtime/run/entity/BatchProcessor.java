@@ -91,7 +91,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
       bytes = weight.add(decision.events());
       if (timeExceeded.getAsBoolean()
           || events.size() >= bounds.eventsPerBatch()
-          || bytes >= bounds.limits().batchBytes()) {
+          || bytes >= bounds.limits().maxBatchBytes()) {
         break;
       }
     }

@@ -69,8 +69,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>One batch is in progress at a time, and it goes through these steps:
  *
  * <ol>
- *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
- *       InternalRunCommand.Flush}) closes the batch.
+ *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link InternalRunCommand.Flush}) closes the batch.
  *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.Ready}),
  *       and any blobs ({@link InternalRunCommand.Fetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events.
@@ -202,7 +201,7 @@ public final class RunEntity
             run,
             dispatcher,
             dependencies.settings().maxWaiters(),
-            dependencies.interpreter().bounds().limits().listed());
+            dependencies.interpreter().bounds().limits().maxListedItems());
     this.recent = RecentRowCache.of(Adapter.toClassic(context.getSystem()));
     this.cipher =
         new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
@@ -210,7 +209,7 @@ public final class RunEntity
     this.memoryMonitor =
         new RunMemoryMonitor(
             run,
-            dependencies.interpreter().bounds().limits().heldBytes(),
+            dependencies.interpreter().bounds().limits().maxDataBytes(),
             dependencies.memoryAccounting(),
             reason -> self.tell(new InternalRunCommand.Evicted(reason)));
     this.memoryPermit =
@@ -740,7 +739,7 @@ public final class RunEntity
     Set<BlobReference> missing = blobCache.missing(persisted, inputs.subList(0, max));
     long producedBytes =
         dependencies.slowDecisions().isKnownHeavy(pinned.digest(), cpuUsage)
-            ? dependencies.interpreter().bounds().limits().batchBytes()
+            ? dependencies.interpreter().bounds().limits().maxBatchBytes()
             : 0;
     if (!memoryPermit.tryAcquire(
         producedBytes + missing.stream().mapToLong(BlobReference::bytes).sum())) {

@@ -7,9 +7,9 @@ import java.util.List;
  * The fractions of the heap that runs may use, each above 0 and at most 1. Each key is described in
  * reference.conf.
  */
-public record RunMemoryShares(double tenant, double node, double decisions) {
+public record RunMemoryShares(double tenant, double node, double batches) {
   public RunMemoryShares {
-    for (double fraction : List.of(tenant, node, decisions)) {
+    for (double fraction : List.of(tenant, node, batches)) {
       if (!(fraction > 0 && fraction <= 1)) {
         throw new IllegalArgumentException(
             "signalbox.runtime.runs.memory: each value is a part of the heap and must be above 0"
@@ -32,7 +32,7 @@ public record RunMemoryShares(double tenant, double node, double decisions) {
 
   /** Creates the limiter of the memory that decisions use. */
   public DecisionMemoryLimiter newDecisionLimiter() {
-    return new DecisionMemoryLimiter(bytes(decisions));
+    return new DecisionMemoryLimiter(bytes(batches));
   }
 
   private static long bytes(double fraction) {

@@ -122,7 +122,7 @@ public final class DecisionContext {
   /** Returns whether the event batch is full. Remaining work continues in the next batch. */
   boolean isBatchFull() {
     return events.size() >= bounds.eventsPerBatch()
-        || bytes >= bounds.limits().batchBytes()
+        || bytes >= bounds.limits().maxBatchBytes()
         || shouldYield.getAsBoolean();
   }
 

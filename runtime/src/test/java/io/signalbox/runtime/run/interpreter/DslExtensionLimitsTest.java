@@ -15,7 +15,7 @@ class DslExtensionLimitsTest {
             .withFallback(ConfigFactory.defaultReference())
             .resolve()
             .getConfig("signalbox.runtime");
-    return RuntimeSettings.from(runtime).bounds().beyond();
+    return RuntimeSettings.from(runtime).limits().beyond();
   }
 
   @Test

@@ -371,7 +371,7 @@ public final class Play {
   }
 
   RunView view() {
-    return RunViews.view(RUN, state, interpreter.bounds().limits().listed());
+    return RunViews.view(RUN, state, interpreter.bounds().limits().maxListedItems());
   }
 
   RunStatus status() {
