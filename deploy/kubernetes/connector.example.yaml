@@ -11,7 +11,7 @@ data:
       certificate = /etc/signalbox-tls/tls.crt, key = /etc/signalbox-tls/tls.key, authorities = /etc/signalbox-tls/ca.crt
       tools = ["ledger.*"]
     }
-    signalbox.agents.hands.egress { hosts = ["ledger.bank.internal"], networks = ["10.1.0.0/16"] }
+    signalbox.agents.tools.egress { hosts = ["ledger.bank.internal"], networks = ["10.1.0.0/16"] }
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -214,7 +214,7 @@ spec:
             - { name: SIGNALBOX_CLUSTER_DISCOVERY_METHOD, value: kubernetes }
             - name: SIGNALBOX_CLUSTER_DISCOVERY_SECRET
               valueFrom: { secretKeyRef: { name: signalbox, key: cluster-secret } }
-            - { name: SIGNALBOX_CLUSTER_DISCOVERY_LEAST, value: "2" }
+            - { name: SIGNALBOX_CLUSTER_DISCOVERY_MIN_NODES, value: "2" }
             - { name: SIGNALBOX_CLUSTER_KUBERNETES_SELECTOR, value: "app.kubernetes.io/name=signalbox,app.kubernetes.io/instance=signalbox" }
             - { name: SIGNALBOX_CLUSTER_KUBERNETES_CONTAINER, value: signalbox }
             - { name: SIGNALBOX_CLUSTER_KUBERNETES_LEASE, value: signalbox }

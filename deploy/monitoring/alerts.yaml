@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} report different cluster sizes."
       - alert: SignalboxViewsBehind
-        expr: signalbox_views_behind > 10000
+        expr: signalbox_views_lag > 10000
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -64,7 +64,7 @@ groups:
         annotations:
           summary: "More than 10% of the calls from {{ $labels.job }} to model {{ $labels.model }} are failing."
       - alert: SignalboxHeapFull
-        expr: signalbox_jvm_heap_used_bytes / signalbox_jvm_heap_most_bytes > 0.9
+        expr: signalbox_jvm_heap_used_bytes / signalbox_jvm_heap_max_bytes > 0.9
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -76,7 +76,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is spending more than 10% of its time in garbage collection pauses."
       - alert: SignalboxFilesShort
-        expr: signalbox_files_open / signalbox_files_most > 0.8
+        expr: signalbox_files_open / signalbox_files_max > 0.8
         for: 5m
         labels: { severity: warning }
         annotations:

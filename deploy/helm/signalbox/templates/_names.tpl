@@ -20,7 +20,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
 {{- /* The number of nodes required to form a cluster: two, so that no node forms its own, or one in a single-node release. */ -}}
-{{- define "signalbox.least" -}}
+{{- define "signalbox.minNodes" -}}
 {{- $count := 0 }}
 {{- range $own := .Values.nodes | default (dict "node" dict) }}
 {{- $node := mergeOverwrite (deepCopy $.Values.defaults) ($own | default dict) }}
@@ -38,7 +38,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - { name: SIGNALBOX_CLUSTER_DISCOVERY_METHOD, value: kubernetes }
 - name: SIGNALBOX_CLUSTER_DISCOVERY_SECRET
   valueFrom: { secretKeyRef: { name: {{ .root.Values.secrets.name }}, key: cluster-secret } }
-- { name: SIGNALBOX_CLUSTER_DISCOVERY_LEAST, value: {{ include "signalbox.least" .root | quote }} }
+- { name: SIGNALBOX_CLUSTER_DISCOVERY_MIN_NODES, value: {{ include "signalbox.minNodes" .root | quote }} }
 - { name: SIGNALBOX_CLUSTER_KUBERNETES_SELECTOR, value: "app.kubernetes.io/name=signalbox,app.kubernetes.io/instance={{ .root.Release.Name }}" }
 - { name: SIGNALBOX_CLUSTER_KUBERNETES_CONTAINER, value: signalbox }
 - { name: SIGNALBOX_CLUSTER_KUBERNETES_LEASE, value: {{ .root.Release.Name }} }

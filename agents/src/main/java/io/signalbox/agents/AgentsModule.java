@@ -182,7 +182,8 @@ public final class AgentsModule {
     SecretStore secrets = new SecretStore(settings.tools().secrets(), InstantSource.system());
     FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.tools().maxInFlight());
     ToolCircuitBreakers circuitBreakers =
-        new ToolCircuitBreakers(settings.tools().circuitBreaker(), system.classicSystem().scheduler());
+        new ToolCircuitBreakers(
+            settings.tools().circuitBreaker(), system.classicSystem().scheduler());
     ActorRef<Perform> dispatcher =
         system.systemActorOf(
             Behaviors.supervise(

@@ -36,10 +36,10 @@ public record AgentsSettings(
         SessionSettings.from(section.getConfig("sessions")),
         ModelsSettings.from(section.getConfig("models")),
         tools,
-        NotificationSettings.from(section.getConfig("courier")),
+        NotificationSettings.from(section.getConfig("notifications")),
         QuotaTimeouts.from(section.getConfig("quota")),
         TokenEstimateSettings.from(section.getConfig("quota")),
-        GuardrailSettings.from(section.getConfig("guard")),
+        GuardrailSettings.from(section.getConfig("guardrails")),
         section.getString("embeddings.model").isEmpty()
             ? new LocalEmbedder()
             : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()));

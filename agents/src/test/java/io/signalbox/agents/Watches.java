@@ -16,7 +16,7 @@ public final class Watches {
   private Watches() {}
 
   public static GuardrailEnforcer standard() {
-    var guard = ConfigFactory.load().getConfig("signalbox.agents.guard");
+    var guard = ConfigFactory.load().getConfig("signalbox.agents.guardrails");
     return GuardrailEnforcer.create(
         GuardrailSettings.from(guard), new EgressGuard(EGRESS), new PseudonymsInMemory());
   }

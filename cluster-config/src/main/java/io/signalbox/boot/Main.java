@@ -14,6 +14,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,9 @@ public final class Main {
 
   private static void run(ServerArguments arguments, PrintStream stdout, PrintStream stderr)
       throws InvalidConfigurationException, IOException {
-    Config config = ConfigLoader.load(arguments, System.getenv(), GatewayNode::validateSettings);
+    List<String> warnings = new ArrayList<>();
+    Config config =
+        ConfigLoader.load(arguments, System.getenv(), GatewayNode::validateSettings, warnings::add);
     BootSettings settings = BootSettings.from(config);
     DataFolders.createTraversable(settings.data());
     boolean firstStart =
@@ -62,6 +65,7 @@ public final class Main {
             logName(arguments),
             settings.log(),
             arguments.foreground());
+    warnings.forEach(LoggerFactory.getLogger(ConfigLoader.class)::warn);
     GatewayNode gateway = GatewayNode.start(config, arguments);
     gateway.closeOnJvmShutdown();
     if (firstStart) {

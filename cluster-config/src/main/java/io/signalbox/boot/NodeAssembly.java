@@ -195,7 +195,7 @@ final class NodeAssembly implements AutoCloseable {
         database.callBlocking(c -> ForeignTenantFinder.find(c, this::isHomedElsewhere));
     if (!foreignTenants.isEmpty()) {
       throw new IllegalStateException(
-          "signalbox.http.homes: These tenants have another home cluster but still have runs or"
+          "signalbox.http.home-clusters: These tenants have another home cluster but still have runs or"
               + " schedules in this database: "
               + String.join(", ", foreignTenants)
               + ". End them before the tenant moves (docs/cluster.md).");

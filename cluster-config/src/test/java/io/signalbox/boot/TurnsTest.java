@@ -63,10 +63,10 @@ class TurnsTest {
               pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
               signalbox.runtime {
                 schedules { interval = 100 ms, batch = 5 }
-                notifications { look-interval = 100 ms, at-once = 5 }
+                notifications { poll-interval = 100 ms, max-concurrent = 5 }
                 events {
-                  look-interval = 100 ms, deliveries = 5, deliveries-held = 10
-                  delivery-patience = 1 m, retry-shortest = 1 h, retry-longest = 1 h
+                  poll-interval = 100 ms, deliveries = 5, max-queued-deliveries = 10
+                  delivery-timeout = 1 m, min-backoff = 1 h, max-backoff = 1 h
                 }
               }
               """)

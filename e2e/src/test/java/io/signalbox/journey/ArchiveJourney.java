@@ -28,7 +28,7 @@ class ArchiveJourney {
       new LiveGateway(
           """
           signalbox.runtime.erasure.key-file = "%s/content.key"
-          signalbox.runtime.runs { idle = 10 ms, snapshot-every = 2 }
+          signalbox.runtime.runs { idle-timeout = 10 ms, snapshot-every = 2 }
           signalbox.runtime.retention { check-every = 1 s, archive-after = 1 h, batch = 2 }
           """
               .formatted(KEYS));

@@ -26,7 +26,7 @@ class AuditJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.runtime.audit.gates.repeats = 1 s
+          signalbox.runtime.audit.log.aggregation-window = 1 s
           signalbox.runtime.retention { keep { cancelled = 1 s }, check-every = 1 s }
           """);
 

@@ -62,7 +62,7 @@ record Bank(
 
   String settings() {
     return """
-    signalbox.agents.hands.egress.loopback = refused
+    signalbox.agents.tools.egress.loopback = refused
     signalbox.http.connectors {
       enabled = true, port = %d
       certificate = "%s", key = "%s", authorities = "%s", revoked = "%s"

@@ -43,7 +43,7 @@ final class Certificates {
   String settings() {
     return """
     signalbox.cluster.tls {
-      certificate = "%1$s/node.pem", key = "%1$s/node-key.pem", authority = "%1$s/authority.pem", reread = 200ms
+      certificate = "%1$s/node.pem", key = "%1$s/node-key.pem", authority = "%1$s/authority.pem", reload-interval = 200ms
     }
     """
         .formatted(folder);

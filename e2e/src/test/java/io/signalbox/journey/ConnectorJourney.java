@@ -31,9 +31,9 @@ class ConnectorJourney {
       new LiveGateway(
           BANK.settings()
               + """
-              signalbox.http.homes {
-                here = a
-                all = [
+              signalbox.http.home-clusters {
+                local = a
+                clusters = [
                   { name = a, url = "https://a.example", tenants = ["*"] }
                   { name = b, url = "https://b.example", tenants = [moved] }
                 ]
@@ -62,7 +62,7 @@ class ConnectorJourney {
   private static String allowing(String tools) {
     return """
     signalbox.connector.tools = ["%s"]
-    signalbox.agents.hands {
+    signalbox.agents.tools {
       egress { hosts = ["127.0.0.1"], loopback = allowed }
       credentials.ledger { origin = "%s", header = Authorization, value = "Bearer only-here" }
     }
@@ -178,7 +178,7 @@ class ConnectorJourney {
             "vault",
             """
             signalbox.connector.tools = [rates]
-            signalbox.agents.hands.egress { hosts = ["%s"], networks = ["%s"] }
+            signalbox.agents.tools.egress { hosts = ["%s"], networks = ["%s"] }
             """
                 .formatted(network.server(), network.network()),
             "wss://" + network.outside() + ":" + BANK.port())) {

@@ -40,7 +40,7 @@ class ConnectorNodesJourney {
         Files.writeString(
             data.resolve("gateway.conf"),
             """
-            signalbox.agents.hands.egress.loopback = refused
+            signalbox.agents.tools.egress.loopback = refused
             signalbox.http.connectors {
               enabled = true, port = %d
               certificate = "%s", key = "%s", authorities = "%s"
@@ -66,8 +66,8 @@ class ConnectorNodesJourney {
               authority.connector("branch", "branch"),
               authority,
               """
-              signalbox.connector { tools = [book], renew = 1h }
-              signalbox.agents.hands.egress { hosts = ["127.0.0.1"], loopback = allowed }
+              signalbox.connector { tools = [book], max-connection-age = 1h }
+              signalbox.agents.tools.egress { hosts = ["127.0.0.1"], loopback = allowed }
               """,
               there,
               here)) {

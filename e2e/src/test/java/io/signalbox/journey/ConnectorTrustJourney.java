@@ -42,7 +42,7 @@ class ConnectorTrustJourney {
   private static String allowing(String tool) {
     return """
     signalbox.connector.tools = ["%s"]
-    signalbox.agents.hands.egress { hosts = ["127.0.0.1"], loopback = allowed }
+    signalbox.agents.tools.egress { hosts = ["127.0.0.1"], loopback = allowed }
     """
         .formatted(tool);
   }
@@ -180,7 +180,8 @@ class ConnectorTrustJourney {
     RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
-    String settings = early.settings() + "signalbox.http.connectors.connections-each = 1\n";
+    String settings =
+        early.settings() + "signalbox.http.connectors.connections-per-connector = 1\n";
     try (GatewayNode gateway = LiveGateway.start(data, url, settings)) {
       try (SSLSocket socket = shaken(early, identity)) {
         assertThat(asked(socket)).startsWith("HTTP/1.1 503");

@@ -16,7 +16,7 @@ class CrowdedNodeJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          "signalbox.runtime.runs.memory { tenant = %s, turns = %s }"
+          "signalbox.runtime.runs.memory { tenant = %s, batches = %s }"
               .formatted(FOUR_MIB, FOUR_MIB));
 
   private final Client client = GATEWAY.client();

@@ -15,9 +15,9 @@ class DeadLetterJourney {
       new LiveGateway(
           """
           signalbox.runtime.events {
-            delivery-patience = 500 ms, look-interval = 200 ms
-            retry-shortest = 200 ms, retry-longest = 400 ms, attempts = 3
-            remember = 2 s, trim-interval = 500 ms
+            delivery-timeout = 500 ms, poll-interval = 200 ms
+            min-backoff = 200 ms, max-backoff = 400 ms, attempts = 3
+            deduplication-window = 2 s, trim-interval = 500 ms
           }
           """);
 

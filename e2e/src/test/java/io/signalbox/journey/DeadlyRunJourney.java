@@ -19,7 +19,7 @@ class DeadlyRunJourney {
     Path settings =
         Files.writeString(
             data.resolve("endless.conf"),
-            "signalbox.runtime.expressions { steps = 2000000000, made = 1000 GiB }");
+            "signalbox.runtime.expressions { steps = 2000000000, allocated-bytes = 1000 GiB }");
     return ServerProcess.start(
         data,
         "--port",

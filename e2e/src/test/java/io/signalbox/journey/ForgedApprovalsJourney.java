@@ -22,10 +22,10 @@ class ForgedApprovalsJourney {
       new LiveGateway(
           """
           signalbox.http.hooks.slack { type = slack, secret = "%s" }
-          signalbox.agents.hands.secrets.values {
+          signalbox.agents.tools.secrets.values {
             bot = "xoxb-for-tests", hook = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
           }
-          signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
+          signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
           """
               .formatted(SECRET));
 

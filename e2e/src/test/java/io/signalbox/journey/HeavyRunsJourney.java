@@ -12,8 +12,8 @@ class HeavyRunsJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.runtime.runs { turn-bytes = 2 MiB, held-bytes = 8 MiB }
-          signalbox.http.show-most = 1 MiB
+          signalbox.runtime.runs { max-batch-bytes = 2 MiB, max-data-bytes = 8 MiB }
+          signalbox.http.max-inline-bytes = 1 MiB
           """);
 
   private final Client client = GATEWAY.client();
@@ -36,7 +36,7 @@ class HeavyRunsJourney {
     client.completed(client.start("small", ""));
     JsonNode ended = client.ended(heavy);
     assertThat(ended.path("status").asText()).isEqualTo("faulted");
-    assertThat(ended.at("/error/detail").asText()).contains("held-bytes");
+    assertThat(ended.at("/error/detail").asText()).contains("max-data-bytes");
   }
 
   @Test

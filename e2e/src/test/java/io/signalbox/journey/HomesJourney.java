@@ -54,9 +54,9 @@ class HomesJourney {
       new LiveGateway(
           TOKENS
               + """
-              signalbox.http.homes {
-                here = eu
-                all = [{ name = eu, url = "https://eu.example", tenants = [acme, bank] }]
+              signalbox.http.home-clusters {
+                local = eu
+                clusters = [{ name = eu, url = "https://eu.example", tenants = [acme, bank] }]
               }
               """);
 
@@ -77,9 +77,9 @@ class HomesJourney {
             data.resolve("settings.conf"),
             TOKENS
                 + """
-                signalbox.http.homes {
-                  here = us
-                  all = [
+                signalbox.http.home-clusters {
+                  local = us
+                  clusters = [
                     { name = us, url = "https://us.example", tenants = ["*"] }
                     { name = eu, url = "%1$s", tenants = [acme] }
                     { name = strict, url = "%1$s", tenants = [bank], forward = off }
@@ -172,7 +172,8 @@ class HomesJourney {
     assertThat(String.join("\n", Stored.everything(HOME.database()).values()))
         .contains(MARKER, "ada-of-acme");
     assertNothingStayed("acme");
-    Pattern counted = Pattern.compile("signalbox_http_elsewhere_total\\{[^}]*home=\"eu\"[^}]*}");
+    Pattern counted =
+        Pattern.compile("signalbox_http_remote_tenant_requests_total\\{[^}]*home=\"eu\"[^}]*}");
     Eventually.get(
         "a count of what was passed on",
         () -> operator.get("/metrics").expect(200).response().body(),
@@ -250,9 +251,9 @@ class HomesJourney {
     Path folder = Folder.make("left");
     String homes =
         """
-        signalbox.http.homes {
-          here = us
-          all = [
+        signalbox.http.home-clusters {
+          local = us
+          clusters = [
             { name = us, url = "https://a", tenants = ["*"] }
             { name = eu, url = "https://b", tenants = [acme] }
           ]

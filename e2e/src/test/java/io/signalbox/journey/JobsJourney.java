@@ -37,7 +37,7 @@ class JobsJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           MODEL.settings()
-              + "\nsignalbox.runtime.runs { snapshot-every = 3, idle = 1s }\n"
+              + "\nsignalbox.runtime.runs { snapshot-every = 3, idle-timeout = 1s }\n"
               + contentKey());
 
   private final Client client = GATEWAY.client();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Where it is switched on, an event that came shortly before somebody listened still counts. */
 class LateEventsJourney {
   @RegisterExtension
-  static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.events.late = 1 h");
+  static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.events.lookback = 1 h");
 
   private final Client client = GATEWAY.client();
   private final Publisher publisher = new Publisher(client);

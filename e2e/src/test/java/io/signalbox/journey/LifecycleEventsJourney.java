@@ -42,7 +42,7 @@ class LifecycleEventsJourney {
           """
           signalbox.runtime.lifecycle-events {
             sinks = [
-              { name = all, endpoint = "%1$s/all", retry-shortest = 50ms }
+              { name = all, endpoint = "%1$s/all", min-backoff = 50ms }
               { name = few, endpoint = "%1$s/few", mode = binary, types = ["workflow.*"]
                 headers { Authorization = "Bearer x" } }
               { name = never, endpoint = "%1$s/never", types = ["workflow.started"] }

@@ -27,8 +27,8 @@ class LinkJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
-          signalbox.agents.hands.secrets.values.mail-password = "post-office"
+          signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
+          signalbox.agents.tools.secrets.values.mail-password = "post-office"
           """);
 
   private final Client admin = GATEWAY.client();

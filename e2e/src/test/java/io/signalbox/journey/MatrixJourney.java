@@ -35,10 +35,10 @@ class MatrixJourney {
             issuers = [{ issuer = "%s", tenant = acme }, { issuer = "%s", tenant = globex }]
           }
           signalbox.runtime.notifications {
-            look-interval = 100 ms, retry-shortest = 50 ms, retry-longest = 100 ms, attempts = 2
+            poll-interval = 100 ms, min-backoff = 50 ms, max-backoff = 100 ms, attempts = 2
           }
-          signalbox.http { show-most = 40 KiB, open-metrics = false }
-          signalbox.agents.hands.secrets.values { hook-key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" }
+          signalbox.http { max-inline-bytes = 40 KiB, open-metrics = false }
+          signalbox.agents.tools.secrets.values { hook-key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" }
           """
               .formatted(ACME.name(), GLOBEX.name()));
 

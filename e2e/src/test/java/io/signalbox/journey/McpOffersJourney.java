@@ -31,7 +31,8 @@ class McpOffersJourney {
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
-      new LiveGateway("signalbox.agents.hands.mcp { stdio.enabled = true, watch = 1s }");
+      new LiveGateway(
+          "signalbox.agents.tools.mcp { stdio.enabled = true, health-check-interval = 1s }");
 
   private static Outside outside;
 

@@ -24,7 +24,7 @@ class McpServersJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.agents.hands.mcp { stdio.enabled = true, watch = 1s, retry-longest = 2s }
+          signalbox.agents.tools.mcp { stdio.enabled = true, health-check-interval = 1s, max-backoff = 2s }
           """);
 
   private static final String EVERYTHING = "@modelcontextprotocol/server-everything/dist/index.js";

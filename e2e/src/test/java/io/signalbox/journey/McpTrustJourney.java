@@ -33,8 +33,8 @@ class McpTrustJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.agents.hands {
-            mcp { watch = 1s, recheck = 10m }
+          signalbox.agents.tools {
+            mcp { health-check-interval = 1s, recheck-interval = 10m }
             secrets.values {
               fixture-header = "Bearer %s"
               fixture-oauth = "{\\"authority\\": \\"%s\\", \\"grant\\": \\"client_credentials\\", \

@@ -24,7 +24,7 @@ class MonitoringJourney {
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
-      new LiveGateway("signalbox.agents.hands.egress.loopback = allowed");
+      new LiveGateway("signalbox.agents.tools.egress.loopback = allowed");
 
   @BeforeAll
   static void work() throws Exception {

@@ -48,13 +48,13 @@ class SecretsJourney {
       new LiveGateway(
           """
           signalbox.agents.models.openai { base-url = "%s/v1", api-key = "%s" }
-          signalbox.agents.hands {
+          signalbox.agents.tools {
             secrets {
               env-prefix = "PA", folder = "%s"
               values { chat-token = "%s", hook = "whsec_%s", bot = "%s" }
             }
           }
-          signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
+          signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
           """
               .formatted(
                   MODEL.url(),

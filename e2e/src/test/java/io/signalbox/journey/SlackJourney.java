@@ -19,8 +19,8 @@ class SlackJourney {
       new LiveGateway(
           """
           signalbox.http.hooks.slack { type = slack, secret = "%s" }
-          signalbox.agents.hands.secrets.values.slack-bot = "xoxb-for-tests"
-          signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
+          signalbox.agents.tools.secrets.values.slack-bot = "xoxb-for-tests"
+          signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
           """
               .formatted(SECRET));
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A run is suspended while its call is under way, and the answer takes its time. */
 class SuspendedCallJourney {
   @RegisterExtension
-  static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.runs.idle = 10 ms");
+  static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.runs.idle-timeout = 10 ms");
 
   private final Client client = GATEWAY.client();
 

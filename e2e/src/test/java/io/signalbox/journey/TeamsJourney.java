@@ -20,8 +20,8 @@ class TeamsJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway(
           """
-          signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
-          signalbox.agents.hands.secrets.values {
+          signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
+          signalbox.agents.tools.secrets.values {
             to-olga = "%s/olga?sig=1", to-chief = "%s/chief?sig=2", to-nobody = "%s/gone?sig=3"
           }
           """

@@ -33,7 +33,7 @@ class TelemetryJourney {
       new LiveGateway(
           """
           signalbox.telemetry { endpoint = "%s", headers = "x-team=edge%%20one" }
-          signalbox.agents.hands.egress.loopback = allowed
+          signalbox.agents.tools.egress.loopback = allowed
           """
               .formatted(OUTSIDE.url()));
 

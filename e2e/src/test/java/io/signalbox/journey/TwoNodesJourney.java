@@ -40,8 +40,8 @@ class TwoNodesJourney {
         Files.writeString(
             data.resolve("settings.conf"),
             """
-            signalbox.runtime.notifications { look-interval = 100 ms, retry-shortest = 100 ms }
-            signalbox.agents.hands.secrets.values.mail-password = "post-office"
+            signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
+            signalbox.agents.tools.secrets.values.mail-password = "post-office"
             """);
     int port = Ports.forThreeNodes();
     for (int node = 1; node <= 2; node++) {

@@ -23,9 +23,9 @@ class WebhookJourney {
   private static final String SETTINGS =
       """
       signalbox.runtime.notifications {
-        look-interval = 100 ms, retry-shortest = 100 ms, retry-longest = 300 ms, attempts = 3
+        poll-interval = 100 ms, min-backoff = 100 ms, max-backoff = 300 ms, attempts = 3
       }
-      signalbox.agents.hands.secrets.values { hook-key = "%s", teams-url = "TEAMS" }
+      signalbox.agents.tools.secrets.values { hook-key = "%s", teams-url = "TEAMS" }
       """
           .formatted(SECRET);
 

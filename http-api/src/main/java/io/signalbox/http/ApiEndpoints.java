@@ -74,7 +74,8 @@ final class ApiEndpoints {
                     streamLimiter,
                     new McpOriginPolicy(settings.host(), settings.mcp()))
                 .endpoints(),
-            new ConsoleSessionRoutes(modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
+            new ConsoleSessionRoutes(
+                    modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
                 .endpoints())
         .flatMap(List::stream)
         .toList();

@@ -93,7 +93,8 @@ public record HttpDependencies(
             settings),
         client(links(), _ -> Optional.empty(), system, settings),
         new RunEntityClient(system, blobs(), settings.askTimeout()),
-        new BlobInliner(blobs(), settings.maxInlineBytes(), CpuScheduler.of(system.classicSystem())));
+        new BlobInliner(
+            blobs(), settings.maxInlineBytes(), CpuScheduler.of(system.classicSystem())));
   }
 
   private static <Q, A> ModuleClient<Q, A> client(

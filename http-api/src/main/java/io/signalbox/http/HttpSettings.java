@@ -59,37 +59,45 @@ public record HttpSettings(
           "body-limit",
           "body-budget",
           "target-limit",
-          "body-patience",
+          "body-timeout",
           "connections",
-          "patience",
+          "ask-timeout",
           "wait-limit",
-          "call-patience",
+          "call-timeout",
           "heartbeat",
-          "poll",
-          "poll-most",
-          "show-most",
+          "min-poll-interval",
+          "max-poll-interval",
+          "max-inline-bytes",
           "hooks",
           "mcp",
           "connectors",
           "admission",
-          "homes");
+          "home-clusters");
 
   public HttpSettings {
     hooks = Map.copyOf(hooks);
     require(port >= 0 && port <= 65_535, "port must be from 0 to 65535");
     require(bodyLimit > 0 && targetLimit > 0, "body-limit and target-limit must be positive");
     require(bodyBudget >= bodyLimit, "body-budget must not be less than body-limit");
-    require(maxInlineBytes >= 0, "show-most must not be negative");
+    require(maxInlineBytes >= 0, "max-inline-bytes must not be negative");
     require(connections > 0, "connections must be positive");
     for (Duration duration :
         new Duration[] {
-          bodyTimeout, askTimeout, waitLimit, callTimeout, heartbeat, minPollInterval, maxPollInterval
+          bodyTimeout,
+          askTimeout,
+          waitLimit,
+          callTimeout,
+          heartbeat,
+          minPollInterval,
+          maxPollInterval
         }) {
       require(duration.isPositive(), "every duration must be positive");
     }
     List<String> misplaced = findMisplacedHooks(hooks, homeClusters);
     require(misplaced.isEmpty(), String.join("; ", misplaced));
-    require(minPollInterval.compareTo(maxPollInterval) <= 0, "poll must not be longer than poll-most");
+    require(
+        minPollInterval.compareTo(maxPollInterval) <= 0,
+        "min-poll-interval must not be longer than max-poll-interval");
     require(
         credentialsConfigured || isLoopback(host),
         "host is "
@@ -123,20 +131,20 @@ public record HttpSettings(
         config.getBytes("body-limit"),
         config.getBytes("body-budget"),
         config.getBytes("target-limit"),
-        config.getDuration("body-patience"),
+        config.getDuration("body-timeout"),
         config.getInt("connections"),
-        config.getDuration("patience"),
+        config.getDuration("ask-timeout"),
         config.getDuration("wait-limit"),
-        config.getDuration("call-patience"),
+        config.getDuration("call-timeout"),
         config.getDuration("heartbeat"),
-        config.getDuration("poll"),
-        config.getDuration("poll-most"),
-        config.getBytes("show-most"),
+        config.getDuration("min-poll-interval"),
+        config.getDuration("max-poll-interval"),
+        config.getBytes("max-inline-bytes"),
         WebhookSettings.readAll(config.getConfig("hooks")),
         McpHttpSettings.from(config.getConfig("mcp")),
         ConnectorEndpointSettings.from(config.getConfig("connectors")),
         AdmissionSettings.from(config.getConfig("admission")),
-        HomeClusters.from(config.getConfig("homes")),
+        HomeClusters.from(config.getConfig("home-clusters")),
         root.hasPath(PUBLIC_URL_KEY)
             ? Optional.of(root.getString(PUBLIC_URL_KEY).replaceAll("/+$", ""))
             : Optional.empty());

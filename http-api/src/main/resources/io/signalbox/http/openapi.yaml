@@ -2638,7 +2638,7 @@ components:
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "Who carries its calls out, inside a private network; without it the gateway itself"}
         fuse:
           type: object
-          description: When the tool is left alone, and how often it is called at once, on each node; what is absent is as configured in signalbox.agents.hands.fuse
+          description: When the tool is left alone, and how often it is called at once, on each node; what is absent is as configured in signalbox.agents.tools.circuit-breaker
           additionalProperties: false
           properties:
             failures: {type: integer, minimum: 0, description: in a row that open its circuit; 0 for never}

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Timeout;
 class ConnectionsTest {
   private static final HttpSettings FEW =
       HttpSettings.from(
-          ConfigFactory.parseString("signalbox.http { connections = 8, admission.lasting = 0.25 }")
+          ConfigFactory.parseString(
+                  "signalbox.http { connections = 8, admission.long-request-share = 0.25 }")
               .withFallback(Served.KIT.system().settings().config()));
   private static final String RUN =
       """

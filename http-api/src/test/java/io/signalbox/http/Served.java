@@ -45,12 +45,12 @@ final class Served {
               pekko.loglevel = WARNING
               signalbox.http {
                 port = 0
-                patience = 1s
+                ask-timeout = 1s
                 wait-limit = 3s
-                call-patience = 1s
+                call-timeout = 1s
                 heartbeat = 400ms
-                poll = 20ms
-                poll-most = 60ms
+                min-poll-interval = 20ms
+                max-poll-interval = 60ms
                 hooks {
                   github { type = github, secret = "It's a Secret to Everybody" }
                   chat { type = slack, secret = "8f742231b10e8888abcd99yyyzzz85a5" }

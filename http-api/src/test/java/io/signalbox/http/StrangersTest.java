@@ -20,7 +20,7 @@ class StrangersTest {
   private static final HttpSettings BUSY =
       HttpSettings.from(
           ConfigFactory.parseString(
-                  "signalbox.http.admission { least = 1, burst = 1, waiting = 1, patience = 20s }")
+                  "signalbox.http.admission { min-rate = 1, burst = 1, max-queued = 1, queue-timeout = 20s }")
               .withFallback(Served.KIT.system().settings().config()));
 
   @Test

@@ -53,16 +53,16 @@ public record RuntimeSettings(
     return new RuntimeSettings(
         new RunDependencies.Settings(
             runs.getInt("snapshot-every"),
-            runs.getDuration("idle"),
+            runs.getDuration("idle-timeout"),
             runs.getDuration("keep-awake"),
-            runs.getDuration("look-again"),
-            runs.getInt("max-arrived"),
+            runs.getDuration("recheck-interval"),
+            runs.getInt("max-queued-inputs"),
             runs.getInt("max-waiters"),
-            runs.getInt("fork-turns"),
+            runs.getInt("max-fork-batches"),
             runs.getDuration("min-backoff"),
             runs.getDuration("max-backoff")),
         new RunInterpreter.Bounds(
-            runs.getInt("facts-per-turn"),
+            runs.getInt("max-events-per-batch"),
             runs.getDuration("http-timeout"),
             runs.getInt("attempts"),
             runs.getInt("tool-calls-per-message"),
@@ -72,12 +72,12 @@ public record RuntimeSettings(
             runs.getDuration("process-timeout"),
             new RunLimits(
                 runs.getInt("loop-items"),
-                runs.getBytes("turn-bytes"),
-                runs.getBytes("held-bytes"),
-                runs.getInt("listed"),
+                runs.getBytes("max-batch-bytes"),
+                runs.getBytes("max-data-bytes"),
+                runs.getInt("max-listed-items"),
                 runtime.getDuration("approvals.claim"),
                 runtime.getInt("approvals.delegations")),
-            beyond(runs.getConfig("beyond"))),
+            beyond(runs.getConfig("extensions"))),
         RunMemoryShares.from(runs.getConfig("memory")),
         ViewSettings.from(runtime.getConfig("views")),
         EventSettings.from(runtime.getConfig("events")),
@@ -102,7 +102,7 @@ public record RuntimeSettings(
     return new DslExtensionLimits(
         beyond.getInt("map-items"),
         beyond.getInt("map-concurrency"),
-        beyond.getInt("most-concurrency"),
+        beyond.getInt("max-concurrency"),
         beyond.getInt("compensations"),
         beyond.getInt("labels"),
         beyond.getInt("label-length"));

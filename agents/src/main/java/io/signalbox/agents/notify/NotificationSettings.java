@@ -14,7 +14,7 @@ public record NotificationSettings(Duration timeout, URI slack) {
   public NotificationSettings {
     if (!timeout.isPositive() || timeout.compareTo(Duration.ofSeconds(45)) > 0) {
       throw new IllegalArgumentException(
-          "signalbox.agents.courier.timeout must be positive and at most 45 s");
+          "signalbox.agents.notifications.timeout must be positive and at most 45 s");
     }
   }
 

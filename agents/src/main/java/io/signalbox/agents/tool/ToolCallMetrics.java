@@ -12,11 +12,11 @@ import kamon.tag.TagSet;
 final class ToolCallMetrics {
   private static final Metric.Counter CALLS =
       Kamon.counter(
-          "signalbox.hands.calls",
+          "signalbox.tool.calls",
           "Number of outbound calls, including probes for the outcome of earlier calls.");
   private static final Metric.Timer DURATION =
       Kamon.timer(
-          "signalbox.hands.call.duration",
+          "signalbox.tool.call.duration",
           "Time from the start of an outbound call to its outcome.");
 
   private ToolCallMetrics() {}

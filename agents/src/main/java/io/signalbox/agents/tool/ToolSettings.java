@@ -85,7 +85,7 @@ public record ToolSettings(
 
   /** Reads the tool settings from the root configuration. */
   public static ToolSettings from(Config config, Optional<GatewayDatabase> gateway) {
-    var section = config.getConfig("signalbox.agents.hands");
+    var section = config.getConfig("signalbox.agents.tools");
     var datasources = new TreeMap<String, DatasourceSettings>();
     var datasourceConfig = section.getConfig("datasources");
     for (var name : datasourceConfig.root().keySet()) {
@@ -121,6 +121,6 @@ public record ToolSettings(
         gateway,
         ProcessSettings.from(section.getConfig("processes")),
         McpSettings.from(section.getConfig("mcp")),
-        ToolResilienceSettings.from(section.getConfig("fuse")));
+        ToolResilienceSettings.from(section.getConfig("circuit-breaker")));
   }
 }

@@ -14,7 +14,7 @@ class NotificationSettingsTest {
         ConfigFactory.parseString(more)
             .withFallback(
                 ConfigFactory.parseResources("reference.conf")
-                    .getConfig("signalbox.agents.courier")));
+                    .getConfig("signalbox.agents.notifications")));
   }
 
   @Test

@@ -34,7 +34,8 @@ class CallDispatcherTest {
   }
 
   private static ToolCircuitBreakers fuses(ToolSettings settings) {
-    return new ToolCircuitBreakers(settings.circuitBreaker(), KIT.system().classicSystem().scheduler());
+    return new ToolCircuitBreakers(
+        settings.circuitBreaker(), KIT.system().classicSystem().scheduler());
   }
 
   @Test

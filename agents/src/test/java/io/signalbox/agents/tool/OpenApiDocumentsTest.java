@@ -76,7 +76,7 @@ class OpenApiDocumentsTest {
 
   @Test
   void documentsAreKeptAsLongAsThereIsRoomForThem() {
-    try (var bench = Workbench.with("openapi.most-bytes = 400 KiB");
+    try (var bench = Workbench.with("openapi.cache-size = 400 KiB");
         var server = documents(60_000)) {
       call(bench, server, "a", "/1");
       call(bench, server, "a", "/1");

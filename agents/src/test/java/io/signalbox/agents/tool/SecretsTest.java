@@ -200,7 +200,7 @@ class SecretsTest {
     var config =
         ConfigFactory.parseString("secrets { refresh = 0s, folder = \"" + folder + "\" }")
             .withFallback(
-                ConfigFactory.parseResources("hands.conf").getConfig("signalbox.agents.hands"))
+                ConfigFactory.parseResources("tools.conf").getConfig("signalbox.agents.tools"))
             .resolve()
             .getConfig("secrets");
     var settings =

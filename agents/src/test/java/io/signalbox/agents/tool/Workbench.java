@@ -42,10 +42,10 @@ final class Workbench implements AutoCloseable {
   }
 
   static ToolSettings settings(String overrides, Optional<GatewayDatabase> gateway) {
-    var hands = "signalbox.agents.hands { " + overrides + " }";
+    var hands = "signalbox.agents.tools { " + overrides + " }";
     var config =
         ConfigFactory.parseString(hands)
-            .withFallback(ConfigFactory.parseResources("hands.conf"))
+            .withFallback(ConfigFactory.parseResources("tools.conf"))
             .resolve();
     return ToolSettings.from(config, gateway);
   }

@@ -44,7 +44,7 @@ public final class ListenBench implements Benchmark {
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
       BenchPostgres.DatabaseHandle base = postgres.createDatabase("listen");
       Path settings = scratch.folder().resolve("settings.conf");
-      Files.writeString(settings, "signalbox.runtime.runs.idle = " + idle + " s\n");
+      Files.writeString(settings, "signalbox.runtime.runs.idle-timeout = " + idle + " s\n");
       List<String> flags =
           options
               .text("record")

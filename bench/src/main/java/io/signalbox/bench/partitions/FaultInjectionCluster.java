@@ -63,7 +63,7 @@ final class FaultInjectionCluster {
           http { host = "%s", port = %d }
           # three nodes that start on a small machine at once must not give each other up
           cluster { host = "%s", port = %d, seeds = [%s], acceptable-pause = 3s }
-          agents.hands.egress.networks = ["10.77.0.0/24"]
+          agents.tools.egress.networks = ["10.77.0.0/24"]
         }
         """
             .formatted(

@@ -45,7 +45,7 @@ final class WaitingRunsMeasurement {
     Path settings =
         Files.writeString(
             data.resolve("settings.conf"),
-            "signalbox.runtime.runs { idle = 5 s, keep-awake = 5 s }\n");
+            "signalbox.runtime.runs { idle-timeout = 5 s, keep-awake = 5 s }\n");
     String[] arguments = {"--config", settings.toString()};
     try (GatewayProcess server = GatewayProcess.start(data, database, List.of(), arguments)) {
       deploy(server);

@@ -37,7 +37,7 @@ public record BootSettings(
           DatabaseSettings.from(own.getConfig("database")),
           ClusterSettings.from(own.getConfig("cluster")),
           LogSettings.from(own.getConfig("log")),
-          own.getDuration("leave-notice"),
+          own.getDuration("shutdown-delay"),
           own.getDuration("stop-timeout"));
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(String.valueOf(e.getMessage()));

@@ -11,11 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
  * Loads the configuration. In order of precedence, the sources are the command line, system
- * properties, the environment, the configuration file and the built-in defaults.
+ * properties, the environment, the configuration file and the built-in defaults. Every source may
+ * use the old names in {@link SettingAliases}; the result contains only current names.
  */
 public final class ConfigLoader {
   private static final int DEFAULT_CONNECTOR_PORT = 7443;
@@ -37,15 +41,26 @@ public final class ConfigLoader {
   public static Config load(
       ServerArguments arguments, Map<String, String> environment, Validator validator)
       throws InvalidConfigurationException {
-    Config given =
-        userConfig(
-            arguments.config(),
-            it ->
-                arguments.toConfig(
-                    port(it, "signalbox.http.port", 0),
-                    port(it, "signalbox.http.connectors.port", DEFAULT_CONNECTOR_PORT)),
-            environment);
-    return validate(given, ConfigFactory.parseResourcesAnySyntax("application"), validator);
+    return load(arguments, environment, validator, _ -> {});
+  }
+
+  /** Merges and validates all sources, and passes on one warning for each old name in use. */
+  public static Config load(
+      ServerArguments arguments,
+      Map<String, String> environment,
+      Validator validator,
+      Consumer<String> warnings)
+      throws InvalidConfigurationException {
+    return load(
+        arguments.config(),
+        it ->
+            arguments.toConfig(
+                port(it, "signalbox.http.port", 0),
+                port(it, "signalbox.http.connectors.port", DEFAULT_CONNECTOR_PORT)),
+        ConfigFactory.parseResourcesAnySyntax("application"),
+        environment,
+        validator,
+        warnings);
   }
 
   /**
@@ -54,77 +69,64 @@ public final class ConfigLoader {
    * @param commandLine computes the command line's settings from all other settings
    * @param builtIn overrides the defaults of the modules
    * @param validator reports each invalid setting
+   * @param warnings receives one warning for each old name in use
    */
   public static Config load(
       Optional<Path> file,
       UnaryOperator<Config> commandLine,
       Config builtIn,
       Map<String, String> environment,
-      Validator validator)
-      throws InvalidConfigurationException {
-    return validate(userConfig(file, commandLine, environment), builtIn, validator);
-  }
-
-  private static Config validate(Config given, Config builtIn, Validator validator)
+      Validator validator,
+      Consumer<String> warnings)
       throws InvalidConfigurationException {
     try {
-      Map<String, String> unknown = findUnknownKeys(given);
-      Config known = given;
-      for (String path : unknown.keySet()) {
-        known = known.withoutPath(path);
-      }
-      List<String> errors = new ArrayList<>(unknown.values());
-      errors.addAll(
-          new ConfigErrorCollector(it -> firstError(it, builtIn, validator)).collect(known));
-      if (!errors.isEmpty()) {
-        throw new InvalidConfigurationException(errors);
-      }
-      return fullConfig(given, builtIn);
+      ConfigSources sources =
+          ConfigSources.of(ConfigFactory.systemProperties(), environment, parseFile(file));
+      Config given = commandLine.apply(sources.merged()).withFallback(sources.merged());
+      validate(given, sources, builtIn, validator);
+      Set<String> allWarnings = new TreeSet<>(sources.warnings());
+      Config config = fullConfig(given, sources, builtIn, allWarnings::add);
+      allWarnings.forEach(warnings);
+      return config;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Config userConfig(
-      Optional<Path> file, UnaryOperator<Config> commandLine, Map<String, String> environment)
+  private static void validate(
+      Config given, ConfigSources sources, Config builtIn, Validator validator)
       throws InvalidConfigurationException {
-    try {
-      Config overrides = ConfigFactory.systemProperties();
-      Config given =
-          (overrides.hasPath("signalbox")
-                  ? overrides.withOnlyPath("signalbox")
-                  : ConfigFactory.empty())
-              .withFallback(EnvironmentOverrides.of(environment, ConfigFactory.defaultReference()))
-              .withFallback(parseFile(file));
-      return commandLine.apply(given).withFallback(given);
-    } catch (ConfigException e) {
-      throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
+    Config known = given;
+    for (String path : sources.unknownKeys().keySet()) {
+      known = known.withoutPath(path);
+    }
+    List<String> errors = new ArrayList<>(sources.conflicts());
+    errors.addAll(sources.unknownKeys().values());
+    errors.addAll(
+        new ConfigErrorCollector(it -> firstError(it, sources, builtIn, validator)).collect(known));
+    if (!errors.isEmpty()) {
+      throw new InvalidConfigurationException(errors);
     }
   }
 
-  private static Map<String, String> findUnknownKeys(Config given) {
-    return given.hasPath("signalbox")
-        ? UnknownKeyFinder.find(
-            given.getObject("signalbox"),
-            ConfigFactory.defaultReference().getObject("signalbox"),
-            "signalbox")
-        : Map.of();
-  }
-
-  private static Config fullConfig(Config given, Config builtIn)
+  private static Config fullConfig(
+      Config given, ConfigSources sources, Config builtIn, Consumer<String> warnings)
       throws InvalidConfigurationException {
-    Config full =
+    Config merged =
         ConfigFactory.systemProperties()
             .withoutPath("signalbox")
             .withFallback(given)
             .withFallback(builtIn)
             .withFallback(ConfigFactory.defaultReferenceUnresolved());
-    return withClusterHost(withCredentialMode(full)).resolve();
+    Config resolved =
+        withClusterHost(withCredentialMode(sources.substitutions().addOldNames(merged))).resolve();
+    return SinkAliases.translate(sources.substitutions().removeOldNames(resolved), warnings);
   }
 
-  private static Optional<String> firstError(Config given, Config builtIn, Validator validator) {
+  private static Optional<String> firstError(
+      Config given, ConfigSources sources, Config builtIn, Validator validator) {
     try {
-      validator.read(fullConfig(given, builtIn));
+      validator.read(fullConfig(given, sources, builtIn, _ -> {}));
       return Optional.empty();
     } catch (InvalidConfigurationException | ConfigException | IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));

@@ -5,11 +5,12 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import java.util.HashMap;
+import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Maps environment variables such as {@code SIGNALBOX_DATABASE_POOL_SIZE} to settings such as
@@ -21,20 +22,37 @@ final class EnvironmentOverrides {
 
   private EnvironmentOverrides() {}
 
+  /** Returns the settings that variables set. An old variable sets the old path of its setting. */
   static Config of(Map<String, String> environment, Config reference) {
-    Map<String, Object> found = new HashMap<>();
+    Config found = ConfigFactory.empty("the environment");
     String url = environment.get("SIGNALBOX_DB_URL");
     if (url != null) {
-      found.put("signalbox.database.url", url);
+      found = found.withValue("signalbox.database.url", value(url, "SIGNALBOX_DB_URL"));
     }
     for (Map.Entry<String, ConfigValue> entry : reference.getConfig("signalbox").entrySet()) {
-      String path = "signalbox." + entry.getKey();
-      String text = environment.get(variableName(path));
-      if (text != null) {
-        found.put(path, entry.getValue() instanceof ConfigList ? list(text) : text);
+      String current = "signalbox." + entry.getKey();
+      for (String path : Stream.of(current, SettingAliases.oldPath(current)).distinct().toList()) {
+        String variable = variableName(path);
+        String text = environment.get(variable);
+        if (text != null) {
+          found =
+              found.withValue(
+                  path,
+                  value(entry.getValue() instanceof ConfigList ? list(text) : text, variable));
+        }
       }
     }
-    return ConfigFactory.parseMap(found, "the environment");
+    return found;
+  }
+
+  /** Returns the warning for a variable that has an old name. */
+  static String warning(String oldPath, String currentPath) {
+    return "The environment variable %s is deprecated. Use %s instead."
+        .formatted(variableName(oldPath), variableName(currentPath));
+  }
+
+  private static ConfigValue value(Object value, String variable) {
+    return ConfigValueFactory.fromAnyRef(value, variable + " in the environment");
   }
 
   static String variableName(String path) {

@@ -13,7 +13,9 @@ public record TlsSettings(Path certificate, Path key, Path authority, Duration r
     requireReadable("key", key);
     requireReadable("authority", authority);
     SettingCheck.require(
-        reloadInterval.toMillis() >= 100, "signalbox.cluster.tls.reread", "must be at least 100ms");
+        reloadInterval.toMillis() >= 100,
+        "signalbox.cluster.tls.reload-interval",
+        "must be at least 100ms");
   }
 
   private static void requireReadable(String name, Path file) {
@@ -34,6 +36,6 @@ public record TlsSettings(Path certificate, Path key, Path authority, Duration r
                 Path.of(certificate),
                 Path.of(key),
                 Path.of(authority),
-                config.getDuration("reread")));
+                config.getDuration("reload-interval")));
   }
 }

@@ -105,7 +105,9 @@ final class ConnectorClient implements AutoCloseable {
 
   private String awaitRenewal(GatewayConnection connection) throws InterruptedException {
     try {
-      return connection.leaving().get(jittered(settings.maxConnectionAge()).toMillis(), TimeUnit.MILLISECONDS);
+      return connection
+          .leaving()
+          .get(jittered(settings.maxConnectionAge()).toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
       return "the current one is due for renewal";
     } catch (ExecutionException e) {
@@ -158,7 +160,9 @@ final class ConnectorClient implements AutoCloseable {
               .get(TIMEOUT.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS);
       ConnectorFrame.Hello hello =
           new ConnectorFrame.Hello(
-              BuildInfo.version().orElse("development"), settings.tools(), settings.maxConcurrentCalls());
+              BuildInfo.version().orElse("development"),
+              settings.tools(),
+              settings.maxConcurrentCalls());
       ConnectorId id = connection.handshake(socket, hello, TIMEOUT);
       LOG.info(
           "The connector is connected to {} as {} of tenant {}.", gateway, id.name(), id.tenant());

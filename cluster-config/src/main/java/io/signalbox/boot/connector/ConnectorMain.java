@@ -11,9 +11,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code ./signalbox connector}. On the first connection it prints the line {@code
@@ -56,10 +58,12 @@ public final class ConnectorMain {
 
   private static void serve(ConnectorOptions options, PrintStream stdout)
       throws InvalidConfigurationException, IOException, InterruptedException {
-    Config config = options.load(System.getenv());
+    List<String> warnings = new ArrayList<>();
+    Config config = options.load(System.getenv(), warnings::add);
     ConnectorSettings settings = ConnectorSettings.from(config.getConfig("signalbox.connector"));
     ToolSettings executorSettings = ToolSettings.from(config, Optional.empty()).forRemoteControl();
     LoggingSetup.toConsole(LogSettings.from(config.getConfig("signalbox.log")));
+    warnings.forEach(LoggerFactory.getLogger(ConnectorMain.class)::warn);
     AtomicBoolean first = new AtomicBoolean(true);
     ConnectorClient connector =
         ConnectorClient.open(

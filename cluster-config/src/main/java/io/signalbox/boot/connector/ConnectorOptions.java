@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The connector's command line. It covers the most common settings, and the rest come from a file.
@@ -78,7 +79,8 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
   }
 
   /** Merges these options with all other configuration sources and reports all errors at once. */
-  Config load(Map<String, String> environment) throws InvalidConfigurationException {
+  Config load(Map<String, String> environment, Consumer<String> warnings)
+      throws InvalidConfigurationException {
     return ConfigLoader.load(
         config,
         _ -> settings,
@@ -92,6 +94,7 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
           Config connectorConfig = fullConfig.getConfig("signalbox.connector");
           var _ = ConnectorToolAllowlist.of(connectorConfig.getStringList("tools"));
           var _ = ConnectorSettings.from(connectorConfig);
-        });
+        },
+        warnings);
   }
 }

@@ -24,12 +24,15 @@ record ConnectorSettings(
   ConnectorSettings {
     gateways = List.copyOf(gateways);
     tools = List.copyOf(tools);
-    require(maxConcurrentCalls > 0 && maxConcurrentCalls <= 10_000, "places", "must be from 1 to 10000");
-    require(maxConnectionAge.toSeconds() >= 1, "renew", "must be at least 1s");
+    require(
+        maxConcurrentCalls > 0 && maxConcurrentCalls <= 10_000,
+        "max-concurrent-calls",
+        "must be from 1 to 10000");
+    require(maxConnectionAge.toSeconds() >= 1, "max-connection-age", "must be at least 1s");
     require(
         minBackoff.isPositive() && minBackoff.compareTo(maxBackoff) <= 0,
-        "retry-shortest",
-        "must be positive and at most retry-longest");
+        "min-backoff",
+        "must be positive and at most max-backoff");
     require(!gateways.isEmpty(), "gateways", "names no gateway; set one with --gateway URL");
     require(!tools.isEmpty(), "tools", "allows no tool; allow some with --tools NAME,...");
   }
@@ -39,13 +42,13 @@ record ConnectorSettings(
         config.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList(),
         tls(config),
         config.getStringList("tools"),
-        config.getInt("places"),
+        config.getInt("max-concurrent-calls"),
         Optional.of(config.getString("proxy"))
             .filter(it -> !it.isBlank())
             .map(ConnectorSettings::proxy),
-        config.getDuration("renew"),
-        config.getDuration("retry-shortest"),
-        config.getDuration("retry-longest"));
+        config.getDuration("max-connection-age"),
+        config.getDuration("min-backoff"),
+        config.getDuration("max-backoff"));
   }
 
   private static TlsFiles tls(Config config) {

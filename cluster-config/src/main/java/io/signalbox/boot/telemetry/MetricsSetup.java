@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import kamon.Kamon;
+import kamon.metric.PeriodSnapshot;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
 
@@ -21,7 +22,7 @@ public final class MetricsSetup {
    * in Prometheus text format until {@code end} completes.
    */
   public static Supplier<String> start(Config config, CompletionStage<?> end) {
-    PrometheusReporter reporter = new PrometheusReporter("kamon.prometheus", config);
+    PrometheusReporter reporter = prometheus(config);
     var collector = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     Kamon.initWithoutAttaching(
         collector.isEmpty()
@@ -38,5 +39,15 @@ public final class MetricsSetup {
     var registration = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);
     var _ = end.thenRun(registration::cancel);
     return reporter::scrapeData;
+  }
+
+  /** Returns a reporter that also exports renamed metrics under their old names. */
+  static PrometheusReporter prometheus(Config config) {
+    return new PrometheusReporter("kamon.prometheus", config) {
+      @Override
+      public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
+        super.reportPeriodSnapshot(MetricAliases.withOldNames(snapshot));
+      }
+    };
   }
 }

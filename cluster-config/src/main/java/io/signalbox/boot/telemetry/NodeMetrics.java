@@ -26,7 +26,7 @@ public final class NodeMetrics {
   private static final Metric.Gauge READY =
       Kamon.gauge("signalbox.ready", "Status of each readiness check: 1 if up, 0 if down");
   private static final Gauge VIEW_LAG =
-      Kamon.gauge("signalbox.views.behind", "Journal rows that the views have not processed yet")
+      Kamon.gauge("signalbox.views.lag", "Journal rows that the views have not processed yet")
           .withoutTags();
 
   private static final Gauge UNSETTLED =
@@ -62,7 +62,7 @@ public final class NodeMetrics {
         () -> memory.getHeapMemoryUsage().getUsed());
     watch(
         Kamon.gauge(
-            "signalbox.jvm.heap.most", "Maximum heap size", MeasurementUnit.information().bytes()),
+            "signalbox.jvm.heap.max", "Maximum heap size", MeasurementUnit.information().bytes()),
         () -> memory.getHeapMemoryUsage().getMax());
     watch(
         Kamon.gauge("signalbox.jvm.threads", "Platform threads"),
@@ -72,7 +72,7 @@ public final class NodeMetrics {
           Kamon.gauge("signalbox.files.open", "Open files and connections"),
           unix::getOpenFileDescriptorCount);
       watch(
-          Kamon.gauge("signalbox.files.most", "Maximum number of open files and connections"),
+          Kamon.gauge("signalbox.files.max", "Maximum number of open files and connections"),
           unix::getMaxFileDescriptorCount);
     }
     AtomicLong reported = new AtomicLong();

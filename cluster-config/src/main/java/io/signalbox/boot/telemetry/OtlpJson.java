@@ -34,7 +34,9 @@ final class OtlpJson {
 
   private OtlpJson() {}
 
-  static JsonNode metrics(PeriodSnapshot all) {
+  /** Encodes the metrics. A renamed metric appears under both of its names. */
+  static JsonNode metrics(PeriodSnapshot recorded) {
+    PeriodSnapshot all = MetricAliases.withOldNames(recorded);
     ObjectNode body = Json.object();
     ArrayNode metrics = scope(body, "resourceMetrics", "scopeMetrics").putArray("metrics");
     for (var it : CollectionConverters.asJava(all.counters())) {

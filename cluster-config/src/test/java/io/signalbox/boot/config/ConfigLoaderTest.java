@@ -48,7 +48,7 @@ class ConfigLoaderTest {
                          journal-connections = 7, connection-timeout = 2s, socket-timeout = 9s }
               cluster { host = "10.0.0.1", port = 25520, seeds = ["10.0.0.1:25520"] }
               log { level = "DEBUG", file-size = 1 MiB, files = 3 }
-              leave-notice = 2s
+              shutdown-delay = 2s
               stop-timeout = 7s
             }
             """);
@@ -176,8 +176,8 @@ class ConfigLoaderTest {
               log.level = LOUD
               agents.sessions.retries = 99
               runtime.blobs.limit = 1 GiB
-              agents.hands.slack.base-url = "http://127.0.0.1:1"
-              agents.hands.slack.base-url = ${?SLACK_OF_NOBODY}
+              agents.tools.slack.base-url = "http://127.0.0.1:1"
+              agents.tools.slack.base-url = ${?SLACK_OF_NOBODY}
               database.url = "mysql://db/x"
               runtime.erasure.key-file = "%s"
               runtime.audit.key-file = /proc/audit.key
@@ -203,7 +203,8 @@ class ConfigLoaderTest {
                     .anyMatch(it -> it.matches("signalbox.runtime.blobs.limit.*: 7.*"))
                     .anyMatch(it -> it.matches("signalbox.database.url: must begin .*: 10.*"))
                     .anyMatch(it -> it.matches("signalbox.runtime.erasure.key-file: .*hex.*: 11.*"))
-                    .anyMatch(it -> it.matches("signalbox.runtime.audit.key-file: .*made.*: 12.*"))
+                    .anyMatch(
+                        it -> it.matches("signalbox.runtime.audit.key-file: .*created.*: 12.*"))
                     .anyMatch(it -> it.matches("signalbox.admin-key: .*the environment.*")));
   }
 

@@ -2,10 +2,8 @@ package io.signalbox.boot.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
-import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,108 +11,154 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/**
- * {@code docs/configuration.md}, written from the comments and defaults of the reference.conf
- * files.
- */
+/** Generates {@code docs/reference/configuration.md} from the modules' {@code .conf} files. */
 final class ConfigurationPage {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\?([A-Z_]+)}");
-  private static final String HEAD =
+  private static final String INTRODUCTION =
       """
-      # Configuration
+      # Configuration reference
 
-      Every setting with its default. This page is made from the `reference.conf` files of the modules; a test compares them.
+      This page lists every setting with its default. It is generated from the `.conf` files of the modules, and `ConfigurationPageTest` fails if it is out of date.
 
-      A setting can be given in a file (`--config FILE`, in HOCON, of which JSON is a part), as a system property, or in the environment, where
-      `signalbox.database.pool-size` is `SIGNALBOX_DATABASE_POOL_SIZE` and lists have commas. The command line wins over system properties,
-      these over the environment, and the environment over the file. Durations are written `500ms`, `10s`, `5m`, `1h`, `7d`, sizes `32 KiB`, `16 MiB`.
+      You can set a value in four places. An earlier place in this table overrides a later one.
 
-      A gateway with a wrong setting does not start: it names every unknown key, wrong type and value out of bounds at once, each with the
-      place where it was set.
+      | Source | Example |
+      |---|---|
+      | Command line | `--port 9000` |
+      | System property | `-Dsignalbox.database.pool-size=20` |
+      | Environment variable | `SIGNALBOX_DATABASE_POOL_SIZE=20` |
+      | HOCON or JSON file, passed with `--config FILE` | `signalbox.database.pool-size = 20` |
+
+      A variable's name is the key in capitals, with underscores for dots and hyphens. Separate the items of a list with commas. Maps and lists of objects
+      cannot be set with a variable. Write durations as `500ms`, `10s`, `5m`, `1h` or `7d`, and sizes as `32 KiB` or `16 MiB`.
+
+      A gateway with an invalid configuration does not start. It reports every unknown key in the file, wrong type and out-of-range value at once, each with
+      the place where it was set. [Old names](#old-names) of settings still work.
+      """;
+  private static final String OLD_NAMES =
+      """
+
+      ## Old names
+
+      These settings were renamed. An old name still works in a file, in a substitution, as a system property and as an environment variable such as
+      `SIGNALBOX_CLUSTER_DISCOVERY_LEAST`. At startup, the gateway or connector logs one warning for each old name in use. The warning gives the new name.
+
+      The name does not affect which source takes precedence. If one source gives the old and the new name different values, the process does not start.
+      Nodes of earlier versions accept only the old names, so change a shared configuration after all nodes have been upgraded.
+      The old names in `signalbox.runtime.lifecycle-events.sink` also work in each entry of `sinks`.
+
+      | Old name | New name |
+      |---|---|
       """;
 
-  /** One setting; an object is one where its keys are the operator's to choose. */
-  private record Setting(String group, String name, ConfigValue value, String variable) {}
+  /**
+   * A setting or a group of settings.
+   *
+   * @param variable the additional environment variable that sets it, or an empty string
+   */
+  record Entry(String path, boolean isGroup, ConfigValue value, String variable) {
+    String description() {
+      return value.origin().comments().stream().map(String::strip).collect(Collectors.joining(" "));
+    }
 
-  private final StringBuilder page = new StringBuilder(HEAD);
-  private final Map<String, List<String>> groups = new TreeMap<>();
+    private String group() {
+      return path.substring(0, path.lastIndexOf('.'));
+    }
 
-  static String text() {
-    ConfigurationPage page = new ConfigurationPage();
-    page.room("The process", "cluster-config");
-    page.room("The API", "http-api");
-    page.room("Runs, events and what is kept", "runtime");
-    page.room("Agents, models and calls to the outside", "agents");
-    return page.page.toString();
-  }
-
-  private void room(String title, String module) {
-    Config parsed =
-        ConfigFactory.parseFile(
-            Path.of("..", module, "src/main/resources/reference.conf").toFile());
-    Config resolved = parsed.resolve(ConfigResolveOptions.noSystem().setAllowUnresolved(true));
-    List<Setting> found = new ArrayList<>();
-    collect("signalbox", resolved.getObject("signalbox"), parsed, found);
-    found.sort(
-        Comparator.comparing((Setting it) -> !file(it).endsWith("reference.conf"))
-            .thenComparing(ConfigurationPage::file)
-            .thenComparingInt(it -> it.value().origin().lineNumber()));
-    page.append("\n## ").append(title).append('\n');
-    Map<String, List<Setting>> together = new LinkedHashMap<>();
-    found.forEach(it -> together.computeIfAbsent(it.group(), _ -> new ArrayList<>()).add(it));
-    together.forEach(this::group);
-  }
-
-  private void group(String path, List<Setting> settings) {
-    page.append("\n### ").append(path).append('\n');
-    String about = words(groups.getOrDefault(path, List.of()));
-    page.append(about.isEmpty() ? "" : about + "\n");
-    page.append("\n| setting | default | |\n|---|---|---|\n");
-    for (Setting setting : settings) {
-      page.append("| `").append(setting.name()).append("` | ").append(standard(setting));
-      page.append(" | ").append(words(setting.value().origin().comments())).append(" |\n");
+    private String file() {
+      return String.valueOf(value.origin().filename());
     }
   }
 
-  private static String file(Setting setting) {
-    return String.valueOf(setting.value().origin().filename());
+  private record Section(String title, String module, String root) {}
+
+  private static final List<Section> SECTIONS =
+      List.of(
+          new Section("Process, database and cluster", "cluster-config", "signalbox"),
+          new Section("HTTP API", "http-api", "signalbox.http"),
+          new Section("Runs, events and storage", "runtime", "signalbox.runtime"),
+          new Section("Agents, models and tools", "agents", "signalbox.agents"));
+
+  private ConfigurationPage() {}
+
+  /** Returns every setting and every group. */
+  static List<Entry> entries() {
+    return SECTIONS.stream().flatMap(it -> entries(it).stream()).toList();
   }
 
-  private void collect(String path, ConfigObject object, Config parsed, List<Setting> found) {
-    groups.put(path, object.origin().comments());
-    for (Map.Entry<String, ConfigValue> entry : object.entrySet()) {
-      String at = path + "." + ConfigUtil.joinPath(entry.getKey());
-      if (entry.getValue() instanceof ConfigObject inner && !inner.isEmpty()) {
-        collect(at, inner, parsed, found);
-      } else {
-        Matcher variable = VARIABLE.matcher(written(parsed, path, entry.getKey()));
-        found.add(
-            new Setting(
-                path, entry.getKey(), entry.getValue(), variable.find() ? variable.group(1) : ""));
+  static String text() {
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    SECTIONS.forEach(it -> appendSection(page, it));
+    page.append(OLD_NAMES);
+    for (Entry entry : entries()) {
+      String oldPath = SettingAliases.oldPath(entry.path());
+      if (!entry.isGroup() && !oldPath.equals(entry.path())) {
+        page.append("| `%s` | `%s` |\n".formatted(oldPath, entry.path()));
+      }
+    }
+    return page.toString();
+  }
+
+  private static void appendSection(StringBuilder page, Section section) {
+    page.append("\n## ").append(section.title()).append('\n');
+    List<Entry> entries = entries(section);
+    Map<String, List<Entry>> settings = new LinkedHashMap<>();
+    entries.stream()
+        .filter(it -> !it.isGroup())
+        .forEach(it -> settings.computeIfAbsent(it.group(), _ -> new ArrayList<>()).add(it));
+    for (Entry group : entries.stream().filter(Entry::isGroup).toList()) {
+      page.append("\n### %s\n\n%s\n".formatted(group.path(), group.description()));
+      if (settings.containsKey(group.path())) {
+        page.append("\n| Setting | Default | Description |\n|---|---|---|\n");
+        settings.get(group.path()).forEach(it -> page.append(row(it)));
       }
     }
   }
 
-  private static String written(Config parsed, String path, String key) {
-    ConfigObject object = parsed.getObject(path);
-    return String.valueOf(object.get(key));
-  }
-
-  private static String standard(Setting setting) {
+  private static String row(Entry setting) {
     String value = setting.value().render(ConfigRenderOptions.concise());
-    String shown = value.equals("\"\"") ? "" : "`" + value.replaceAll("^\"|\"$", "") + "`";
-    return setting.variable().isEmpty()
-        ? shown
-        : shown + (shown.isEmpty() ? "" : " or ") + "variable `" + setting.variable() + "`";
+    String shown = value.equals("\"\"") ? "empty" : "`" + value.replaceAll("^\"|\"$", "") + "`";
+    return "| `%s` | %s | %s |\n"
+        .formatted(
+            setting.path().substring(setting.group().length() + 1),
+            setting.variable().isEmpty() ? shown : "`$" + setting.variable() + "` or " + shown,
+            setting.description().replace("|", "\\|"));
   }
 
-  private static String words(List<String> comments) {
-    return String.join(" ", comments.stream().map(String::strip).toList())
-        .replace("|", "\\|")
-        .replace("<", "&lt;");
+  private static List<Entry> entries(Section section) {
+    Config parsed =
+        ConfigFactory.parseFile(
+            Path.of("..", section.module(), "src/main/resources/reference.conf").toFile());
+    return entries(section.root(), parsed, parsed.resolve(ConfigResolveOptions.noSystem()));
+  }
+
+  /** Returns the entry at the path, followed by its children in the order of the files. */
+  private static List<Entry> entries(String path, Config parsed, Config resolved) {
+    List<Entry> children =
+        ConfigTree.keysOfGroup(resolved, path).stream()
+            .map(key -> entry(ConfigTree.child(path, key), parsed, resolved))
+            .sorted(
+                Comparator.comparing((Entry it) -> !it.file().endsWith("reference.conf"))
+                    .thenComparing(Entry::file)
+                    .thenComparingInt(it -> it.value().origin().lineNumber()))
+            .toList();
+    List<Entry> entries = new ArrayList<>(List.of(entry(path, parsed, resolved)));
+    children.forEach(it -> entries.addAll(entries(it.path(), parsed, resolved)));
+    return entries;
+  }
+
+  private static Entry entry(String path, Config parsed, Config resolved) {
+    Matcher variable =
+        VARIABLE.matcher(
+            ConfigTree.find(parsed, path).orElseThrow().render(ConfigRenderOptions.concise()));
+    return new Entry(
+        path,
+        !ConfigTree.keysOfGroup(resolved, path).isEmpty(),
+        resolved.getValue(path),
+        variable.find() ? variable.group(1) : "");
   }
 }

@@ -8,11 +8,29 @@ import org.junit.jupiter.api.Test;
 
 class ConfigurationPageTest {
   @Test
-  void thePageListsWhatTheReferenceFilesSay() throws Exception {
-    Path written =
-        Files.writeString(Path.of("target", "configuration.md"), ConfigurationPage.text());
-    assertThat(Path.of("../docs/configuration.md"))
-        .as("out of date: cp cluster-config/%s docs/configuration.md", written)
-        .hasSameTextualContentAs(written);
+  void thePageMatchesTheReferenceFiles() throws Exception {
+    Path generated = Files.createDirectories(Path.of("target")).resolve("configuration.md");
+    Files.writeString(generated, ConfigurationPage.text());
+    assertThat(Path.of("../docs/reference/configuration.md"))
+        .as("The page is out of date. Run: cp cluster-config/%s docs/reference/", generated)
+        .hasSameTextualContentAs(generated);
+  }
+
+  @Test
+  void everySettingAndGroupIsDescribedInSentences() {
+    assertThat(ConfigurationPage.entries())
+        .filteredOn(it -> !it.description().matches("[A-Z].* .*\\."))
+        .map(ConfigurationPage.Entry::path)
+        .as("These need a comment that starts with a capital and ends with a full stop")
+        .isEmpty();
+  }
+
+  @Test
+  void thePageListsEverySetting() {
+    assertThat(ConfigurationPage.entries())
+        .filteredOn(it -> !it.isGroup())
+        .map(ConfigurationPage.Entry::path)
+        .containsExactlyInAnyOrderElementsOf(
+            ConfigTree.settings(ConfigTree.defaults(), "signalbox"));
   }
 }

@@ -259,7 +259,7 @@ class ViewActorTest {
     Database slow = new Database(DATABASE.database().pool(), reads::add);
     ActorTestKit kit = views().kit();
     ActorRef<ViewQuery> actor =
-        kit.spawn(ViewActor.create(slow, Views.settings("queries-at-once = 1")));
+        kit.spawn(ViewActor.create(slow, Views.settings("max-concurrent-queries = 1")));
     TestProbe<Reply> flood = kit.createTestProbe();
     TestProbe<Reply> quiet = kit.createTestProbe();
     for (int i = 0; i < 2; i++) {

@@ -35,8 +35,8 @@ class WakerTest {
   private static final Instant FAR = Instant.parse("2200-01-01T00:00:00Z");
   private static final ViewSettings SETTINGS =
       Views.settings(
-          "waker { interval = 100 ms, batch = 10, sweep-pace = 20 ms, again-shortest = 1 h,"
-              + " again-longest = 2 h }");
+          "waker { interval = 100 ms, batch = 10, sweep-interval = 20 ms, min-backoff = 1 h,"
+              + " max-backoff = 2 h }");
 
   private final Instant later = Instant.now().plus(Duration.ofHours(1));
   private final Views views = new Views(DATABASE.database());

@@ -39,8 +39,7 @@ public final class AdmissionController {
 
   private static final Metric.Counter REJECTED =
       Kamon.counter(
-          "signalbox.http.turned.away",
-          "Requests rejected with 503 because the node was overloaded");
+          "signalbox.http.rejected", "Requests rejected with 503 because the node was overloaded");
   private static final Metric.Gauge WAITING =
       Kamon.gauge("signalbox.http.waiting", "Requests waiting for admission");
   private static final Metric.Timer DISPATCHER_DELAY =
@@ -196,7 +195,8 @@ public final class AdmissionController {
     admitted = 0;
     boolean multipleTenants = queues.tenants() > 1;
     boolean overdue =
-        medianDelay() > (multipleTenants ? settings.delay() : settings.singleTenantDelay()).toNanos()
+        medianDelay()
+                > (multipleTenants ? settings.delay() : settings.singleTenantDelay()).toNanos()
             || journalLatency.get().compareTo(settings.journalDelay()) > 0;
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     int waiting = queues.waiting();

@@ -14,7 +14,8 @@ import java.util.Set;
  * @param burst the number of requests that a tenant may start at once after an idle period
  * @param maxQueued the number of requests of one tenant that may wait
  * @param heap the fraction of the old generation that may be in use after a collection
- * @param longRequestShare the fraction of connections that one tenant's streams and long polls may hold
+ * @param longRequestShare the fraction of connections that one tenant's streams and long polls may
+ *     hold
  */
 public record AdmissionSettings(
     Duration delay,
@@ -30,24 +31,28 @@ public record AdmissionSettings(
   private static final Set<String> KEYS =
       Set.of(
           "delay",
-          "alone",
-          "journal",
-          "busy",
-          "least",
+          "single-tenant-delay",
+          "journal-delay",
+          "target-cpu",
+          "min-rate",
           "burst",
-          "waiting",
-          "patience",
+          "max-queued",
+          "queue-timeout",
           "heap",
-          "lasting");
+          "long-request-share");
 
   public AdmissionSettings {
     for (Duration it : new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout}) {
       require(it.isPositive(), "every duration must be positive");
     }
-    require(minRate > 0 && burst > 0 && maxQueued > 0, "least, burst and waiting must be positive");
-    require(targetCpu > 0 && targetCpu <= 1, "busy must be above 0 and at most 1");
+    require(
+        minRate > 0 && burst > 0 && maxQueued > 0,
+        "min-rate, burst and max-queued must be positive");
+    require(targetCpu > 0 && targetCpu <= 1, "target-cpu must be above 0 and at most 1");
     require(heap > 0 && heap <= 1, "heap must be above 0 and at most 1");
-    require(longRequestShare > 0 && longRequestShare <= 1, "lasting must be above 0 and at most 1");
+    require(
+        longRequestShare > 0 && longRequestShare <= 1,
+        "long-request-share must be above 0 and at most 1");
   }
 
   /** Reads the settings from the {@code signalbox.http.admission} section. */
@@ -57,15 +62,15 @@ public record AdmissionSettings(
     }
     return new AdmissionSettings(
         config.getDuration("delay"),
-        config.getDuration("alone"),
-        config.getDuration("journal"),
-        config.getDouble("busy"),
-        config.getInt("least"),
+        config.getDuration("single-tenant-delay"),
+        config.getDuration("journal-delay"),
+        config.getDouble("target-cpu"),
+        config.getInt("min-rate"),
         config.getInt("burst"),
-        config.getInt("waiting"),
-        config.getDuration("patience"),
+        config.getInt("max-queued"),
+        config.getDuration("queue-timeout"),
         config.getDouble("heap"),
-        config.getDouble("lasting"));
+        config.getDouble("long-request-share"));
   }
 
   private static void require(boolean condition, String message) {

@@ -194,7 +194,8 @@ public final class ConnectorEndpoint {
     X509Certificate[] chain = peerCertificates(request);
     ConnectorAuthenticator.AuthenticatedConnector connector =
         authenticator.authenticate(chain, address, tls);
-    if (Collections.frequency(links.values(), connector.id()) >= settings.connectionsPerConnector()) {
+    if (Collections.frequency(links.values(), connector.id())
+        >= settings.connectionsPerConnector()) {
       throw authenticator.tooManyConnections(connector, settings.connectionsPerConnector());
     }
     WebSocketUpgrade upgrade =

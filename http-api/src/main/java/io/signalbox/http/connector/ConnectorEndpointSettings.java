@@ -32,8 +32,8 @@ public record ConnectorEndpointSettings(
           "authorities",
           "revoked",
           "connections",
-          "connections-each",
-          "places",
+          "connections-per-connector",
+          "max-concurrent-calls",
           "frame-limit",
           "frames-limit");
 
@@ -41,7 +41,7 @@ public record ConnectorEndpointSettings(
     require(port >= 0 && port <= 65_535, "port must be from 0 to 65535");
     require(
         connections > 0 && connectionsPerConnector > 0 && maxConcurrentCalls > 0,
-        "connections, connections-each and places must be positive");
+        "connections, connections-per-connector and max-concurrent-calls must be positive");
     require(frameLimit >= 65_536, "frame-limit must be at least 64k");
     require(framesLimit >= frameLimit, "frames-limit must be at least frame-limit");
   }
@@ -61,8 +61,8 @@ public record ConnectorEndpointSettings(
               config.getInt("port"),
               TlsFiles.from(config),
               config.getInt("connections"),
-              config.getInt("connections-each"),
-              config.getInt("places"),
+              config.getInt("connections-per-connector"),
+              config.getInt("max-concurrent-calls"),
               config.getBytes("frame-limit"),
               config.getBytes("frames-limit")));
     } catch (IllegalArgumentException e) {

@@ -27,7 +27,8 @@ public record HomeCluster(String name, String url, Set<String> tenants, boolean 
   }
 
   /**
-   * Reads one entry of {@code signalbox.http.homes.all} and adds its validation errors to the list.
+   * Reads one entry of {@code signalbox.http.home-clusters.clusters} and adds its validation errors
+   * to the list.
    */
   static HomeCluster from(Config config, List<String> errors) {
     String name = config.hasPath("name") ? config.getString("name") : "";

@@ -68,7 +68,8 @@ public final class HomeClusterProxy {
 
   private static final Metric.Counter REQUESTS =
       Kamon.counter(
-          "signalbox.http.elsewhere", "Requests of tenants whose home is another cluster");
+          "signalbox.http.remote.tenant.requests",
+          "Requests of tenants whose home is another cluster");
 
   private final ActorSystem<?> system;
   private final HomeClusters homeClusters;
@@ -112,7 +113,7 @@ public final class HomeClusterProxy {
               "home-unclear",
               "Sent in a circle",
               "The clusters disagree about this tenant's home cluster. Give all of them the same"
-                  + " signalbox.http.homes.all.")
+                  + " signalbox.http.home-clusters.clusters.")
           .withCode(ErrorCode.WRONG_CLUSTER);
     }
     if (!home.forward()) {

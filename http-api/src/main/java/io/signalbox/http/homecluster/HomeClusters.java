@@ -18,7 +18,7 @@ public record HomeClusters(String local, List<HomeCluster> clusters, int connect
   /** The tenant of a cluster's operators. Each cluster has its own. */
   private static final String OPERATOR_TENANT = "default";
 
-  private static final Set<String> KEYS = Set.of("here", "all", "connections");
+  private static final Set<String> KEYS = Set.of("local", "clusters", "connections");
   private static final int MAX_CONNECTIONS = 10_000;
 
   public HomeClusters {
@@ -26,7 +26,7 @@ public record HomeClusters(String local, List<HomeCluster> clusters, int connect
   }
 
   /**
-   * Reads {@code signalbox.http.homes}.
+   * Reads {@code signalbox.http.home-clusters}.
    *
    * @throws IllegalArgumentException with all validation errors
    */
@@ -36,12 +36,15 @@ public record HomeClusters(String local, List<HomeCluster> clusters, int connect
         .filter(key -> !KEYS.contains(key))
         .forEach(key -> errors.add("unknown key " + key));
     List<HomeCluster> clusters =
-        config.getConfigList("all").stream().map(home -> HomeCluster.from(home, errors)).toList();
+        config.getConfigList("clusters").stream()
+            .map(home -> HomeCluster.from(home, errors))
+            .toList();
     HomeClusters homeClusters =
-        new HomeClusters(config.getString("here"), clusters, config.getInt("connections"));
+        new HomeClusters(config.getString("local"), clusters, config.getInt("connections"));
     homeClusters.validate(errors);
     if (!errors.isEmpty()) {
-      throw new IllegalArgumentException("signalbox.http.homes: " + String.join("; ", errors));
+      throw new IllegalArgumentException(
+          "signalbox.http.home-clusters: " + String.join("; ", errors));
     }
     return homeClusters;
   }
@@ -73,10 +76,10 @@ public record HomeClusters(String local, List<HomeCluster> clusters, int connect
               + " cluster");
     }
     if (!clusters.isEmpty() && !homesByName.containsKey(local)) {
-      errors.add("here must name this cluster's home, one of " + homesByName.keySet());
+      errors.add("local must name this cluster's home, one of " + homesByName.keySet());
     }
     if (clusters.isEmpty() && !local.isEmpty()) {
-      errors.add("here is '" + local + "', but the list 'all' is empty");
+      errors.add("local is '" + local + "', but the list 'clusters' is empty");
     }
     if (connections < 1 || connections > MAX_CONNECTIONS) {
       errors.add("connections must be from 1 to " + MAX_CONNECTIONS);

@@ -15,7 +15,8 @@ import java.util.Set;
  *     call
  * @param polling how long an idle stream of a call stays open before the client is asked to
  *     reconnect
- * @param approvalTimeout how long a client's user has to decide an approval that a call is waiting for
+ * @param approvalTimeout how long a client's user has to decide an approval that a call is waiting
+ *     for
  */
 public record McpHttpSettings(
     List<String> hosts,
@@ -36,11 +37,11 @@ public record McpHttpSettings(
           "origins",
           "resource",
           "authorization-servers",
-          "idle",
+          "idle-timeout",
           "polling",
           "retry",
-          "longest",
-          "decision",
+          "max-request-duration",
+          "approval-timeout",
           "task-after",
           "streams",
           "events");
@@ -49,7 +50,10 @@ public record McpHttpSettings(
     hosts = List.copyOf(hosts);
     origins = List.copyOf(origins);
     authorizationServers = List.copyOf(authorizationServers);
-    for (Duration it : new Duration[] {idleTimeout, polling, retry, maxRequestDuration, approvalTimeout, taskAfter}) {
+    for (Duration it :
+        new Duration[] {
+          idleTimeout, polling, retry, maxRequestDuration, approvalTimeout, taskAfter
+        }) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(streams > 0 && events > 0, "streams and events must be positive");
@@ -65,11 +69,11 @@ public record McpHttpSettings(
         config.getStringList("origins"),
         Optional.of(config.getString("resource")).filter(it -> !it.isBlank()),
         config.getStringList("authorization-servers"),
-        config.getDuration("idle"),
+        config.getDuration("idle-timeout"),
         config.getDuration("polling"),
         config.getDuration("retry"),
-        config.getDuration("longest"),
-        config.getDuration("decision"),
+        config.getDuration("max-request-duration"),
+        config.getDuration("approval-timeout"),
         config.getDuration("task-after"),
         config.getInt("streams"),
         config.getInt("events"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HomeClustersTest {
   private static final String ALL =
       """
-      all = [
+      clusters = [
         { name = us, url = "https://us.example", tenants = ["*"] }
         { name = eu, url = "https://eu.example:8443", tenants = [acme, globex] }
         { name = closed, url = "https://closed.example", tenants = [bank], forward = off }
@@ -18,7 +18,7 @@ class HomeClustersTest {
       """;
 
   private static HomeClusters with(String hocon) {
-    return settings("signalbox.http.homes { " + hocon + " }").homeClusters();
+    return settings("signalbox.http.home-clusters { " + hocon + " }").homeClusters();
   }
 
   private static HttpSettings settings(String hocon) {
@@ -37,8 +37,8 @@ class HomeClustersTest {
 
   @Test
   void theSameListSaysTheSameInEveryCluster() {
-    HomeClusters us = with("here = us\n" + ALL);
-    HomeClusters eu = with("here = eu\n" + ALL);
+    HomeClusters us = with("local = us\n" + ALL);
+    HomeClusters eu = with("local = eu\n" + ALL);
     assertThat(home(us, "acme")).isEqualTo("eu");
     assertThat(home(eu, "acme")).isEqualTo("here");
     assertThat(home(us, "bank")).isEqualTo("closed");
@@ -50,15 +50,15 @@ class HomeClustersTest {
 
   @Test
   void whoRunsAClusterIsAtHomeInIt() {
-    assertThat(home(with("here = eu\n" + ALL), "default")).isEqualTo("here");
+    assertThat(home(with("local = eu\n" + ALL), "default")).isEqualTo("here");
   }
 
   @Test
   void whoIsNamedNowhereHasAHomeToo() {
     String one = "{ name = a, url = \"https://a\" }";
-    assertThat(home(with("here = a, all = [" + one + "]"), "acme")).isEqualTo("here");
+    assertThat(home(with("local = a, clusters = [" + one + "]"), "acme")).isEqualTo("here");
     assertThatThrownBy(
-            () -> with("here = a, all = [" + one + ", { name = b, url = \"https://b\" }]"))
+            () -> with("local = a, clusters = [" + one + ", { name = b, url = \"https://b\" }]"))
         .hasMessageContaining("one home must have the tenant \"*\"");
   }
 
@@ -68,8 +68,8 @@ class HomeClustersTest {
             () ->
                 with(
                     """
-                    here = mars, connections = 0, more = 1
-                    all = [
+                    local = mars, connections = 0, more = 1
+                    clusters = [
                       { name = us, url = "http://us.example", tenants = [acme, "a b"] }
                       { name = eu, url = "https://eu.example/path", tenants = [acme, default] }
                       { name = eu, url = "https://me:secret@eu.example", tenant = x }
@@ -88,7 +88,7 @@ class HomeClustersTest {
             "'': name must have",
             "here must say which home this cluster is",
             "connections must be");
-    assertThatThrownBy(() -> with("here = us")).hasMessageContaining("all names no home");
+    assertThatThrownBy(() -> with("local = us")).hasMessageContaining("all names no home");
   }
 
   @Test
@@ -96,7 +96,7 @@ class HomeClustersTest {
     assertThatThrownBy(
             () ->
                 settings(
-                    "signalbox.http { homes { here = us\n"
+                    "signalbox.http { home-clusters { local = us\n"
                         + ALL
                         + "}, hooks.repo { type = github, secret = x, tenant = acme } }"))
         .hasMessageContaining("hooks.repo is of tenant acme, who is at home in eu");

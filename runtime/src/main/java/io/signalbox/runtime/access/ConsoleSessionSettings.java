@@ -15,12 +15,13 @@ public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime)
   public ConsoleSessionSettings {
     if (idleTimeout.compareTo(MIN_IDLE) < 0 || maxLifetime.compareTo(idleTimeout) < 0) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.sessions: idle must be at least 1m, and longest no shorter than idle");
+          "signalbox.runtime.sessions: idle-timeout must be at least 1m, and max-lifetime no shorter than idle-timeout");
     }
   }
 
   /** Reads {@code signalbox.runtime.sessions}. */
   public static ConsoleSessionSettings from(Config config) {
-    return new ConsoleSessionSettings(config.getDuration("idle"), config.getDuration("longest"));
+    return new ConsoleSessionSettings(
+        config.getDuration("idle-timeout"), config.getDuration("max-lifetime"));
   }
 }

@@ -93,7 +93,8 @@ public final class AuditLogEntity
     this.clock = clock;
     this.settings = settings;
     this.id = id;
-    this.repeats = new RepeatedNoteAggregator(settings.aggregationWindow(), settings.refusalsPerMinute());
+    this.repeats =
+        new RepeatedNoteAggregator(settings.aggregationWindow(), settings.refusalsPerMinute());
   }
 
   /** Returns the message that stops the entity once everything is written. */

@@ -8,13 +8,17 @@ import java.time.Duration;
 public record AuditSettings(Path keyFile, EntitySettings log, CheckpointSettings ledger) {
   /** The settings of the audit log entities. */
   public record EntitySettings(
-      Duration aggregationWindow, int refusalsPerMinute, int maxQueued, Duration idleTimeout, int snapshotEvery) {
+      Duration aggregationWindow,
+      int refusalsPerMinute,
+      int maxQueued,
+      Duration idleTimeout,
+      int snapshotEvery) {
     public EntitySettings {
-      requirePositive("gates.repeats", aggregationWindow);
-      requireRange("gates.refusals-per-minute", refusalsPerMinute, 1, 100_000);
-      requireRange("gates.held", maxQueued, 1, 1_000_000);
-      requirePositive("gates.idle", idleTimeout);
-      requireRange("gates.snapshot-every", snapshotEvery, 1, 100_000);
+      requirePositive("log.aggregation-window", aggregationWindow);
+      requireRange("log.refusals-per-minute", refusalsPerMinute, 1, 100_000);
+      requireRange("log.max-queued", maxQueued, 1, 1_000_000);
+      requirePositive("log.idle-timeout", idleTimeout);
+      requireRange("log.snapshot-every", snapshotEvery, 1, 100_000);
     }
   }
 
@@ -28,15 +32,15 @@ public record AuditSettings(Path keyFile, EntitySettings log, CheckpointSettings
 
   /** Reads {@code signalbox.runtime.audit}. */
   public static AuditSettings from(Config audit) {
-    Config log = audit.getConfig("gates");
+    Config log = audit.getConfig("log");
     Config ledger = audit.getConfig("ledger");
     return new AuditSettings(
         Path.of(audit.getString("key-file")),
         new EntitySettings(
-            log.getDuration("repeats"),
+            log.getDuration("aggregation-window"),
             log.getInt("refusals-per-minute"),
-            log.getInt("held"),
-            log.getDuration("idle"),
+            log.getInt("max-queued"),
+            log.getDuration("idle-timeout"),
             log.getInt("snapshot-every")),
         new CheckpointSettings(
             ledger.getDuration("statement-timeout"), ledger.getDuration("keep-checkpoints")));

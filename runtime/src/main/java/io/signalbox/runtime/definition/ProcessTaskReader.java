@@ -65,7 +65,7 @@ final class ProcessTaskReader {
           "processes of kind '"
               + processKind
               + "' are not allowed here; the operator may allow them"
-              + " (signalbox.agents.hands.processes)");
+              + " (signalbox.agents.tools.processes)");
     }
     for (String property : Set.of("environment", "volumes", "ports")) {
       if (process.at(property).isPresent() && !isExpression(process.at(property))) {

@@ -26,27 +26,28 @@ public record EventSettings(
     atLeastOne("batch", batch);
     atLeastOne("writers", writers);
     atLeastOne("deliveries", deliveries);
-    atLeastOne("deliveries-held", maxQueuedDeliveries);
+    atLeastOne("max-queued-deliveries", maxQueuedDeliveries);
     atLeastOne("attempts", attempts);
     atLeastOne("trim-batch", trimBatch);
-    positive("delivery-patience", deliveryTimeout);
-    positive("look-interval", pollInterval);
-    positive("retry-shortest", minBackoff);
-    positive("remember", deduplicationWindow);
+    positive("delivery-timeout", deliveryTimeout);
+    positive("poll-interval", pollInterval);
+    positive("min-backoff", minBackoff);
+    positive("deduplication-window", deduplicationWindow);
     positive("trim-interval", trimInterval);
     positive("keep-dead-letters", keepDeadLetters);
-    positive("keep-gathered", keepCorrelated);
+    positive("keep-correlated", keepCorrelated);
     if (lookback.isNegative() || lookback.compareTo(deduplicationWindow) > 0) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.events.late must be from 0 to 'remember', but is " + lookback);
+          "signalbox.runtime.events.lookback must be from 0 to deduplication-window, but is "
+              + lookback);
     }
     if (maxQueuedDeliveries < deliveries) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.events.deliveries-held must not be less than deliveries");
+          "signalbox.runtime.events.max-queued-deliveries must not be less than deliveries");
     }
     if (maxBackoff.compareTo(minBackoff) < 0) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.events.retry-longest must not be less than retry-shortest");
+          "signalbox.runtime.events.max-backoff must not be less than min-backoff");
     }
   }
 
@@ -71,16 +72,16 @@ public record EventSettings(
         events.getInt("batch"),
         events.getInt("writers"),
         events.getInt("deliveries"),
-        events.getInt("deliveries-held"),
-        events.getDuration("delivery-patience"),
-        events.getDuration("look-interval"),
-        events.getDuration("retry-shortest"),
-        events.getDuration("retry-longest"),
+        events.getInt("max-queued-deliveries"),
+        events.getDuration("delivery-timeout"),
+        events.getDuration("poll-interval"),
+        events.getDuration("min-backoff"),
+        events.getDuration("max-backoff"),
         events.getInt("attempts"),
-        events.getDuration("remember"),
-        events.getDuration("late"),
+        events.getDuration("deduplication-window"),
+        events.getDuration("lookback"),
         events.getDuration("keep-dead-letters"),
-        events.getDuration("keep-gathered"),
+        events.getDuration("keep-correlated"),
         events.getDuration("trim-interval"),
         events.getInt("trim-batch"));
   }

@@ -50,8 +50,8 @@ public record ExpressionLimits(
     return new ExpressionLimits(
         config.getInt("length"),
         config.getInt("steps"),
-        config.getLong("looked-at"),
-        config.getBytes("made"),
+        config.getLong("visited-nodes"),
+        config.getBytes("allocated-bytes"),
         config.getBytes("value"),
         config.getBytes("result"),
         config.getInt("depth"));

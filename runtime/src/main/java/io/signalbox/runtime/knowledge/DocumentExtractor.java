@@ -14,7 +14,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Extracts passages from documents, with at most two child processes at a time. Throws {@link RefusalException} with the cause of a failure.
+ * Extracts passages from documents, with at most two child processes at a time. Throws {@link
+ * RefusalException} with the cause of a failure.
  */
 final class DocumentExtractor {
   private final Semaphore permits = new Semaphore(2, true);
@@ -85,7 +86,7 @@ final class DocumentExtractor {
             ? Json.MAPPER.readValue(result.toFile(), Result.class)
             : new Result(
                 List.of(),
-                "The document cannot be read within reader-time and reader-heap"
+                "The document cannot be read within reader-timeout and reader-heap"
                     + " (signalbox.runtime.memories). Split it or raise these limits.");
       } finally {
         process.destroyForcibly().waitFor();

@@ -116,7 +116,7 @@ public record LifecycleSettings(
         headers,
         sink.getDuration("timeout"),
         sink.getInt("attempts"),
-        sink.getDuration("retry-shortest"),
-        sink.getDuration("retry-longest"));
+        sink.getDuration("min-backoff"),
+        sink.getDuration("max-backoff"));
   }
 }

@@ -24,7 +24,7 @@ public record MemorySettings(
     folders = Map.copyOf(folders);
     if (scopeSize < 1 || cache < scopeSize || !readerTimeout.isPositive()) {
       throw new IllegalArgumentException(
-          "In signalbox.runtime.memories, scope-size and reader-time must be positive, and cache"
+          "In signalbox.runtime.memories, scope-size and reader-timeout must be positive, and cache"
               + " must be at least scope-size.");
     }
   }
@@ -44,6 +44,6 @@ public record MemorySettings(
                             .map(name -> Path.of(name).toAbsolutePath().normalize())
                             .toList())),
         config.getBytes("reader-heap"),
-        config.getDuration("reader-time"));
+        config.getDuration("reader-timeout"));
   }
 }

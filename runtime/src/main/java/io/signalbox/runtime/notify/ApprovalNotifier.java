@@ -191,8 +191,7 @@ public final class ApprovalNotifier {
   }
 
   private Duration backoff(int attempts) {
-    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff())
-        .after(attempts);
+    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff()).after(attempts);
   }
 
   private void onLinkCommand(ApprovalLinkCommand command) {

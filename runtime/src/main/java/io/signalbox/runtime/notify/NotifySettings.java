@@ -28,10 +28,11 @@ public record NotifySettings(
         new Duration[] {linkLifetime, pollInterval, lease, minBackoff, maxBackoff, keep}) {
       require(duration.isPositive(), "every duration must be positive");
     }
-    require(maxConcurrent > 0 && attempts > 0, "at-once and attempts must be 1 or more");
-    require(maxPreviewCharacters >= 100 && maxPreviewCharacters <= 2500, "show-most must be from 100 to 2500");
+    require(maxConcurrent > 0 && attempts > 0, "max-concurrent and attempts must be 1 or more");
     require(
-        minBackoff.compareTo(maxBackoff) <= 0, "retry-shortest must not exceed retry-longest");
+        maxPreviewCharacters >= 100 && maxPreviewCharacters <= 2500,
+        "max-preview-characters must be from 100 to 2500");
+    require(minBackoff.compareTo(maxBackoff) <= 0, "min-backoff must not exceed max-backoff");
   }
 
   /** Reads {@code signalbox.runtime.notifications}. */
@@ -40,14 +41,14 @@ public record NotifySettings(
         config.getString("public-url").replaceAll("/+$", ""),
         config.getString("link-key"),
         config.getDuration("link-lifetime"),
-        config.getDuration("look-interval"),
-        config.getInt("at-once"),
+        config.getDuration("poll-interval"),
+        config.getInt("max-concurrent"),
         config.getDuration("lease"),
-        config.getDuration("retry-shortest"),
-        config.getDuration("retry-longest"),
+        config.getDuration("min-backoff"),
+        config.getDuration("max-backoff"),
         config.getInt("attempts"),
         config.getDuration("keep"),
-        config.getInt("show-most"));
+        config.getInt("max-preview-characters"));
   }
 
   private static void require(boolean condition, String message) {

@@ -78,10 +78,12 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
       if (response.statusCode() != 200) {
         throw new UncheckedIOException(new IOException(uri + " answers " + response.statusCode()));
       }
-      byte[] bytes = in.readNBytes((int) Math.min(Integer.MAX_VALUE - 8, settings.maxResponseBytes() + 1));
+      byte[] bytes =
+          in.readNBytes((int) Math.min(Integer.MAX_VALUE - 8, settings.maxResponseBytes() + 1));
       if (bytes.length > settings.maxResponseBytes()) {
         throw new UncheckedIOException(
-            new IOException(uri + " answers with more than " + settings.maxResponseBytes() + " bytes"));
+            new IOException(
+                uri + " answers with more than " + settings.maxResponseBytes() + " bytes"));
       }
       return new String(bytes, StandardCharsets.UTF_8);
     } catch (IOException e) {

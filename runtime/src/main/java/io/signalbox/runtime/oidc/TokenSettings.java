@@ -27,10 +27,13 @@ public record TokenSettings(
     require(
         !clockSkew.isNegative() && clockSkew.compareTo(MAX_CLOCK_SKEW) <= 0,
         "clock-skew must be from 0 s to " + MAX_CLOCK_SKEW);
-    require(refetchInterval.isPositive() && timeout.isPositive(), "every duration must be positive");
-    require(keyCacheTtl.compareTo(refetchInterval) > 0, "keys-for must be longer than refetch");
-    require(!outageGracePeriod.isNegative(), "outage must not be negative");
-    require(maxResponseBytes >= 1024, "bytes must be at least 1 KiB");
+    require(
+        refetchInterval.isPositive() && timeout.isPositive(), "every duration must be positive");
+    require(
+        keyCacheTtl.compareTo(refetchInterval) > 0,
+        "key-cache-ttl must be longer than refetch-interval");
+    require(!outageGracePeriod.isNegative(), "outage-grace-period must not be negative");
+    require(maxResponseBytes >= 1024, "max-response-bytes must be at least 1 KiB");
   }
 
   /** Reads {@code signalbox.runtime.tokens}. */
@@ -40,11 +43,11 @@ public record TokenSettings(
             .map(it -> OidcIssuer.from(it.withFallback(config.getConfig("issuer"))))
             .toList(),
         config.getDuration("clock-skew"),
-        config.getDuration("keys-for"),
-        config.getDuration("refetch"),
-        config.getDuration("outage"),
+        config.getDuration("key-cache-ttl"),
+        config.getDuration("refetch-interval"),
+        config.getDuration("outage-grace-period"),
         config.getDuration("timeout"),
-        config.getBytes("bytes"));
+        config.getBytes("max-response-bytes"));
   }
 
   private static void require(boolean condition, String message) {

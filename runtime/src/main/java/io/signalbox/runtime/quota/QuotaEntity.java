@@ -119,7 +119,8 @@ public final class QuotaEntity
   public SignalHandler<Kept> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(
-            RecoveryCompleted.instance(), _ -> context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE))
+            RecoveryCompleted.instance(),
+            _ -> context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE))
         .build();
   }
 

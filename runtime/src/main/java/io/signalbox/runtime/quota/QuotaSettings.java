@@ -6,8 +6,8 @@ import java.time.Duration;
 /**
  * The settings of a tenant's quota entity.
  *
- * @param maxQueuedRequests the number of requests queued during a write; further ones are answered with
- *     "busy"
+ * @param maxQueuedRequests the number of requests queued during a write; further ones are answered
+ *     with "busy"
  * @param counters the maximum number of counters per tenant
  * @param deduplicationWindow how long the key of an ended call is remembered
  * @param sweepEvery the interval at which expired entries are removed
@@ -24,23 +24,25 @@ public record QuotaSettings(
   public QuotaSettings {
     if (maxQueuedRequests < 1 || counters < 1 || snapshotEvery < 1) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.quota: max-arrived, counters and snapshot-every must be at least 1");
+          "signalbox.runtime.quota: max-queued-requests, counters and snapshot-every must be at least 1");
     }
-    if (!deduplicationWindow.isPositive() || !sweepEvery.isPositive() || !idleTimeout.isPositive()) {
+    if (!deduplicationWindow.isPositive()
+        || !sweepEvery.isPositive()
+        || !idleTimeout.isPositive()) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.quota: remember, sweep-every and idle must be positive");
+          "signalbox.runtime.quota: deduplication-window, sweep-every and idle-timeout must be positive");
     }
   }
 
   /** Reads {@code signalbox.runtime.quota}. */
   public static QuotaSettings from(Config config) {
     return new QuotaSettings(
-        config.getInt("max-arrived"),
+        config.getInt("max-queued-requests"),
         config.getInt("counters"),
-        config.getDuration("remember"),
+        config.getDuration("deduplication-window"),
         config.getDuration("sweep-every"),
         config.getInt("snapshot-every"),
-        config.getDuration("idle"));
+        config.getDuration("idle-timeout"));
   }
 
   QuotaDecider.Bounds bounds() {

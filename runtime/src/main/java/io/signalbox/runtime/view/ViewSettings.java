@@ -17,13 +17,13 @@ public record ViewSettings(
     WakerSettings waker) {
   public ViewSettings {
     requirePositive("poll-interval", pollInterval);
-    requireOrdered("poll-interval", pollInterval, "poll-longest", maxPollInterval);
+    requireOrdered("poll-interval", pollInterval, "max-poll-interval", maxPollInterval);
     requireRange("batch", batch, 1, 10_000);
     requireRange("readers", readers, 1, 64);
     requirePositive("statement-timeout", statementTimeout);
-    requirePositive("retry-shortest", minBackoff);
-    requireOrdered("retry-shortest", minBackoff, "retry-longest", maxBackoff);
-    requireRange("queries-at-once", maxConcurrentQueries, 1, 10_000);
+    requirePositive("min-backoff", minBackoff);
+    requireOrdered("min-backoff", minBackoff, "max-backoff", maxBackoff);
+    requireRange("max-concurrent-queries", maxConcurrentQueries, 1, 10_000);
     requireRange("trace-rows", traceRows, 1, 1_000_000);
   }
 
@@ -38,10 +38,10 @@ public record ViewSettings(
     public WakerSettings {
       requirePositive("waker.interval", interval);
       requireRange("waker.batch", batch, 1, 10_000);
-      requirePositive("waker.again-shortest", minBackoff);
-      requireOrdered("waker.again-shortest", minBackoff, "waker.again-longest", maxBackoff);
-      requirePositive("waker.sweep-pace", sweepInterval);
-      requirePositive("waker.sweep-patience", sweepTimeout);
+      requirePositive("waker.min-backoff", minBackoff);
+      requireOrdered("waker.min-backoff", minBackoff, "waker.max-backoff", maxBackoff);
+      requirePositive("waker.sweep-interval", sweepInterval);
+      requirePositive("waker.sweep-timeout", sweepTimeout);
     }
   }
 
@@ -49,13 +49,13 @@ public record ViewSettings(
   public static ViewSettings from(Config views) {
     return new ViewSettings(
         views.getDuration("poll-interval"),
-        views.getDuration("poll-longest"),
+        views.getDuration("max-poll-interval"),
         views.getInt("batch"),
         views.getInt("readers"),
         views.getDuration("statement-timeout"),
-        views.getDuration("retry-shortest"),
-        views.getDuration("retry-longest"),
-        views.getInt("queries-at-once"),
+        views.getDuration("min-backoff"),
+        views.getDuration("max-backoff"),
+        views.getInt("max-concurrent-queries"),
         views.getInt("trace-rows"),
         waker(views.getConfig("waker")));
   }
@@ -64,10 +64,10 @@ public record ViewSettings(
     return new WakerSettings(
         waker.getDuration("interval"),
         waker.getInt("batch"),
-        waker.getDuration("again-shortest"),
-        waker.getDuration("again-longest"),
-        waker.getDuration("sweep-pace"),
-        waker.getDuration("sweep-patience"));
+        waker.getDuration("min-backoff"),
+        waker.getDuration("max-backoff"),
+        waker.getDuration("sweep-interval"),
+        waker.getDuration("sweep-timeout"));
   }
 
   /**

@@ -97,8 +97,7 @@ public final class WakeService {
                   database, settings, viaSharding(ClusterSharding.get(context.getSystem())));
             });
     SupervisorStrategy restart =
-        SupervisorStrategy.restartWithBackoff(
-            settings.minBackoff(), settings.maxBackoff(), 0.2);
+        SupervisorStrategy.restartWithBackoff(settings.minBackoff(), settings.maxBackoff(), 0.2);
     return ClusterSingleton.get(system)
         .init(
             SingletonActor.of(Behaviors.supervise(waker).onFailure(restart), "waker")

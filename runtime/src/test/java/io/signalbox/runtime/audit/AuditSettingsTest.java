@@ -35,7 +35,7 @@ class AuditSettingsTest {
             """
             signalbox.runtime.audit {
               key-file = "/k"
-              gates { repeats = 1 s, refusals-per-minute = 2, held = 3, idle = 4 s, snapshot-every = 5 }
+              log { aggregation-window = 1 s, refusals-per-minute = 2, max-queued = 3, idle-timeout = 4 s, snapshot-every = 5 }
               ledger { statement-timeout = 8 s, keep-checkpoints = 9 s }
             }
             """);

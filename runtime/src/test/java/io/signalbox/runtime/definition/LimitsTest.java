@@ -58,7 +58,7 @@ class LimitsTest {
   void everyKeyOfExpressionsIsRead() {
     Config config =
         ConfigFactory.parseString(
-            "length = 1, steps = 2, looked-at = 3, made = 4, value = 5, result = 6, depth = 7");
+            "length = 1, steps = 2, visited-nodes = 3, allocated-bytes = 4, value = 5, result = 6, depth = 7");
     assertThat(ExpressionLimits.from(config)).isEqualTo(new ExpressionLimits(1, 2, 3, 4, 5, 6, 7));
     assertThatThrownBy(() -> new ExpressionLimits(1, 1, 1, 1, 1, 1, 501))
         .hasMessageContaining("depth");

@@ -44,10 +44,10 @@ class EventSettingsTest {
     EventSettings all =
         with(
             """
-            publications = 1, batch = 2, writers = 3, deliveries = 4, deliveries-held = 5
-            delivery-patience = 6 s, look-interval = 7 s, retry-shortest = 8 s, retry-longest = 9 s
-            attempts = 10, remember = 11 s, late = 10 s, keep-dead-letters = 12 s
-            keep-gathered = 13 s, trim-interval = 14 s, trim-batch = 15
+            publications = 1, batch = 2, writers = 3, deliveries = 4, max-queued-deliveries = 5
+            delivery-timeout = 6 s, poll-interval = 7 s, min-backoff = 8 s, max-backoff = 9 s
+            attempts = 10, deduplication-window = 11 s, lookback = 10 s, keep-dead-letters = 12 s
+            keep-correlated = 13 s, trim-interval = 14 s, trim-batch = 15
             """);
     assertThat(all)
         .isEqualTo(
@@ -75,8 +75,9 @@ class EventSettingsTest {
   void whatCannotBeIsRefusedWithItsKey() {
     for (String wrong :
         new String[] {
-          "publications = 0", "attempts = 0", "look-interval = 0 s", "late = 25 h",
-          "late = -1 s", "retry-longest = 1 s", "remember = 0 s", "deliveries-held = 9"
+          "publications = 0", "attempts = 0", "poll-interval = 0 s", "lookback = 25 h",
+          "lookback = -1 s", "max-backoff = 1 s", "deduplication-window = 0 s",
+              "max-queued-deliveries = 9"
         }) {
       String key = wrong.substring(0, wrong.indexOf(' '));
       assertThatThrownBy(() -> with(wrong))

@@ -138,6 +138,6 @@ class DocumentExtractorTest {
     byte[] broken = "%PDF-1.7 and no more".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> readers.extract("a.pdf", broken)).hasMessageContaining("damaged");
     assertThatThrownBy(() -> within(Duration.ofMillis(1)).extract("a.pdf", broken))
-        .hasMessageContaining("reader-time");
+        .hasMessageContaining("reader-timeout");
   }
 }

@@ -39,9 +39,9 @@ class NotifySettingsTest {
     NotifySettings all =
         with(
             "public-url = \"https://gate.example/\", link-key = "
-                + "0123456789abcdef0123456789abcdef, link-lifetime = 1 h, look-interval = 2 s,"
-                + " at-once = 3, lease = 90 s, retry-shortest = 1 s, retry-longest = 4 s,"
-                + " attempts = 5, keep = 6 d, show-most = 700");
+                + "0123456789abcdef0123456789abcdef, link-lifetime = 1 h, poll-interval = 2 s,"
+                + " max-concurrent = 3, lease = 90 s, min-backoff = 1 s, max-backoff = 4 s,"
+                + " attempts = 5, keep = 6 d, max-preview-characters = 700");
     assertThat(all)
         .isEqualTo(
             new NotifySettings(
@@ -65,11 +65,11 @@ class NotifySettingsTest {
         new String[] {
           "public-url = gate",
           "link-key = short",
-          "at-once = 0",
+          "max-concurrent = 0",
           "attempts = 0",
-          "show-most = 5000",
+          "max-preview-characters = 5000",
           "lease = 0 s",
-          "retry-shortest = 1 h"
+          "min-backoff = 1 h"
         }) {
       assertThatThrownBy(() -> with(wrong))
           .as(wrong)

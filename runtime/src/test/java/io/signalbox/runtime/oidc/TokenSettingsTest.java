@@ -91,7 +91,7 @@ class TokenSettingsTest {
     }
     assertThatThrownBy(() -> read("signalbox.runtime.tokens.clock-skew = 1 h"))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> read("signalbox.runtime.tokens.keys-for = 10 s"))
+    assertThatThrownBy(() -> read("signalbox.runtime.tokens.key-cache-ttl = 10 s"))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -75,9 +75,9 @@ class SmallPartsTest {
     assertThat(settings.pollInterval()).isEqualTo(Duration.ofMillis(100));
     assertThat(settings.batch()).isEqualTo(5000);
     assertThat(settings.waker().maxBackoff()).isEqualTo(Duration.ofMinutes(5));
-    var wrong = ConfigFactory.parseString("retry-longest = 1 ms").withFallback(config);
+    var wrong = ConfigFactory.parseString("max-backoff = 1 ms").withFallback(config);
     assertThatThrownBy(() -> ViewSettings.from(wrong))
-        .hasMessageContaining("signalbox.runtime.views.retry-longest")
+        .hasMessageContaining("signalbox.runtime.views.max-backoff")
         .hasMessageContaining("PT0.001S");
   }
 

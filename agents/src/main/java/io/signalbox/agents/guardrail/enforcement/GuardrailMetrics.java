@@ -13,7 +13,7 @@ import kamon.tag.TagSet;
 final class GuardrailMetrics {
   private static final Metric.Timer DURATION =
       Kamon.timer(
-          "signalbox.guard.duration",
+          "signalbox.guardrail.duration",
           "Time taken by the guardrails to reach a verdict on one piece of content");
 
   private GuardrailMetrics() {}

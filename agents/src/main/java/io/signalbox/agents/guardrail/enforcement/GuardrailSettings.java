@@ -26,11 +26,11 @@ public record GuardrailSettings(
     credentials = Map.copyOf(credentials);
     if (maxCharacters < 1 || maxCachedEmbeddings < 1) {
       throw new IllegalArgumentException(
-          "The settings most-characters and remembered must be at least 1.");
+          "The settings max-characters and max-cached-embeddings must be at least 1.");
     }
     if (!requestTimeout.isPositive() || !scanTimeout.isPositive()) {
       throw new IllegalArgumentException(
-          "The settings patience and longest must be positive durations.");
+          "The settings request-timeout and scan-timeout must be positive durations.");
     }
     if (!region.matches("([A-Z]{2})?")) {
       throw new IllegalArgumentException(
@@ -38,7 +38,7 @@ public record GuardrailSettings(
     }
   }
 
-  /** Reads {@code signalbox.agents.guard}. */
+  /** Reads {@code signalbox.agents.guardrails}. */
   public static GuardrailSettings from(Config config) {
     Map<String, String> credentials = new TreeMap<>();
     Config credentialsConfig = config.getConfig("credentials");
@@ -47,11 +47,11 @@ public record GuardrailSettings(
         .keySet()
         .forEach(it -> credentials.put(it, credentialsConfig.getString("\"" + it + "\"")));
     return new GuardrailSettings(
-        config.getInt("most-characters"),
-        config.getDuration("longest"),
+        config.getInt("max-characters"),
+        config.getDuration("scan-timeout"),
         config.getString("region"),
-        config.getInt("remembered"),
-        config.getDuration("patience"),
+        config.getInt("max-cached-embeddings"),
+        config.getDuration("request-timeout"),
         credentials);
   }
 }

@@ -14,9 +14,11 @@ import java.nio.charset.StandardCharsets;
  */
 public record TokenEstimateSettings(double bytesPerToken, int tokensPerMessage) {
   public TokenEstimateSettings {
-    if (!(bytesPerToken >= 1 && bytesPerToken <= 16) || tokensPerMessage < 0 || tokensPerMessage > 1000) {
+    if (!(bytesPerToken >= 1 && bytesPerToken <= 16)
+        || tokensPerMessage < 0
+        || tokensPerMessage > 1000) {
       throw new IllegalArgumentException(
-          "signalbox.agents.quota: bytes-per-token must be from 1 to 16, tokens-per-line from 0 to"
+          "signalbox.agents.quota: bytes-per-token must be from 1 to 16, tokens-per-message from 0 to"
               + " 1000");
     }
   }
@@ -24,7 +26,7 @@ public record TokenEstimateSettings(double bytesPerToken, int tokensPerMessage) 
   /** Reads the {@code quota} section. */
   public static TokenEstimateSettings from(Config config) {
     return new TokenEstimateSettings(
-        config.getDouble("bytes-per-token"), config.getInt("tokens-per-line"));
+        config.getDouble("bytes-per-token"), config.getInt("tokens-per-message"));
   }
 
   static long size(ModelRequest request) {

@@ -6,15 +6,17 @@ import java.time.Duration;
 /**
  * The size and lifetimes of the OAuth token cache.
  *
- * @param maxCached the maximum number of tokens on this node; the least recently used is evicted first
+ * @param maxCached the maximum number of tokens on this node; the least recently used is evicted
+ *     first
  * @param refreshMargin how long before its expiry a token is renewed
  * @param defaultLifetime the assumed lifetime of a token without an expiry
  * @param discoveryTtl how long an issuer's metadata is cached
  */
-public record OAuthTokenSettings(int maxCached, Duration refreshMargin, Duration defaultLifetime, Duration discoveryTtl) {
+public record OAuthTokenSettings(
+    int maxCached, Duration refreshMargin, Duration defaultLifetime, Duration discoveryTtl) {
   public OAuthTokenSettings {
     if (maxCached < 1) {
-      throw new IllegalArgumentException("tokens.most must be at least 1");
+      throw new IllegalArgumentException("tokens.max-cached must be at least 1");
     }
     if (refreshMargin.isNegative() || defaultLifetime.isNegative() || discoveryTtl.isNegative()) {
       throw new IllegalArgumentException("Token durations must not be negative.");
@@ -24,9 +26,9 @@ public record OAuthTokenSettings(int maxCached, Duration refreshMargin, Duration
   /** Reads the {@code tokens} section. */
   public static OAuthTokenSettings from(Config config) {
     return new OAuthTokenSettings(
-        config.getInt("most"),
-        config.getDuration("margin"),
-        config.getDuration("unstated"),
-        config.getDuration("discovery"));
+        config.getInt("max-cached"),
+        config.getDuration("refresh-margin"),
+        config.getDuration("default-lifetime"),
+        config.getDuration("discovery-ttl"));
   }
 }

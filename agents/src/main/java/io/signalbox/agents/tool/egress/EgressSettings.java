@@ -66,7 +66,7 @@ public record EgressSettings(
                         || (it.startsWith("*.") && name.endsWith(it.substring(1))));
     return listed
         ? Optional.empty()
-        : Optional.of(host + " is not among signalbox.agents.hands.egress.hosts");
+        : Optional.of(host + " is not among signalbox.agents.tools.egress.hosts");
   }
 
   /** Returns the reason why the address may not be called, or empty if it is allowed. */
@@ -79,7 +79,7 @@ public record EgressSettings(
                 address.getHostAddress()
                     + " is "
                     + category
-                    + "; signalbox.agents.hands.egress."
+                    + "; signalbox.agents.tools.egress."
                     + (AddressClassifier.isLoopback(address) ? "loopback" : "networks")
                     + " can allow it");
   }

@@ -24,7 +24,7 @@ record JiraSite(JiraSettings settings, OutboundHttpTransport transport) {
                             "communication",
                             501,
                             "Jira is not set up. Set JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN,"
-                                + " or signalbox.agents.hands.jira.")
+                                + " or signalbox.agents.tools.jira.")
                         .withCode(ErrorCode.CONFIGURATION_INVALID));
     var headers = new HashMap<String, String>();
     headers.put("Accept", "application/json");

@@ -192,8 +192,7 @@ public final class McpServerMonitor {
   }
 
   private Duration retryDelay(int failures) {
-    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff())
-        .after(failures);
+    return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff()).after(failures);
   }
 
   /** Checks one server. It blocks, so it runs on a virtual thread. */

@@ -49,7 +49,7 @@ public record McpSettings(
       return new Stdio(
           stdio.getBoolean("enabled"),
           stdio.getStringList("commands"),
-          stdio.getInt("at-once"),
+          stdio.getInt("max-processes"),
           stdio.getBytes("memory"),
           stdio.getInt("files"),
           stdio.getBytes("file-size"),
@@ -60,11 +60,17 @@ public record McpSettings(
   public McpSettings {
     if (maxConnections < 1 || maxItems < 1 || maxMessageBytes < 1024) {
       throw new IllegalArgumentException(
-          "mcp: most and max-items must be 1 or more, max-message-bytes at least 1 KiB");
+          "mcp: max-connections and max-items must be 1 or more, max-message-bytes at least 1 KiB");
     }
     for (Duration it :
         List.of(
-            idleTimeout, connectTimeout, recheckInterval, healthCheckInterval, minBackoff, maxBackoff, clientTimeout)) {
+            idleTimeout,
+            connectTimeout,
+            recheckInterval,
+            healthCheckInterval,
+            minBackoff,
+            maxBackoff,
+            clientTimeout)) {
       if (!it.isPositive()) {
         throw new IllegalArgumentException("mcp: every duration must be positive");
       }
@@ -74,14 +80,14 @@ public record McpSettings(
   /** Reads the {@code mcp} section of the tool settings. */
   public static McpSettings from(Config mcp) {
     return new McpSettings(
-        mcp.getInt("most"),
-        mcp.getDuration("idle"),
+        mcp.getInt("max-connections"),
+        mcp.getDuration("idle-timeout"),
         mcp.getDuration("connect-timeout"),
-        mcp.getDuration("recheck"),
-        mcp.getDuration("watch"),
-        mcp.getDuration("retry-shortest"),
-        mcp.getDuration("retry-longest"),
-        mcp.getDuration("client-patience"),
+        mcp.getDuration("recheck-interval"),
+        mcp.getDuration("health-check-interval"),
+        mcp.getDuration("min-backoff"),
+        mcp.getDuration("max-backoff"),
+        mcp.getDuration("client-timeout"),
         Math.toIntExact(mcp.getBytes("max-message-bytes")),
         mcp.getInt("max-items"),
         Stdio.from(mcp.getConfig("stdio")));

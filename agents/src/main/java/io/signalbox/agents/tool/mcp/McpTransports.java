@@ -154,14 +154,14 @@ final class McpTransports implements AutoCloseable {
       throw CallException.failed(
           "configuration",
           403,
-          "MCP servers over stdio are switched off. Set signalbox.agents.hands.mcp.stdio.enabled to"
+          "MCP servers over stdio are switched off. Set signalbox.agents.tools.mcp.stdio.enabled to"
               + " allow them.");
     }
     if (!limits.commands().isEmpty() && !limits.commands().contains(stdio.command())) {
       throw CallException.failed(
           "configuration",
           403,
-          "The command '%s' is not one of signalbox.agents.hands.mcp.stdio.commands."
+          "The command '%s' is not one of signalbox.agents.tools.mcp.stdio.commands."
               .formatted(stdio.command())
               .formatted(stdio.command()));
     }

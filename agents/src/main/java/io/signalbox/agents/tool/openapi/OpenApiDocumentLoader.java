@@ -86,7 +86,7 @@ public final class OpenApiDocumentLoader {
         }
       }
       throw OpenApiDocument.unusable(
-          "it lies in no folder of signalbox.agents.hands.openapi.folders, which lists the folders"
+          "it lies in no folder of signalbox.agents.tools.openapi.folders, which lists the folders"
               + " that may be read");
     } catch (IOException | IllegalArgumentException e) {
       throw OpenApiDocument.unusable("the file cannot be read: " + e.getClass().getSimpleName());

@@ -11,30 +11,39 @@ import java.util.List;
  * @param maxCached the maximum number of documents on this node; the least recently used is evicted
  *     first
  * @param cacheSize the maximum total size, of which one tenant may use half
- * @param maxConcurrentLoads the maximum number of documents parsed concurrently on this node, of which one
- *     tenant may use half
+ * @param maxConcurrentLoads the maximum number of documents parsed concurrently on this node, of
+ *     which one tenant may use half
  * @param cacheTtl how long a document is cached before it is loaded again
  * @param maxBytes the maximum size of one document
  * @param folders the folders that may contain {@code file:} documents
  */
 public record OpenApiSettings(
-    int maxCached, int cacheSize, int maxConcurrentLoads, Duration cacheTtl, int maxBytes, List<Path> folders) {
+    int maxCached,
+    int cacheSize,
+    int maxConcurrentLoads,
+    Duration cacheTtl,
+    int maxBytes,
+    List<Path> folders) {
   public OpenApiSettings {
     folders = List.copyOf(folders);
-    if (maxCached < 1 || maxConcurrentLoads < 1 || cacheSize < 1024 || cacheTtl.isNegative() || maxBytes < 1024) {
+    if (maxCached < 1
+        || maxConcurrentLoads < 1
+        || cacheSize < 1024
+        || cacheTtl.isNegative()
+        || maxBytes < 1024) {
       throw new IllegalArgumentException(
-          "openapi.most and at-once must be at least 1, openapi.keep not negative,"
-              + " openapi.max-bytes and most-bytes 1 KiB or more");
+          "openapi.max-cached and max-concurrent-loads must be at least 1, openapi.cache-ttl not negative,"
+              + " openapi.max-bytes and cache-size 1 KiB or more");
     }
   }
 
   /** Reads the {@code openapi} section. */
   public static OpenApiSettings from(Config config) {
     return new OpenApiSettings(
-        config.getInt("most"),
-        Math.toIntExact(config.getBytes("most-bytes")),
-        config.getInt("at-once"),
-        config.getDuration("keep"),
+        config.getInt("max-cached"),
+        Math.toIntExact(config.getBytes("cache-size")),
+        config.getInt("max-concurrent-loads"),
+        config.getDuration("cache-ttl"),
         Math.toIntExact(config.getBytes("max-bytes")),
         config.getStringList("folders").stream()
             .map(it -> Path.of(it).toAbsolutePath().normalize())

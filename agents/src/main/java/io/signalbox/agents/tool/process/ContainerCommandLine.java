@@ -82,7 +82,7 @@ final class ContainerCommandLine {
             "/volumes: "
                 + it.getKey()
                 + " is not below a folder that may be mounted"
-                + " (signalbox.agents.hands.processes.container.volumes)");
+                + " (signalbox.agents.tools.processes.container.volumes)");
       }
       line.addAll(List.of("--volume", host + ":" + it.getValue().asText()));
     }
@@ -96,7 +96,7 @@ final class ContainerCommandLine {
           "authorization",
           403,
           "/ports: containers may not open ports"
-              + " (signalbox.agents.hands.processes.container.ports)");
+              + " (signalbox.agents.tools.processes.container.ports)");
     }
     for (Map.Entry<String, JsonNode> it : ports.properties()) {
       if (!(it.getKey() + ":" + it.getValue().asText()).matches("[0-9]{1,5}:[0-9]{1,5}")) {

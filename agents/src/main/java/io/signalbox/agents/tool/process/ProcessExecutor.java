@@ -59,7 +59,7 @@ public final class ProcessExecutor implements ToolExecutor {
               "communication",
               503,
               "This node is running too many processes. Retry later or raise"
-                  + " signalbox.agents.hands.processes.limits.at-once.",
+                  + " signalbox.agents.tools.processes.limits.max-concurrent.",
               Optional.of(RETRY_AFTER))
           .withCode(ErrorCode.OVERLOADED);
     }
@@ -102,7 +102,7 @@ public final class ProcessExecutor implements ToolExecutor {
                 "runtime",
                 500,
                 "Processes cannot be sandboxed on this node. Check"
-                    + " signalbox.agents.hands.processes. The error was: "
+                    + " signalbox.agents.tools.processes. The error was: "
                     + tail(result.stderr()))
             .withCode(ErrorCode.PROCESS_FAILED);
       }

@@ -38,9 +38,20 @@ public record ProcessSettings(
    * @param memory the maximum bytes of address space per process
    */
   public record ResourceLimits(
-      int maxConcurrent, long output, long memory, Duration cpu, int processes, int files, long fileSize) {
+      int maxConcurrent,
+      long output,
+      long memory,
+      Duration cpu,
+      int processes,
+      int files,
+      long fileSize) {
     public ResourceLimits {
-      if (maxConcurrent < 1 || output < 1 || memory < 1 || processes < 1 || files < 1 || fileSize < 0) {
+      if (maxConcurrent < 1
+          || output < 1
+          || memory < 1
+          || processes < 1
+          || files < 1
+          || fileSize < 0) {
         throw new IllegalArgumentException("processes.limits: every limit must be 1 or more");
       }
       if (cpu.toSeconds() < 1) {
@@ -100,7 +111,7 @@ public record ProcessSettings(
             ? Optional.of(engine(processes.getConfig("container")))
             : Optional.empty(),
         new ResourceLimits(
-            limits.getInt("at-once"),
+            limits.getInt("max-concurrent"),
             limits.getBytes("output"),
             limits.getBytes("memory"),
             limits.getDuration("cpu"),

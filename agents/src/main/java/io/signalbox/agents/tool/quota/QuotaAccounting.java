@@ -72,7 +72,10 @@ public final class QuotaAccounting implements QuotaPrefetcher {
 
   private CompletableFuture<QuotaReply> requestReservation(Bill bill, Instant until) {
     return quotas
-        .ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, to), timeouts.attemptTimeout())
+        .ask(
+            bill.tenant(),
+            to -> new QuotaCommand.Reserve(bill, until, to),
+            timeouts.attemptTimeout())
         .toCompletableFuture();
   }
 

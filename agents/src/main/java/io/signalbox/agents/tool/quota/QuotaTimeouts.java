@@ -12,15 +12,19 @@ import java.time.Duration;
  */
 public record QuotaTimeouts(Duration attemptTimeout, Duration totalTimeout, int settleAttempts) {
   public QuotaTimeouts {
-    if (!attemptTimeout.isPositive() || totalTimeout.compareTo(attemptTimeout) < 0 || settleAttempts < 1) {
+    if (!attemptTimeout.isPositive()
+        || totalTimeout.compareTo(attemptTimeout) < 0
+        || settleAttempts < 1) {
       throw new IllegalArgumentException(
-          "quota: ask must be positive, whole at least as long, settling at least 1");
+          "quota: attempt-timeout must be positive, total-timeout at least as long, and settle-attempts at least 1");
     }
   }
 
   /** Reads the {@code quota} section. */
   public static QuotaTimeouts from(Config config) {
     return new QuotaTimeouts(
-        config.getDuration("ask"), config.getDuration("whole"), config.getInt("settling"));
+        config.getDuration("attempt-timeout"),
+        config.getDuration("total-timeout"),
+        config.getInt("settle-attempts"));
   }
 }

@@ -15,7 +15,11 @@ import java.util.Optional;
  * @param maxTrackedTools the maximum number of tools tracked on a node
  */
 public record ToolResilienceSettings(
-    int failures, Duration resetAfter, int maxConcurrentCalls, Duration queueTimeout, int maxTrackedTools) {
+    int failures,
+    Duration resetAfter,
+    int maxConcurrentCalls,
+    Duration queueTimeout,
+    int maxTrackedTools) {
   public ToolResilienceSettings {
     if (failures < 0
         || !resetAfter.isPositive()
@@ -23,8 +27,8 @@ public record ToolResilienceSettings(
         || queueTimeout.isNegative()
         || maxTrackedTools < 1) {
       throw new IllegalArgumentException(
-          "signalbox.agents.hands.fuse: failures and patience must not be negative, reset-after"
-              + " must be positive, and calls and most must be at least 1");
+          "signalbox.agents.tools.circuit-breaker: failures and queue-timeout must not be negative, reset-after"
+              + " must be positive, and max-concurrent-calls and max-tracked-tools must be at least 1");
     }
   }
 
@@ -33,9 +37,9 @@ public record ToolResilienceSettings(
     return new ToolResilienceSettings(
         config.getInt("failures"),
         config.getDuration("reset-after"),
-        config.getInt("calls"),
-        config.getDuration("patience"),
-        config.getInt("most"));
+        config.getInt("max-concurrent-calls"),
+        config.getDuration("queue-timeout"),
+        config.getInt("max-tracked-tools"));
   }
 
   /** Returns these settings with the tool's own overrides applied. */

@@ -104,7 +104,7 @@ public final class SecretStore {
               403,
               "The call cannot be made because the secret '%s' is not configured: set the environment variable %s%s, put it under"
                       .formatted(name, settings.prefix(), environmentName(name))
-                  + " signalbox.agents.hands.secrets.values"
+                  + " signalbox.agents.tools.secrets.values"
                   + settings
                       .folder()
                       .map(it -> ", or create the file " + it.resolve(name))
@@ -147,7 +147,7 @@ public final class SecretStore {
     settings.values().forEach((name, value) -> all.put(name, parse(value)));
     if (all.size() > settings.maxSecrets()) {
       throw configurationError(
-          "There are %d secrets, more than signalbox.agents.hands.secrets.most = %d."
+          "There are %d secrets, more than signalbox.agents.tools.secrets.max-secrets = %d."
               .formatted(all.size(), settings.maxSecrets())
               .formatted(all.size(), settings.maxSecrets()));
     }

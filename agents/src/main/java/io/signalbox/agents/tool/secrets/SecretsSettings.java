@@ -32,7 +32,7 @@ public record SecretsSettings(
     environment = Map.copyOf(environment);
     if (refresh.isNegative() || maxSecrets < 1) {
       throw new IllegalArgumentException(
-          "secrets.refresh must not be negative and secrets.most must be at least 1");
+          "secrets.refresh must not be negative and secrets.max-secrets must be at least 1");
     }
   }
 
@@ -59,7 +59,7 @@ public record SecretsSettings(
         found,
         folder(config.getString("folder")),
         config.getDuration("refresh"),
-        config.getInt("most"));
+        config.getInt("max-secrets"));
   }
 
   private static Optional<Path> folder(String text) {

@@ -44,7 +44,7 @@ class ModelDispatcherTest {
     assertThat(answer.status()).isEqualTo(403);
     assertThat(answer.detail())
         .contains("egress: nothing was sent: api.openai.com is not among")
-        .contains("signalbox.agents.hands.egress.hosts");
+        .contains("signalbox.agents.tools.egress.hosts");
     assertThat(answer.retryable()).isFalse();
   }
 

@@ -50,8 +50,8 @@ class McpProcessTest {
   private static McpConnectionPool open(String overrides) {
     var config =
         ConfigFactory.parseString(
-                "signalbox.agents.hands.mcp { stdio.enabled = true, " + overrides + " }")
-            .withFallback(ConfigFactory.parseResources("hands.conf"))
+                "signalbox.agents.tools.mcp { stdio.enabled = true, " + overrides + " }")
+            .withFallback(ConfigFactory.parseResources("tools.conf"))
             .resolve();
     ToolSettings hands = ToolSettings.from(config, Optional.empty());
     return McpConnectionPool.open(

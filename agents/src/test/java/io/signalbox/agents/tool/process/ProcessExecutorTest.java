@@ -33,10 +33,10 @@ class ProcessExecutorTest {
 
   static ProcessSettings settings(String overrides) {
     return ProcessSettings.from(
-        ConfigFactory.parseString("signalbox.agents.hands.processes { " + overrides + " }")
-            .withFallback(ConfigFactory.parseResources("hands.conf"))
+        ConfigFactory.parseString("signalbox.agents.tools.processes { " + overrides + " }")
+            .withFallback(ConfigFactory.parseResources("tools.conf"))
             .resolve()
-            .getConfig("signalbox.agents.hands.processes"));
+            .getConfig("signalbox.agents.tools.processes"));
   }
 
   static JsonNode json(String text) {

@@ -69,7 +69,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>One batch is in progress at a time, and it goes through these steps:
  *
  * <ol>
- *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link InternalRunCommand.Flush}) closes the batch.
+ *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
+ *       InternalRunCommand.Flush}) closes the batch.
  *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.Ready}),
  *       and any blobs ({@link InternalRunCommand.Fetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events.

@@ -218,7 +218,7 @@ final class RunHistoryReader {
                   List.of(
                       new ValidationError(
                           "/atSeq",
-                          "more than %d event batches come before it (signalbox.runtime.runs.fork-turns)"
+                          "more than %d event batches come before it (signalbox.runtime.runs.max-fork-batches)"
                               .formatted(max))))
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }

@@ -22,7 +22,7 @@ public record RunMemoryShares(double tenant, double node, double batches) {
   /** Reads {@code signalbox.runtime.runs.memory}. */
   public static RunMemoryShares from(Config memory) {
     return new RunMemoryShares(
-        memory.getDouble("tenant"), memory.getDouble("node"), memory.getDouble("turns"));
+        memory.getDouble("tenant"), memory.getDouble("node"), memory.getDouble("batches"));
   }
 
   /** Creates the accounting of the memory that runs hold between event batches. */

@@ -39,7 +39,7 @@ final class CompensationHandler {
     if (step.beyond().compensation().isPresent() && context.state().saga().kept().size() >= max) {
       throw new IllegalArgumentException(
           "The run already has %d tasks to undo, which is the limit".formatted(max)
-              + " (signalbox.runtime.runs.beyond.compensations).");
+              + " (signalbox.runtime.runs.extensions.compensations).");
     }
   }
 

@@ -354,7 +354,7 @@ public final class DecisionContext {
     int max = bounds.beyond().mapItems();
     if (items.size() > max) {
       throw new IllegalArgumentException(
-          "map.in gave %d items; a map goes over at most %d (signalbox.runtime.runs.beyond.map-items)"
+          "map.in gave %d items; a map goes over at most %d (signalbox.runtime.runs.extensions.map-items)"
               .formatted(items.size(), max));
     }
     return items;

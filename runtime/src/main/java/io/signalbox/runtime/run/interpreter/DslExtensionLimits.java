@@ -23,7 +23,7 @@ public record DslExtensionLimits(
   public DslExtensionLimits {
     requirePositive("map-items", mapItems);
     requirePositive("map-concurrency", mapConcurrency);
-    requirePositive("most-concurrency", maxConcurrency);
+    requirePositive("max-concurrency", maxConcurrency);
     requirePositive("compensations", compensations);
     requirePositive("labels", labels);
     requirePositive("label-length", labelLength);
@@ -32,7 +32,7 @@ public record DslExtensionLimits(
   private static void requirePositive(String key, int value) {
     if (value < 1) {
       throw new IllegalArgumentException(
-          "signalbox.runtime.runs.beyond." + key + " must be at least 1, but is " + value);
+          "signalbox.runtime.runs.extensions." + key + " must be at least 1, but is " + value);
     }
   }
 }

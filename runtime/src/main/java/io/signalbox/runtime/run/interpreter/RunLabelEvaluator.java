@@ -52,7 +52,7 @@ final class RunLabelEvaluator {
     int max = context.bounds.beyond().labels();
     if (all.size() > max) {
       throw new IllegalArgumentException(
-          "The run would have %d labels; it may have %d (signalbox.runtime.runs.beyond.labels)."
+          "The run would have %d labels; it may have %d (signalbox.runtime.runs.extensions.labels)."
               .formatted(all.size(), max));
     }
     return added.isEmpty() && removed.isEmpty()
@@ -70,7 +70,7 @@ final class RunLabelEvaluator {
     int max = context.bounds.beyond().labelLength();
     if (key.length() > max || text.length() > max) {
       throw new IllegalArgumentException(
-          "label %s is longer than %d characters (signalbox.runtime.runs.beyond.label-length)"
+          "label %s is longer than %d characters (signalbox.runtime.runs.extensions.label-length)"
               .formatted(key.length() > max ? key.substring(0, max) : key, max));
     }
     return text;

@@ -14,7 +14,12 @@ import java.time.Duration;
  * @param delegations how often one approval may be delegated
  */
 public record RunLimits(
-    int loopItems, long maxBatchBytes, long maxDataBytes, int maxListedItems, Duration claim, int delegations) {
+    int loopItems,
+    long maxBatchBytes,
+    long maxDataBytes,
+    int maxListedItems,
+    Duration claim,
+    int delegations) {
   public static final RunLimits STANDARD =
       new RunLimits(100_000, 8L << 20, 128L << 20, 1000, Duration.ofMinutes(15), 16);
 
@@ -24,7 +29,7 @@ public record RunLimits(
     }
     if (maxBatchBytes < 1 || maxDataBytes < maxBatchBytes) {
       throw new IllegalArgumentException(
-          "turn-bytes must be 1 or more, and held-bytes no less than it");
+          "max-batch-bytes must be 1 or more, and max-data-bytes no less than it");
     }
     if (!claim.isPositive() || delegations < 0) {
       throw new IllegalArgumentException(

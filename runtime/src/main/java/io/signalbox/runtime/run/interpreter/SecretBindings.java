@@ -36,7 +36,7 @@ final class SecretBindings {
 
     MissingSecretException(String name) {
       super(
-          "the secret '%s' is not configured (signalbox.agents.hands.secrets.values.%s)"
+          "the secret '%s' is not configured (signalbox.agents.tools.secrets.values.%s)"
               .formatted(name, name));
     }
   }

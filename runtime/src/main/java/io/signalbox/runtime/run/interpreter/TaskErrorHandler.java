@@ -118,7 +118,8 @@ final class TaskErrorHandler {
       String bound =
           switch (it.bound()) {
             case RUN ->
-                "more than %d MiB (signalbox.runtime.runs.held-bytes)".formatted(it.most() >> 20);
+                "more than %d MiB (signalbox.runtime.runs.max-data-bytes)"
+                    .formatted(it.most() >> 20);
             case TENANT -> sharedLimitMessage("its tenant's runs", it.most(), "tenant");
             case NODE -> sharedLimitMessage("all runs", it.most(), "node");
           };

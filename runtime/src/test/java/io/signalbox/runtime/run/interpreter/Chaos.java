@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * Gives a run whatever could ever reach it: answers of every kind, late, twice, or for somebody
- * else; time; events, votes and orders, wanted or not. A new kind of stimulus is one line in {@link #kinds}.
+ * else; time; events, votes and orders, wanted or not. A new kind of stimulus is one line in {@link
+ * #kinds}.
  */
 final class Chaos {
   private static final Duration[] TIMES = {

@@ -28,8 +28,8 @@ class DslExtensionLimitsTest {
     assertThat(
             read(
                 """
-                signalbox.runtime.runs.beyond {
-                  map-items = 1, map-concurrency = 2, most-concurrency = 3
+                signalbox.runtime.runs.extensions {
+                  map-items = 1, map-concurrency = 2, max-concurrency = 3
                   compensations = 4, labels = 5, label-length = 6
                 }
                 """))
@@ -38,7 +38,7 @@ class DslExtensionLimitsTest {
 
   @Test
   void noneMayBeLessThanOne() {
-    assertThatThrownBy(() -> read("signalbox.runtime.runs.beyond.labels = 0"))
-        .hasMessageContaining("signalbox.runtime.runs.beyond.labels");
+    assertThatThrownBy(() -> read("signalbox.runtime.runs.extensions.labels = 0"))
+        .hasMessageContaining("signalbox.runtime.runs.extensions.labels");
   }
 }

@@ -37,7 +37,7 @@ class HeldDataTest {
     play.give(new RunInput.MemoryExceeded(200L << 20, Bound.RUN, 128L << 20));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.view().error().orElseThrow().detail().orElseThrow())
-        .contains("200 MiB", "more than 128 MiB", "held-bytes");
+        .contains("200 MiB", "more than 128 MiB", "max-data-bytes");
   }
 
   @Test

@@ -1,0 +1,67 @@
+package io.signalbox.boot.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The operator's system properties, environment variables and file, merged under the current names
+ * of the settings.
+ *
+ * @param merged the sources in order of precedence, with unresolved substitutions
+ * @param unknownKeys an error for each unknown key in the file, by path
+ * @param conflicts an error for each setting whose two names disagree within one source
+ * @param warnings one warning for each old name in use and for each unknown system property
+ */
+record ConfigSources(
+    Config merged,
+    SubstitutionAliases substitutions,
+    Map<String, String> unknownKeys,
+    List<String> conflicts,
+    Set<String> warnings) {
+
+  static ConfigSources of(
+      Config systemProperties, Map<String, String> variables, Config parsedFile) {
+    Config defaults = ConfigTree.defaults();
+    var properties = TranslatedSource.of(systemProperties.withOnlyPath("signalbox"), defaults);
+    var environment = TranslatedSource.of(EnvironmentOverrides.of(variables, defaults), defaults);
+    var file = TranslatedSource.of(parsedFile, defaults);
+
+    Set<String> warnings = new TreeSet<>();
+    for (Map<String, String> renamed :
+        List.of(
+            properties.renamed(), file.renamed(), SubstitutionAliases.oldReferences(parsedFile))) {
+      renamed.forEach((old, current) -> warnings.add(SettingAliases.warning(old, current)));
+    }
+    environment
+        .renamed()
+        .forEach((old, current) -> warnings.add(EnvironmentOverrides.warning(old, current)));
+    // The launcher sets properties such as signalbox.home, which are not settings.
+    findUnknownKeys(properties.config(), defaults).keySet().stream()
+        .filter(path -> ConfigUtil.splitPath(path).size() > 2)
+        .forEach(path -> warnings.add("The system property " + path + " is not a known setting."));
+
+    List<String> conflicts = new ArrayList<>(properties.conflicts());
+    conflicts.addAll(environment.conflicts());
+    conflicts.addAll(file.conflicts());
+    var substitutions = new SubstitutionAliases(file, defaults);
+    conflicts.addAll(substitutions.findMixedSelfReferences(file.config()));
+    return new ConfigSources(
+        properties.config().withFallback(environment.config()).withFallback(file.config()),
+        substitutions,
+        findUnknownKeys(file.config(), defaults),
+        conflicts,
+        warnings);
+  }
+
+  private static Map<String, String> findUnknownKeys(Config source, Config defaults) {
+    return source.hasPath("signalbox")
+        ? UnknownKeyFinder.find(
+            source.getObject("signalbox"), defaults.getObject("signalbox"), "signalbox")
+        : Map.of();
+  }
+}
