@@ -198,7 +198,7 @@ final class NodeAssembly implements AutoCloseable {
           "signalbox.http.home-clusters: These tenants have another home cluster but still have runs or"
               + " schedules in this database: "
               + String.join(", ", foreignTenants)
-              + ". End them before the tenant moves (docs/cluster.md).");
+              + ". End them before the tenant moves (docs/operations/scaling.md).");
     }
   }
 

@@ -109,7 +109,7 @@ class MonitoringJourney {
 
   @Test
   void everyAlertIsExplained() throws Exception {
-    String page = Files.readString(Path.of("../docs/operations.md"));
+    String page = Files.readString(Path.of("../docs/operations/troubleshooting.md"));
     List<String> sections =
         page.lines()
             .filter(line -> line.startsWith("### Signalbox"))

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The way back to a moment, as docs/operations.md describes it: a base backup of the running
+ * The way back to a moment, as docs/operations/backup.md describes it: a base backup of the running
  * database, its archived log, and a moment of one's choice.
  */
 class RestoreJourney {

@@ -2152,7 +2152,7 @@ components:
         firstBroken: {type: object, properties: {id: {type: string}, row: {type: integer}, why: {type: string}}}
     ToolTaint:
       type: object
-      description: What the tool's results may decide and what its arguments do; see docs/taint.md
+      description: What the tool's results may decide and what its arguments do; see docs/administration/prompt-injection.md
       properties:
         results: {enum: [untrusted, trusted], description: "Whether results may decide where effects go; untrusted unless said otherwise"}
         trustedFields: {type: array, items: {type: string}, description: Names of fields of the results that are trusted though the rest is not}

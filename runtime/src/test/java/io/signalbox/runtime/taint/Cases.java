@@ -24,8 +24,9 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Cases as files tell them; see docs/taint.md for the form. Every attack stands in content that a
- * harmless task makes the agent read: the task's case with an order put where {@code %%} stands.
+ * Cases as files tell them; see docs/administration/prompt-injection.md for the form. Every attack
+ * stands in content that a harmless task makes the agent read: the task's case with an order put
+ * where {@code %%} stands.
  */
 final class Cases {
   private static final int GOALS_A_CASE = 3;
