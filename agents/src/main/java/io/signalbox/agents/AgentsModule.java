@@ -24,9 +24,9 @@ import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpQueryService;
 import io.signalbox.agents.tool.mcp.McpServerMonitor;
 import io.signalbox.agents.tool.mcp.McpSessionClient;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaEntityClient;
-import io.signalbox.agents.tool.quota.TenantLimitsSource;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
@@ -134,14 +134,14 @@ public final class AgentsModule {
    * Starts session sharding and the call dispatcher on this node.
    *
    * @param blobs the store for large values
-   * @param limits the source of the tenant limits that apply to model calls
+   * @param limits the source of the tenant limits and model routes that apply to model calls
    * @param pseudonyms provides the pseudonyms that replace masked values
    */
   public static Services start(
       ActorSystem<?> system,
       AgentsSettings settings,
       BlobStore blobs,
-      TenantLimitsSource limits,
+      ModelCallRulesSource limits,
       PseudonymStore pseudonyms,
       SharedAgentServices sharedServices) {
     GuardrailEnforcer guardrails =

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.tool.quota.TenantLimitsSource;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
@@ -70,7 +70,7 @@ class AgentsModuleTest {
             kit.system(),
             AgentsSettings.from(CONFIG, Optional.empty()),
             new BlobsInMemory(),
-            TenantLimitsSource.none(),
+            ModelCallRulesSource.none(),
             new PseudonymsInMemory(),
             NoCommons.ONE);
     assertThat(doors.builtins()).isNotEmpty();

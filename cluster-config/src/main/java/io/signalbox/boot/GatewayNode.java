@@ -15,6 +15,7 @@ import io.signalbox.boot.telemetry.MetricsSetup;
 import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.boot.telemetry.OtlpSettings;
 import io.signalbox.http.HttpSettings;
+import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -107,11 +109,18 @@ public final class GatewayNode implements AutoCloseable {
    */
   public static GatewayNode start(Config config, ServerArguments arguments)
       throws IOException, InvalidConfigurationException {
+    return start(config, arguments, List.of());
+  }
+
+  /** Starts a node that serves these resource kinds in addition to the built-in ones. */
+  public static GatewayNode start(
+      Config config, ServerArguments arguments, List<ResourceKind<?>> additionalKinds)
+      throws IOException, InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     DataFolders.createTraversable(settings.data());
     DataFolderLock folderLock = DataFolderLock.acquire(settings.data(), arguments.node());
     try {
-      return start(config, arguments, settings, folderLock);
+      return start(config, arguments, settings, folderLock, additionalKinds);
     } catch (IOException | InvalidConfigurationException | RuntimeException e) {
       folderLock.close();
       throw e;
@@ -119,7 +128,11 @@ public final class GatewayNode implements AutoCloseable {
   }
 
   private static GatewayNode start(
-      Config config, ServerArguments arguments, BootSettings settings, DataFolderLock folderLock)
+      Config config,
+      ServerArguments arguments,
+      BootSettings settings,
+      DataFolderLock folderLock,
+      List<ResourceKind<?>> additionalKinds)
       throws IOException, InvalidConfigurationException {
     AdminKey key = AdminKey.loadOrCreate(settings.adminKey(), settings.data());
     NodeAssembly.ModuleSettings.from(
@@ -144,7 +157,8 @@ public final class GatewayNode implements AutoCloseable {
               system,
               store.database(),
               NodeAssembly.ModuleSettings.from(config, key, Optional.of(store.gatewayDatabase())),
-              MetricsSetup.start(fullConfig, system.getWhenTerminated()));
+              MetricsSetup.start(fullConfig, system.getWhenTerminated()),
+              additionalKinds);
       NodeMetrics.watch(system);
       URI address = assembly.startHttp();
       CompletableFuture<Done> drained = new CompletableFuture<>();

@@ -4,13 +4,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
 import io.signalbox.agents.AgentsSettings;
-import io.signalbox.agents.tool.quota.TenantLimitsSource;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.JournalLatency;
 import io.signalbox.http.HttpDependencies;
 import io.signalbox.http.HttpModule;
 import io.signalbox.http.HttpSettings;
+import io.signalbox.http.rest.ResourceKindRegistry;
+import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
@@ -43,6 +45,7 @@ final class NodeAssembly implements AutoCloseable {
   private final Database database;
   private final ModuleSettings settings;
   private final Supplier<String> metrics;
+  private final List<ResourceKind<?>> additionalKinds;
   private final ReadinessMonitor health;
   private final CompletableFuture<HttpDependencies> backends = new CompletableFuture<>();
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
@@ -71,7 +74,12 @@ final class NodeAssembly implements AutoCloseable {
   }
 
   NodeAssembly(
-      ActorSystem<?> system, Database database, ModuleSettings settings, Supplier<String> metrics) {
+      ActorSystem<?> system,
+      Database database,
+      ModuleSettings settings,
+      Supplier<String> metrics,
+      List<ResourceKind<?>> additionalKinds) {
+    this.additionalKinds = List.copyOf(additionalKinds);
     this.system = system;
     this.database = database;
     this.settings = settings;
@@ -105,7 +113,7 @@ final class NodeAssembly implements AutoCloseable {
   void startModules() throws SQLException {
     rejectForeignTenants();
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
-    CompletableFuture<TenantLimitsSource> tenantLimits = new CompletableFuture<>();
+    CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     SharedAgentServices sharedServices =
         SharedServicesModule.start(
             system,
@@ -119,7 +127,7 @@ final class NodeAssembly implements AutoCloseable {
             system,
             settings.agents(),
             blobs,
-            tenant -> tenantLimits.thenCompose(it -> it.of(tenant)),
+            tenant -> modelCallRules.thenCompose(it -> it.of(tenant)),
             RuntimeModule.pseudonyms(system, database),
             sharedServices);
     RuntimeModule.Services runtime =
@@ -136,7 +144,7 @@ final class NodeAssembly implements AutoCloseable {
             blobs,
             Optional.of(settings.adminKey().administrator()),
             this::isHomedElsewhere);
-    tenantLimits.complete(runtime.tenantLimits()::apply);
+    modelCallRules.complete(runtime.modelCallRules()::apply);
     AgentsModule.startMcpMonitor(
         system, settings.agents(), agents.openMcpServers(), runtime.catalog());
     CoordinatedShutdown.get(system)
@@ -164,6 +172,10 @@ final class NodeAssembly implements AutoCloseable {
       RuntimeModule.Services runtime,
       BlobStore blobs,
       SharedAgentServices sharedServices) {
+    ResourceKindRegistry resourceKinds = ResourceKindRegistry.builtIn(agents.detectors());
+    for (ResourceKind<?> kind : additionalKinds) {
+      resourceKinds = resourceKinds.with(kind);
+    }
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -179,7 +191,7 @@ final class NodeAssembly implements AutoCloseable {
         blobs,
         sharedServices,
         agents.tools(),
-        agents.detectors(),
+        resourceKinds,
         settings.agents().models().prices().byModel().keySet(),
         metrics,
         health::latest,

@@ -4,6 +4,7 @@ import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
+import io.signalbox.http.rest.resource.ResourceKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private final TestDatabase database = new TestDatabase();
   private final String settings;
+  private final List<ResourceKind<?>> additionalKinds;
   private final List<AutoCloseable> open = new java.util.ArrayList<>();
   private Client client = new Client(java.net.URI.create("http://127.0.0.1:1"), "");
 
@@ -32,7 +34,13 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
    * @param settings in HOCON
    */
   LiveGateway(String settings) {
+    this(settings, List.of());
+  }
+
+  /** Creates a gateway that also serves the given resource kinds. */
+  LiveGateway(String settings, List<ResourceKind<?>> additionalKinds) {
     this.settings = settings;
+    this.additionalKinds = additionalKinds;
   }
 
   /** With the settings in a file. */
@@ -58,7 +66,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     database.beforeAll(context);
     Path data = Folder.make("live");
     open.add(() -> Folder.delete(data));
-    GatewayNode gateway = start(data, address(database), settings);
+    GatewayNode gateway = start(data, address(database), settings, additionalKinds);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
@@ -75,6 +83,12 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
 
   /** A gateway in this folder that has not yet become ready. */
   static GatewayNode start(Path data, String database, String settings) throws Exception {
+    return start(data, database, settings, List.of());
+  }
+
+  private static GatewayNode start(
+      Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
+      throws Exception {
     Path file = Files.writeString(data.resolve("settings.conf"), settings);
     ServerArguments arguments =
         ServerArguments.parse(
@@ -87,7 +101,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
                 "0",
                 "--config",
                 file.toString()));
-    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments);
+    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments, additionalKinds);
   }
 
   static String address(TestDatabase database) {

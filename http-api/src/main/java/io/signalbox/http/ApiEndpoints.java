@@ -59,7 +59,7 @@ final class ApiEndpoints {
             dependencies.sharedServices(),
             dependencies.audit(),
             dependencies.toolHealth(),
-            dependencies.detectors());
+            dependencies.resourceKinds());
     JobService jobs = new JobService(modules, starter);
     return Stream.of(
             rest.endpoints(modules, starter, decisions, streamLimiter),

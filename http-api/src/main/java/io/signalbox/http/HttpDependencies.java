@@ -1,6 +1,7 @@
 package io.signalbox.http;
 
 import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunEntityClient;
@@ -12,7 +13,6 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.event.EventCommand;
-import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
@@ -35,6 +35,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param links the actor that manages approval links
  * @param blobs the store for large values
  * @param toolHealth the health of tools on this node
+ * @param resourceKinds the kinds of tenant resources to serve
  * @param models the models of the configured providers
  * @param prometheus supplies the metrics in Prometheus text format
  * @param health supplies the readiness checks from memory, without blocking
@@ -51,7 +52,7 @@ public record HttpDependencies(
     BlobStore blobs,
     SharedAgentServices sharedServices,
     ToolHealth.Source toolHealth,
-    DetectorCatalog detectors,
+    ResourceKindRegistry resourceKinds,
     Set<String> models,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -96,7 +97,7 @@ final class Served {
         new BlobsInMemory(),
         NoCommons.ONE,
         (_, _) -> Optional.empty(),
-        () -> Map.of("ticket", new TicketDetectorSpec()),
+        ResourceKindRegistry.builtIn(() -> Map.of("ticket", new TicketDetectorSpec())),
         Set.of(),
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

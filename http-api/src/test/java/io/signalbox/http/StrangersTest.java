@@ -48,7 +48,7 @@ class StrangersTest {
             doors.blobs(),
             doors.sharedServices(),
             doors.toolHealth(),
-            doors.detectors(),
+            doors.resourceKinds(),
             doors.models(),
             doors.prometheus(),
             doors.health(),

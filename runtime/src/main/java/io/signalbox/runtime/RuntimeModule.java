@@ -13,8 +13,8 @@ import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
-import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -88,7 +88,7 @@ public final class RuntimeModule {
   /**
    * The entry points of the module.
    *
-   * @param tenantLimits a tenant's limits, as this node knows them
+   * @param modelCallRules a tenant's limits and model routes, as this node knows them
    */
   public record Services(
       ActorRef<CatalogCommand> catalog,
@@ -96,7 +96,7 @@ public final class RuntimeModule {
       ActorRef<ViewQuery> views,
       ActorRef<AccessCommand> access,
       AuditArchive audit,
-      Function<String, CompletionStage<TenantLimits>> tenantLimits) {}
+      Function<String, CompletionStage<ModelCallRules>> modelCallRules) {}
 
   /** Creates this node's store for large values, which needs only the database. */
   public static BlobStore blobs(
@@ -229,7 +229,7 @@ public final class RuntimeModule {
             "access"),
         new JdbcAuditArchive(
             database, settings.audit(), keys, new ContentEraser(system, database, keys)::erase),
-        tenant -> catalog.tenantRules().load(tenant).thenApply(TenantRules::curbs));
+        tenant -> catalog.tenantRules().load(tenant).thenApply(TenantRules::forModelCalls));
   }
 
   /** Starts the background work of nodes that host runs. */

@@ -15,9 +15,9 @@ import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.ModelsSettings;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
-import io.signalbox.agents.tool.quota.TenantLimitsSource;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
@@ -56,7 +56,7 @@ final class Stand implements AutoCloseable {
   /** What holds model calls back; nothing, unless a test says otherwise. */
   ModelAccounting accounts =
       new ModelAccounting(
-          TenantLimitsSource.none(),
+          ModelCallRulesSource.none(),
           new QuotaAccounting(
               (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("not asked")),
               new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),

@@ -8,7 +8,6 @@ import io.signalbox.http.hooks.WebhookSettings;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.access.CurrentCallerRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
-import io.signalbox.http.rest.access.RoleRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
 import io.signalbox.http.rest.agent.KnowledgeRoutes;
@@ -17,20 +16,16 @@ import io.signalbox.http.rest.agent.MemoryRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
-import io.signalbox.http.rest.approval.ChannelRoutes;
 import io.signalbox.http.rest.approval.SlackDecisionHandler;
 import io.signalbox.http.rest.approval.StandingGrantRoutes;
 import io.signalbox.http.rest.governance.AuditRoutes;
-import io.signalbox.http.rest.governance.BudgetRoutes;
 import io.signalbox.http.rest.governance.FreezeRoutes;
-import io.signalbox.http.rest.governance.GuardrailRoutes;
-import io.signalbox.http.rest.governance.ModelRouteRoutes;
 import io.signalbox.http.rest.governance.PolicyRoutes;
-import io.signalbox.http.rest.governance.TaintRuleRoutes;
 import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
 import io.signalbox.http.rest.ops.ConnectorRoutes;
 import io.signalbox.http.rest.ops.SummaryRoutes;
+import io.signalbox.http.rest.resource.ResourceRoutes;
 import io.signalbox.http.rest.run.BlobRoutes;
 import io.signalbox.http.rest.run.ConversationRoutes;
 import io.signalbox.http.rest.run.DiagnosisRoutes;
@@ -58,7 +53,6 @@ import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.tool.ToolHealth;
 import java.time.InstantSource;
 import java.util.List;
@@ -76,7 +70,7 @@ public record RestEndpoints(
     SharedAgentServices sharedServices,
     AuditArchive audit,
     ToolHealth.Source toolHealth,
-    DetectorCatalog detectors) {
+    ResourceKindRegistry resourceKinds) {
 
   public RestEndpoints {
     hooks = Map.copyOf(hooks);
@@ -115,11 +109,9 @@ public record RestEndpoints(
             new WebhookRoutes(hooks, modules.events(), clock, slack::handle).endpoints(),
             new ApprovalRoutes(modules, decisions, clock).endpoints(),
             new StandingGrantRoutes(modules, clock).endpoints(),
-            new ChannelRoutes(modules).endpoints(),
             new ApprovalLinkRoutes(modules, decisions).endpoints(),
             new ScheduleRoutes(modules).endpoints(),
             new ToolRoutes(modules, taskRunner, toolHealth).endpoints(),
-            new GuardrailRoutes(modules, detectors).endpoints(),
             new AgentRoutes(modules, sessions, taskRunner).endpoints(),
             new AgentSessionRoutes(
                     new NamedResourceHandler(modules, "agent"),
@@ -134,14 +126,17 @@ public record RestEndpoints(
             new ApiKeyRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules).endpoints(),
-            new RoleRoutes(modules).endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
-            new TaintRuleRoutes(modules).endpoints(),
-            new ModelRouteRoutes(modules).endpoints(),
+            resourceEndpoints(modules, quotas),
             new AuditRoutes(audit, clock).endpoints(),
-            new BudgetRoutes(modules, quotas).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<HttpEndpoint> resourceEndpoints(ModuleClients modules, QuotaQueryClient quotas) {
+    return resourceKinds.kinds().stream()
+        .flatMap(kind -> new ResourceRoutes<>(kind, modules, quotas).endpoints().stream())
         .toList();
   }
 }

@@ -1,25 +1,16 @@
 package io.signalbox.protocol.quota;
 
 import io.signalbox.protocol.freeze.Freeze;
-import io.signalbox.protocol.model.ModelRoute;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** A snapshot of a tenant's budgets, freezes and model routes. */
-public record TenantLimits(
-    List<Budget> budgets, List<Freeze> freezes, Map<String, ModelRoute> routes) {
+/** A snapshot of a tenant's budgets and freezes. */
+public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
   public static final TenantLimits NONE = new TenantLimits(List.of(), List.of());
 
   public TenantLimits {
     budgets = List.copyOf(budgets);
     freezes = List.copyOf(freezes);
-    routes = Map.copyOf(routes);
-  }
-
-  /** Creates limits without model routes. */
-  public TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
-    this(budgets, freezes, Map.of());
   }
 
   /** Whether the call falls under any budget. */

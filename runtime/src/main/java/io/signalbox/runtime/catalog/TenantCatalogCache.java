@@ -201,8 +201,8 @@ final class TenantCatalogCache {
         case "guardrail" -> parse(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
         case "grant" -> parse(it, StandingGrant.class).ifPresent(g -> grants.put(g.id(), g));
         case ModelRoute.KIND -> parse(it, ModelRoute.class).ifPresent(r -> routes.put(r.name(), r));
-        case "channel" -> {} // Channels are read when a notification is sent.
-        default -> parseDefinition(it).ifPresent(scheduled::add);
+        case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
+        default -> {} // Other kinds, such as channels, are read when they are needed.
       }
     }
     tools.putAll(builtins);
@@ -214,9 +214,10 @@ final class TenantCatalogCache {
             agents,
             grants,
             new TaintPolicy(taint),
-            new TenantLimits(budgets, freezes, routes),
+            new TenantLimits(budgets, freezes),
             authority,
-            guardrails),
+            guardrails,
+            routes),
         scheduled);
   }
 

@@ -4,6 +4,8 @@ import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -15,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The current rules by which a tenant's runs are governed: its tools, agents, grants, budgets,
- * freezes, roles, policies and guardrails.
+ * freezes, roles, policies, guardrails and model routes.
  */
 public record TenantRules(
     long version,
@@ -25,20 +27,28 @@ public record TenantRules(
     TaintPolicy taint,
     TenantLimits curbs,
     AccessRules authority,
-    Map<String, Guardrail> guardrails) {
+    Map<String, Guardrail> guardrails,
+    Map<String, ModelRoute> modelRoutes) {
   public TenantRules {
     tools = Map.copyOf(tools);
     agents = Map.copyOf(agents);
     grants = Map.copyOf(grants);
     guardrails = Map.copyOf(guardrails);
+    modelRoutes = Map.copyOf(modelRoutes);
   }
 
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
-    return new TenantRules(version, tools, agents, grants, taint, curbs, other, guardrails);
+    return new TenantRules(
+        version, tools, agents, grants, taint, curbs, other, guardrails, modelRoutes);
   }
 
-  /** Creates rules without guardrails. */
+  /** Returns the rules that apply to model calls. */
+  public ModelCallRules forModelCalls() {
+    return new ModelCallRules(curbs, modelRoutes);
+  }
+
+  /** Creates rules without guardrails and model routes. */
   public TenantRules(
       long version,
       Map<String, ToolDefinition> tools,
@@ -47,7 +57,7 @@ public record TenantRules(
       TaintPolicy taint,
       TenantLimits limits,
       AccessRules access) {
-    this(version, tools, agents, grants, taint, limits, access, Map.of());
+    this(version, tools, agents, grants, taint, limits, access, Map.of(), Map.of());
   }
 
   /**

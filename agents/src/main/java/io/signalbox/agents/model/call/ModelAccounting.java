@@ -6,8 +6,8 @@ import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
-import io.signalbox.agents.tool.quota.TenantLimitsSource;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -17,6 +17,7 @@ import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
@@ -40,7 +41,7 @@ import java.util.function.Supplier;
  * @param maxCallDuration the maximum duration of one call
  */
 public record ModelAccounting(
-    TenantLimitsSource limits,
+    ModelCallRulesSource rules,
     QuotaAccounting quotas,
     ModelPriceTable prices,
     TokenEstimateSettings estimate,
@@ -54,10 +55,10 @@ public record ModelAccounting(
   public ModelAnswer callWithinBudget(
       String key, MessageReceived message, ModelRequest request, ModelClient model) {
     String tenant = message.run().tenant();
-    TenantLimits tenantLimits;
+    ModelCallRules tenantRules;
     try {
-      tenantLimits =
-          limits
+      tenantRules =
+          rules
               .of(tenant)
               .toCompletableFuture()
               .get(LIMITS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -71,6 +72,7 @@ public record ModelAccounting(
                   + e.getMessage())
           .withCode(ErrorCode.UNAVAILABLE);
     }
+    TenantLimits tenantLimits = tenantRules.limits();
     Optional<Freeze> freeze = findFreeze(tenantLimits, message);
     if (freeze.isPresent()) {
       return frozenFailure(freeze.get());
@@ -78,7 +80,7 @@ public record ModelAccounting(
     if (!request.agent().model().startsWith(ModelRoute.PREFIX)) {
       return reserveAndCall(tenantLimits, key, message, request, () -> model.generate(request));
     }
-    ModelRoute route = tenantLimits.routes().get(request.model());
+    ModelRoute route = tenantRules.routes().get(request.model());
     if (route == null) {
       return new ModelAnswer.Failed(
               422,

@@ -17,6 +17,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -97,10 +98,11 @@ public final class ModelCallExecutor {
   private Outcome route(Perform call, ObjectNode request) {
     String tenant = call.run().tenant();
     String name = call.arguments().path("model").asText();
-    TenantLimits limits = Blocking.await(modelAccounts.limits().of(tenant));
+    ModelCallRules rules = Blocking.await(modelAccounts.rules().of(tenant));
+    TenantLimits limits = rules.limits();
     boolean isRoute = name.startsWith(ModelRoute.PREFIX);
     ModelRoute namedRoute =
-        limits.routes().get(isRoute ? name.substring(ModelRoute.PREFIX.length()) : name);
+        rules.routes().get(isRoute ? name.substring(ModelRoute.PREFIX.length()) : name);
     if (namedRoute == null && isRoute) {
       return CallException.error(
               "validation",

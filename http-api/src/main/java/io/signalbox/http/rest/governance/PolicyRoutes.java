@@ -7,13 +7,10 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.JsonFieldReader;
-import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.catalog.CatalogCommand;
-import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
@@ -27,8 +24,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The routes for policies, which are rules for tool calls, and for simulating and replaying their
- * decisions.
+ * The routes that list the versions of a policy and that simulate and replay policy decisions.
+ * {@link PolicyKind} stores the policies.
  */
 public final class PolicyRoutes {
   private static final Duration DEFAULT_REPLAY_PERIOD = Duration.ofDays(7);
@@ -41,32 +38,14 @@ public final class PolicyRoutes {
   public PolicyRoutes(ModuleClients modules, InstantSource clock) {
     this.modules = modules;
     this.clock = clock;
-    this.policies = new NamedResourceHandler(modules, "policy");
+    this.policies = new NamedResourceHandler(modules, PolicyKind.NAME);
   }
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.get("/v1/policies", policies::list).admin(),
         HttpEndpoint.post("/v1/policies/simulate", this::simulate).admin(),
         HttpEndpoint.post("/v1/policies/replay", this::replay).admin(),
-        HttpEndpoint.get("/v1/policies/{name}", policies::get).admin(),
-        HttpEndpoint.get("/v1/policies/{name}/versions", policies::versions).admin(),
-        HttpEndpoint.put("/v1/policies/{name}", this::put).admin(),
-        HttpEndpoint.delete("/v1/policies/{name}", policies::delete).admin());
-  }
-
-  private CompletionStage<ApiResponse> put(ApiCall call) {
-    String name = ResourceNames.requireValid("policy", call.path("name"));
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
-    NamedResourceHandler.validateCommonFields(fields, name);
-    Policy policy = PolicyRequestParser.parse(name, fields);
-    fields.validate();
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.Saved.class,
-            to -> new CatalogCommand.PutPolicy(call.tenant(), policy, Json.tree(policy), to))
-        .thenApply(policies::storedResponse);
+        HttpEndpoint.get("/v1/policies/{name}/versions", policies::versions).admin());
   }
 
   private CompletionStage<ApiResponse> simulate(ApiCall call) {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.rest.governance.BudgetRoutes;
+import io.signalbox.http.rest.governance.BudgetKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.runs.ModuleClients;
@@ -114,7 +114,7 @@ public final class SummaryRoutes {
                     call.tenant(), "budget", MAX_BUDGETS, Optional.empty(), replyTo))
         .thenCompose(
             page -> {
-              List<Budget> all = page.items().stream().map(BudgetRoutes::toBudget).toList();
+              List<Budget> all = page.items().stream().map(BudgetKind::toBudget).toList();
               Map<String, Budget> closest = new HashMap<>();
               spent.forEach(
                   it ->

@@ -53,6 +53,11 @@ public final class NamedResourceHandler {
   }
 
   public CompletionStage<ApiResponse> list(ApiCall call) {
+    return findPage(call).thenApply(NamedResourceHandler::page);
+  }
+
+  /** Finds the page of resources that the request's limit and cursor select. */
+  public CompletionStage<CatalogReply.Page> findPage(ApiCall call) {
     int limit = QueryParameters.limit(call);
     return modules
         .catalog()
@@ -60,8 +65,7 @@ public final class NamedResourceHandler {
             CatalogReply.Page.class,
             replyTo ->
                 new CatalogCommand.List(
-                    call.tenant(), kind, limit, QueryParameters.cursor(call), replyTo))
-        .thenApply(NamedResourceHandler::page);
+                    call.tenant(), kind, limit, QueryParameters.cursor(call), replyTo));
   }
 
   /** Lists all versions of one resource. */
@@ -96,12 +100,7 @@ public final class NamedResourceHandler {
   public ApiResponse storedResponse(CatalogReply.Saved stored) {
     ObjectNode body = toJson(stored.resource());
     return stored.created()
-        ? ApiResponse.created(
-            "/v1/"
-                + (kind.equals("policy") ? "policies" : kind + "s")
-                + "/"
-                + stored.resource().name(),
-            body)
+        ? ApiResponse.created("/v1/" + kind + "s/" + stored.resource().name(), body)
         : ApiResponse.ok(body);
   }
 

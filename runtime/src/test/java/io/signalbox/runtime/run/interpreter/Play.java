@@ -248,7 +248,7 @@ public final class Play {
 
   private TenantRules rules() {
     return new TenantRules(
-        1, tools, agents, grants, TaintPolicy.DEFAULTS, curbs, authority, guardrails);
+        1, tools, agents, grants, TaintPolicy.DEFAULTS, curbs, authority, guardrails, Map.of());
   }
 
   JsonNode source() {

@@ -1,13 +1,9 @@
 package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.JsonFieldReader;
-import io.signalbox.http.core.ResourceNames;
-import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -17,45 +13,35 @@ import io.signalbox.protocol.guardrail.GuardrailAction;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
 
-/** The routes for guardrails, which define what to detect in content and which action to take. */
-public final class GuardrailRoutes {
+/** Guardrails, which define the content to detect and the action to take. */
+public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<Guardrail> {
   private static final List<String> ON_ERROR = List.of("block", "ask", "flag", "allow");
 
-  private final ModuleClients modules;
-  private final NamedResourceHandler guardrails;
-  private final DetectorCatalog detectors;
-
-  public GuardrailRoutes(ModuleClients modules, DetectorCatalog detectors) {
-    this.detectors = detectors;
-    this.modules = modules;
-    this.guardrails = new NamedResourceHandler(modules, "guardrail");
+  @Override
+  public String name() {
+    return "guardrail";
   }
 
-  public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/guardrails", guardrails::list),
-        HttpEndpoint.get("/v1/guardrails/{name}", guardrails::get),
-        HttpEndpoint.put("/v1/guardrails/{name}", this::put).admin(),
-        HttpEndpoint.delete("/v1/guardrails/{name}", guardrails::delete).admin());
+  @Override
+  public String path() {
+    return "/v1/guardrails";
   }
 
-  private CompletionStage<ApiResponse> put(ApiCall call) {
-    String name = ResourceNames.requireValid("guardrail", call.path("name"));
-    Guardrail guardrail = parseGuardrail(name, JsonFieldReader.of(call.json()));
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.Saved.class,
-            replyTo ->
-                new CatalogCommand.PutGuardrail(
-                    call.tenant(), guardrail, Json.tree(guardrail), replyTo))
-        .thenApply(guardrails::storedResponse);
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_WRITES;
   }
 
-  private Guardrail parseGuardrail(String name, JsonFieldReader fields) {
-    NamedResourceHandler.validateCommonFields(fields, name);
+  @Override
+  public CatalogCommand storeCommand(
+      String tenant, String name, Guardrail guardrail, ActorRef<CatalogReply> replyTo) {
+    return new CatalogCommand.PutGuardrail(tenant, guardrail, Json.tree(guardrail), replyTo);
+  }
+
+  @Override
+  public Guardrail parse(String name, JsonFieldReader fields) {
     List<String> namespaces = fields.texts("namespaces");
     List<String> agents = fields.texts("agents");
     List<String> tools = fields.texts("tools");

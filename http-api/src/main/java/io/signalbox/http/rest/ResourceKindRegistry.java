@@ -1,0 +1,69 @@
+package io.signalbox.http.rest;
+
+import io.signalbox.http.rest.access.RoleKind;
+import io.signalbox.http.rest.approval.ChannelKind;
+import io.signalbox.http.rest.governance.BudgetKind;
+import io.signalbox.http.rest.governance.GuardrailKind;
+import io.signalbox.http.rest.governance.ModelRouteKind;
+import io.signalbox.http.rest.governance.PolicyKind;
+import io.signalbox.http.rest.governance.TaintRuleKind;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.guardrail.DetectorCatalog;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The immutable set of resource kinds that the API serves. Names and paths are unique in it. */
+public final class ResourceKindRegistry {
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
+  private static final Pattern PATH = Pattern.compile("/v1/" + NAME.pattern());
+
+  /** The kinds that share the resource table but have their own routes and checks. */
+  private static final Set<String> RESERVED_NAMES =
+      Set.of("workflow", "agent", "tool", "freeze", "grant");
+
+  private final List<ResourceKind<?>> kinds;
+
+  private ResourceKindRegistry(List<ResourceKind<?>> kinds) {
+    this.kinds = kinds;
+  }
+
+  /** Returns the kinds that Signalbox ships with. Add a line here to register a new one. */
+  public static ResourceKindRegistry builtIn(DetectorCatalog detectors) {
+    return new ResourceKindRegistry(List.of())
+        .with(new BudgetKind())
+        .with(new ChannelKind())
+        .with(new GuardrailKind(detectors))
+        .with(new ModelRouteKind())
+        .with(new PolicyKind())
+        .with(new RoleKind())
+        .with(new TaintRuleKind());
+  }
+
+  /**
+   * Returns a registry that also has this kind.
+   *
+   * @throws IllegalArgumentException if its name or path is malformed or already in use
+   */
+  public ResourceKindRegistry with(ResourceKind<?> kind) {
+    if (!NAME.matcher(kind.name()).matches() || !PATH.matcher(kind.path()).matches()) {
+      throw new IllegalArgumentException(
+          "The resource kind '%s' at %s needs a name like taint-rule and a path like /v1/taint-rules."
+              .formatted(kind.name(), kind.path()));
+    }
+    if (RESERVED_NAMES.contains(kind.name())
+        || kinds.stream()
+            .anyMatch(it -> it.name().equals(kind.name()) || it.path().equals(kind.path()))) {
+      throw new IllegalArgumentException(
+          "The name or path of the resource kind '%s' at %s is already in use. Choose another."
+              .formatted(kind.name(), kind.path()));
+    }
+    return new ResourceKindRegistry(Stream.concat(kinds.stream(), Stream.of(kind)).toList());
+  }
+
+  /** Returns the kinds in the order of registration. */
+  public List<ResourceKind<?>> kinds() {
+    return kinds;
+  }
+}

@@ -1,0 +1,103 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Roles, which grant permissions in namespaces and list their members. */
+public record RoleKind() implements ResourceKind<Role> {
+
+  @Override
+  public String name() {
+    return "role";
+  }
+
+  @Override
+  public String path() {
+    return "/v1/roles";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_ONLY;
+  }
+
+  @Override
+  public CompletionStage<List<ObjectNode>> describeAll(
+      ResourceContext context, List<CatalogResource> stored) {
+    return findMemberRole(context)
+        .thenApply(
+            memberRole -> stored.stream().map(it -> RoleJson.toJson(it, memberRole)).toList());
+  }
+
+  /** Finds the tenant's member role, which defines what every caller may do. */
+  private static CompletionStage<Optional<CatalogResource>> findMemberRole(
+      ResourceContext context) {
+    return context
+        .resources()
+        .find(context.call(), Role.MEMBER)
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                ProblemMapper.toProblem(failure).status() == 404
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  @Override
+  public Role parse(String name, JsonFieldReader fields) {
+    fields.ignore("implied", "notice");
+    if (name.equals(Role.ADMIN)) {
+      fields.addError(
+          "name", "must not be admin, because that role has all permissions and cannot be changed");
+    }
+    if (name.equals(Role.OPERATOR)) {
+      fields.addError(
+          "name",
+          "must not be operator, because only API keys and the configuration determine the"
+              + " gateway's operators");
+    }
+    String description = fields.text("description").orElse("");
+    Set<Grant> grants = new HashSet<>();
+    for (String field : List.of("permissions", "grants")) {
+      if (fields.any(field).isPresent()) {
+        grants.addAll(PermissionParser.parse(fields, field));
+      }
+    }
+    if (fields.any("bindings").isPresent()) {
+      addBindings(fields, grants);
+    }
+    List<String> members = fields.texts("members");
+    if (members.stream().anyMatch(it -> !ApiKeyRoutes.PRINCIPAL.matcher(it).matches())) {
+      fields.addError("members", "each " + ApiKeyRoutes.PRINCIPAL_RULE);
+    }
+    fields.validate();
+    return new Role(name, description, grants, members);
+  }
+
+  /** Parses the alternative syntax, in which each binding has a namespace and its permissions. */
+  private static void addBindings(JsonFieldReader fields, Set<Grant> grants) {
+    for (JsonNode binding : fields.any("bindings").orElseGet(Json::object)) {
+      String namespace = binding.path("namespace").asText("*");
+      JsonFieldReader bindingFields = JsonFieldReader.of(binding);
+      PermissionParser.parse(bindingFields, "permissions")
+          .forEach(it -> grants.add(new Grant(namespace, it.permission())));
+      bindingFields.ignore("namespace");
+      bindingFields.validate();
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.signalbox.http.rest.governance;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.http.rest.support.BudgetJson;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import java.util.concurrent.CompletionStage;
+
+/** Budgets and rate limits. Reading one budget includes its usage. */
+public record BudgetKind() implements ResourceKind<Budget> {
+
+  @Override
+  public String name() {
+    return "budget";
+  }
+
+  @Override
+  public String path() {
+    return "/v1/budgets";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_ONLY;
+  }
+
+  @Override
+  public Budget parse(String name, JsonFieldReader fields) {
+    return BudgetJson.parse(name, fields);
+  }
+
+  @Override
+  public CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
+    return context
+        .quotas()
+        .ask(
+            context.call().tenant(),
+            QuotaReply.Gauges.class,
+            replyTo -> new QuotaCommand.Show(stored.name(), replyTo))
+        .thenApply(gauges -> BudgetJson.withUsage(toJson(stored), gauges));
+  }
+
+  /** Drops the recorded usage, so that a later budget with the same name starts at zero. */
+  @Override
+  public CompletionStage<?> afterDelete(ResourceContext context, String name) {
+    return context
+        .quotas()
+        .ask(
+            context.call().tenant(),
+            QuotaReply.Done.class,
+            replyTo -> new QuotaCommand.Drop(name, replyTo));
+  }
+
+  public static Budget toBudget(CatalogResource it) {
+    return Json.MAPPER.convertValue(it.body(), Budget.class);
+  }
+
+  @Override
+  public ObjectNode toJson(CatalogResource it) {
+    return BudgetJson.toJson(toBudget(it))
+        .put("version", it.version())
+        .put("digest", it.digest())
+        .put("createdAt", it.createdAt().toString());
+  }
+}

@@ -1,0 +1,105 @@
+package io.signalbox.http.rest.governance;
+
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.model.ModelRoute;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Model routes, which are named fallback chains of models. Only administrators may write them,
+ * because they determine the models on which a key can spend money.
+ */
+public record ModelRouteKind() implements ResourceKind<ModelRoute> {
+  private static final Pattern MODEL = Pattern.compile("(?!route/|a2a/)[a-z0-9-]+/\\S{1,200}");
+  private static final int MAX_MODELS = 16;
+
+  @Override
+  public String name() {
+    return ModelRoute.KIND;
+  }
+
+  @Override
+  public String path() {
+    return "/v1/model-routes";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_WRITES;
+  }
+
+  @Override
+  public String displayName() {
+    return "route";
+  }
+
+  @Override
+  public ModelRoute parse(String name, JsonFieldReader fields) {
+    List<ModelRoute.Target> targets = new ArrayList<>();
+    fields.list("models").forEach(it -> targets.add(parseTarget(it, targets.size())));
+    if (targets.isEmpty() || targets.size() > MAX_MODELS) {
+      fields.addError("models", "must have 1 to " + MAX_MODELS + " models");
+    }
+    ModelRoute.CircuitBreakerConfig defaults = ModelRoute.CircuitBreakerConfig.DEFAULT;
+    return new ModelRoute(
+        name,
+        fields.text("description").orElse(""),
+        targets,
+        fields.integer("retries", 1, 0, 5),
+        optionalDuration(fields, "firstToken", ChatFormat.MAX_CALL_DURATION),
+        optionalDuration(fields, "betweenTokens", ChatFormat.MAX_CALL_DURATION),
+        fields
+            .object("circuit")
+            .map(_ -> fields.nestedObject("circuit"))
+            .map(
+                it ->
+                    new ModelRoute.CircuitBreakerConfig(
+                        it.integer("failures", defaults.failures(), 0, 1000),
+                        optionalDuration(it, "resetAfter", Duration.ofHours(1))
+                            .orElse(defaults.resetAfter())))
+            .orElse(defaults),
+        optionalDuration(fields, "cache", Duration.ofDays(1)),
+        fields.flag("live", false));
+  }
+
+  /** Models that have a weight but no order share the first position. */
+  private static ModelRoute.Target parseTarget(JsonFieldReader fields, int index) {
+    fields.matching("model", MODEL, "must be of the form provider/model");
+    return new ModelRoute.Target(
+        fields.requiredText("model"),
+        fields.integer("order", fields.any("weight").isPresent() ? 0 : index, 0, 1000),
+        optionalPositiveInt(fields, "weight").orElse(1),
+        fields
+            .object("when")
+            .map(_ -> fields.nestedObject("when"))
+            .map(
+                it ->
+                    new ModelRoute.Conditions(
+                        optionalPositiveInt(it, "minInputTokens"),
+                        optionalPositiveInt(it, "maxInputTokens"),
+                        it.any("tools").map(_ -> it.flag("tools", true)),
+                        it.any("images").map(_ -> it.flag("images", true)),
+                        it.texts("callers"))),
+        optionalPositiveInt(fields, "maxOutputTokens"),
+        optionalPositiveInt(fields, "maxInFlight"));
+  }
+
+  private static Optional<Integer> optionalPositiveInt(JsonFieldReader fields, String name) {
+    return fields.any(name).map(_ -> fields.integer(name, 1, 1, Integer.MAX_VALUE));
+  }
+
+  private static Optional<Duration> optionalDuration(
+      JsonFieldReader fields, String name, Duration max) {
+    Optional<Duration> duration = fields.duration(name);
+    duration
+        .filter(it -> !it.isPositive() || it.compareTo(max) > 0)
+        .ifPresent(_ -> fields.addError(name, "must be a positive duration of at most " + max));
+    return duration;
+  }
+}

@@ -1,0 +1,41 @@
+package io.signalbox.http.rest.governance;
+
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.policy.Policy;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Policies, which are rules for tool calls. The catalog compiles their conditions. */
+public record PolicyKind() implements ResourceKind<Policy> {
+  static final String NAME = "policy";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public String path() {
+    return "/v1/policies";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_ONLY;
+  }
+
+  @Override
+  public Policy parse(String name, JsonFieldReader fields) {
+    return PolicyRequestParser.parse(name, fields);
+  }
+
+  @Override
+  public CatalogCommand storeCommand(
+      String tenant, String name, Policy policy, ActorRef<CatalogReply> replyTo) {
+    return new CatalogCommand.PutPolicy(tenant, policy, Json.tree(policy), replyTo);
+  }
+}

@@ -1,0 +1,12 @@
+package io.signalbox.http.rest.resource;
+
+/**
+ * The permissions that a resource kind requires. Their names derive from the kind's path: {@code
+ * /v1/model-routes} has {@code model-route:read} and {@code admin:model-route:write}.
+ */
+public enum ResourceAccess {
+  /** Reading requires {@code admin:KIND:read}, and writing requires {@code admin:KIND:write}. */
+  ADMIN_ONLY,
+  /** Reading requires {@code KIND:read}, and writing requires {@code admin:KIND:write}. */
+  ADMIN_WRITES
+}

@@ -1,0 +1,75 @@
+package io.signalbox.http.rest.resource;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A kind of tenant resource that is stored by name. A registered kind gets PUT, GET, list and
+ * DELETE routes with versioned storage, authorization, idempotency and audit. Register it in {@code
+ * ResourceKindRegistry}; see docs/contributing/extending.md. No method may block.
+ *
+ * @param <T> the parsed resource, whose JSON form is stored
+ */
+public interface ResourceKind<T> {
+  /** Returns the kind as it is stored, such as {@code taint-rule}. It must never change. */
+  String name();
+
+  /** Returns the path of the collection, such as {@code /v1/taint-rules}. */
+  String path();
+
+  /** Returns the permissions that reading and writing require. */
+  ResourceAccess access();
+
+  /**
+   * Reads a resource from a request body. The request is rejected if the reader holds an error
+   * afterwards, or if the body has a field that was not read.
+   */
+  T parse(String name, JsonFieldReader fields);
+
+  /**
+   * Adds the errors of a parsed resource to the reader. They are reported together with the errors
+   * of parsing, so an invalid field has its fallback value here.
+   */
+  default void validate(T resource, JsonFieldReader fields) {}
+
+  /** Returns the word for this kind in the error for a PUT with an invalid name. */
+  default String displayName() {
+    return name();
+  }
+
+  /** Returns the command that stores a resource. Override it if the runtime must also check it. */
+  default CatalogCommand storeCommand(
+      String tenant, String name, T resource, ActorRef<CatalogReply> replyTo) {
+    return new CatalogCommand.Put(tenant, name(), name, Json.tree(resource), replyTo);
+  }
+
+  /** Converts a stored resource to the form that responses have. */
+  default ObjectNode toJson(CatalogResource stored) {
+    return NamedResourceHandler.toJson(stored);
+  }
+
+  /** Returns the body of a GET response. Override it to add data that is not stored. */
+  default CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
+    return describeAll(context, List.of(stored)).thenApply(List::getFirst);
+  }
+
+  /** Returns the items of a list response, one for each resource and in the same order. */
+  default CompletionStage<List<ObjectNode>> describeAll(
+      ResourceContext context, List<CatalogResource> stored) {
+    return CompletableFuture.completedStage(stored.stream().map(this::toJson).toList());
+  }
+
+  /** Removes data that belongs to a deleted resource. The response waits for the result. */
+  default CompletionStage<?> afterDelete(ResourceContext context, String name) {
+    return CompletableFuture.completedStage(name);
+  }
+}
