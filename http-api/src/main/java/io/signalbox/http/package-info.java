@@ -1,6 +1,9 @@
 /**
  * The HTTP server: startup, routing, authentication and the request pipeline for the REST API,
  * streams and webhooks.
+ *
+ * <p>To add a kind of tenant resource, register it in {@link
+ * io.signalbox.http.rest.ResourceKindRegistry}. See docs/contributing/extending.md.
  */
 @NullMarked
 package io.signalbox.http;
