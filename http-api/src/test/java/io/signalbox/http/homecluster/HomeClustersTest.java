@@ -79,16 +79,17 @@ class HomeClustersTest {
         .hasMessageContainingAll(
             "unknown key more",
             "'us': url must be https",
-            "'a b' is no name",
+            "'a b' is not a valid tenant name",
             "'eu': url must be https",
-            "tenant 'acme' is at home in 'us' and in 'eu'",
-            "tenant 'default' has no home",
+            "tenant 'acme' is assigned to both 'us' and 'eu'",
+            "tenant 'default' cannot be assigned to a home",
             "'eu': unknown key tenant",
-            "home 'eu' is there twice",
+            "home 'eu' is listed twice",
             "'': name must have",
-            "here must say which home this cluster is",
+            "local must name this cluster's home",
             "connections must be");
-    assertThatThrownBy(() -> with("local = us")).hasMessageContaining("all names no home");
+    assertThatThrownBy(() -> with("local = us"))
+        .hasMessageContaining("the list 'clusters' is empty");
   }
 
   @Test
@@ -99,6 +100,6 @@ class HomeClustersTest {
                     "signalbox.http { home-clusters { local = us\n"
                         + ALL
                         + "}, hooks.repo { type = github, secret = x, tenant = acme } }"))
-        .hasMessageContaining("hooks.repo is of tenant acme, who is at home in eu");
+        .hasMessageContaining("hooks.repo belongs to tenant acme, whose home cluster is eu");
   }
 }
