@@ -2,6 +2,7 @@ package io.signalbox.boot.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -124,7 +125,8 @@ class DeploymentTest {
               it -> it,
               ConfigFactory.parseResources("connector.conf"),
               image(),
-              _ -> {});
+              _ -> {},
+              warning -> fail(warning));
       assertThat(config.getStringList("signalbox.connector.gateways")).hasSize(1);
     }
   }
