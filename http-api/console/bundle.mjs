@@ -1,5 +1,5 @@
-// What `bundle` does once there is a Node.js: installs and builds only if something has changed, holds the result
-// against its limits, and packs it as the gateway serves it.
+// The Node.js part of `bundle`. It installs and builds only when the sources have changed, checks the size
+// and licence limits, and compresses the files that the gateway serves.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { constants, gzipSync } from 'node:zlib'
 
-/** Scripts of the first page that somebody opens, whichever it is, as they travel. */
+/** The maximum gzipped size of the scripts that any page needs for its first load. */
 const SCRIPTS_AT_MOST = 300 * 1024
 const LICENCES = new Set(['MIT', 'ISC', 'Apache-2.0', '0BSD', 'BSD-2-Clause', 'BSD-3-Clause', 'OFL-1.1', 'Unlicense', 'CC0-1.0'])
 const PACKED = /\.(js|css|html|svg|json|txt|map)$/
@@ -27,7 +27,7 @@ function files(folder) {
 }
 
 function fail(why) {
-  console.error(`the console: ${why}`)
+  console.error(`Console build failed: ${why}`)
   process.exit(1)
 }
 
@@ -36,7 +36,7 @@ function run(...words) {
   if (status !== 0) fail(`\`${words.join(' ')}\` failed: ${error ?? ''}\n${stdout}${stderr}`)
 }
 
-/** Everything that the result follows from. */
+/** Hashes all inputs of the build. */
 function digest() {
   const hash = createHash('sha256').update(process.version)
   const api = join(here, '../src/main/resources/io/signalbox/http/openapi.yaml')
@@ -48,7 +48,7 @@ function digest() {
   return hash.digest('hex')
 }
 
-/** Whether what the lock file names is there; packages for other systems never are. */
+/** Returns whether the packages in the lock file are installed. Optional packages for other platforms are ignored. */
 function installed() {
   const there = join(here, 'node_modules/.package-lock.json')
   if (!existsSync(there)) return false
@@ -57,7 +57,7 @@ function installed() {
   return Object.entries(wanted).every(([at, it]) => at === '' || it.optional || has[at]?.version === it.version)
 }
 
-/** Bytes of script that a page needs: the entry's, and its own with all that they import. */
+/** Finds the page with the most script, counting the entry point, the page and their imports. */
 function heaviest(manifest) {
   const size = (name) => gzipSync(readFileSync(join(dist, manifest[name].file))).length
   const closure = (name, seen = new Set()) => {
@@ -84,10 +84,10 @@ else run('npm', 'run', 'build')
 
 const most = heaviest(JSON.parse(readFileSync(join(dist, '.vite/manifest.json'), 'utf8')))
 const kib = (bytes) => `${Math.ceil(bytes / 1024)} KiB`
-if (most.bytes > SCRIPTS_AT_MOST) fail(`${most.page} begins with ${kib(most.bytes)} of script (gzip); at most ${kib(SCRIPTS_AT_MOST)} are allowed`)
+if (most.bytes > SCRIPTS_AT_MOST) fail(`${most.page} loads ${kib(most.bytes)} of gzipped script, but the limit is ${kib(SCRIPTS_AT_MOST)}.`)
 const notices = readFileSync(join(dist, '.vite/license.md'), 'utf8')
 for (const [, name, licence] of notices.matchAll(/^## (.+) - \S+ \((.+)\)$/gm)) {
-  if (!licence.split(/ OR | or |[()]/).some((it) => LICENCES.has(it.trim()))) fail(`${name} is under ${licence}, which is not among the licences that are taken`)
+  if (!licence.split(/ OR | or |[()]/).some((it) => LICENCES.has(it.trim()))) fail(`${name} uses the licence ${licence}, which is not on the list of allowed licences.`)
 }
 
 rmSync(out, { recursive: true, force: true })
@@ -104,4 +104,4 @@ for (const file of served) keep(relative(dist, file), readFileSync(file))
 keep('third-party.txt', Buffer.from(notices))
 writeFileSync(join(out, 'files'), `${lines.join('\n')}\n`)
 writeFileSync(stamp, reusable.at(-1))
-console.log(`the console was built in ${((Date.now() - begun) / 1000).toFixed(1)} s; ${most.page} has the most script to begin with: ${kib(most.bytes)}`)
+console.log(`Built the console in ${((Date.now() - begun) / 1000).toFixed(1)} s. The largest page is ${most.page}, with ${kib(most.bytes)} of script.`)

@@ -1,45 +1,45 @@
-// People use the console in a real browser, against a gateway that runs. `./signalbox test` calls it.
+// Tests the console in a real browser against a running gateway. `./signalbox test` runs this file.
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { building } from './building.mjs'
-import { deciding } from './deciding.mjs'
-import { keyboard, mouse } from './hands.mjs'
-import { looking } from './looking.mjs'
-import { operating } from './operating.mjs'
-import { teaming } from './teaming.mjs'
-import { watching } from './watching.mjs'
-import { browserPath, World } from './world.mjs'
+import { editorJourneys } from './editor.mjs'
+import { approvalJourneys } from './approvals.mjs'
+import { keyboard, mouse } from './input.mjs'
+import { pageJourneys } from './pages.mjs'
+import { administrationJourneys } from './administration.mjs'
+import { crewJourneys } from './crews.mjs'
+import { runJourneys } from './runs.mjs'
+import { browserPath, Environment } from './environment.mjs'
 
-describe('the console in a browser', { skip: browserPath ? false : 'there is no Chromium here: install chromium, or name it in SIGNALBOX_CHROMIUM' }, () => {
-  /** @type {World} */
-  let world
+describe('the console in a browser', { skip: browserPath ? false : 'Chromium was not found. Install it, or set SIGNALBOX_CHROMIUM to its path.' }, () => {
+  /** @type {Environment} */
+  let env
   let count = 0
-  before(async () => { world = await World.open() }, { timeout: 600_000 })
-  after(() => world?.close())
+  before(async () => { env = await Environment.open() }, { timeout: 600_000 })
+  after(() => env?.close())
 
-  /** A journey gets the world, hands, a way to open pages as somebody, and a name that nothing else has. */
-  const go = (title, journey, hands) => test(title, async () => {
+  /** Each journey receives the environment, an input driver, a function that opens pages as a user, and a unique name. */
+  const go = (title, journey, user) => test(title, async () => {
     const pages = []
-    const open = async (path, key = world.admin) => {
-      const page = await (key ? world.signedIn(key) : world.page())
+    const open = async (path, key = env.admin) => {
+      const page = await (key ? env.signedIn(key) : env.page())
       pages.push(page)
-      await page.goto(world.url + path)
+      await page.goto(env.url + path)
       return page
     }
     try {
-      await journey({ world, hands, open, name: `case${++count}` })
-      assert.deepEqual(pages.flatMap(({ complaints }) => complaints), [])
+      await journey({ env, user, open, name: `case${++count}` })
+      assert.deepEqual(pages.flatMap(({ errors }) => errors), [])
     } catch (failure) {
-      throw new Error(`${failure.message}\nThe page says: ${(await pages.at(-1)?.locator('body').innerText())?.replace(/\s+/g, ' ').slice(-1_500)}`, { cause: failure })
+      throw new Error(`${failure.message}\nPage text: ${(await pages.at(-1)?.locator('body').innerText())?.replace(/\s+/g, ' ').slice(-1_500)}`, { cause: failure })
     } finally {
       for (const page of pages) await page.context().close()
     }
   })
 
-  // first, so that its pictures show a tidy gateway
-  for (const [title, journey] of Object.entries(looking)) go(title, journey)
-  for (const [title, journey] of Object.entries({ ...deciding, ...watching, ...building })) {
-    for (const hands of [mouse, keyboard]) go(`${title}, ${hands.name}`, journey, hands)
+  // These run first, so that the screenshots contain no data from other journeys.
+  for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) {
+    for (const user of [mouse, keyboard]) go(`${title}, ${user.name}`, journey, user)
   }
-  for (const [title, journey] of Object.entries({ ...operating, ...teaming })) go(title, journey, keyboard)
+  for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys })) go(title, journey, keyboard)
 })

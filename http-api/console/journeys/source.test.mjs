@@ -1,4 +1,4 @@
-// The console's own rules and tests, as `npm run lint` and `npm test` have them.
+// Runs the console's linter and unit tests.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { describe, test } from 'node:test'

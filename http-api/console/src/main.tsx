@@ -29,7 +29,7 @@ const router = createRouter({
   ]),
 })
 
-/** Links of react-aria go through the router as well. */
+/** Routes react-aria links through the router. */
 function Links({ children }: { children: ReactNode }) {
   const { navigate } = useRouter()
   return <AriaRouter navigate={(href) => void navigate({ to: href })}>{children}</AriaRouter>

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 
-/** Every page inside the shell, each loaded when it is opened: one line makes a page. */
+/** The pages inside the shell. Each is loaded on demand. */
 export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> = {
   '/': () => import('./pages/HomePage'),
   '/approvals': () => import('./pages/ApprovalsPage'),

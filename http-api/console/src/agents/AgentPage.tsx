@@ -27,7 +27,7 @@ export default function AgentPage() {
   const sessions = usePages(['/v1/agents/{name}/sessions', name], (cursor, signal) => got(gateway.GET('/v1/agents/{name}/sessions', { params: { path: { name }, query: { limit: 10, cursor } }, signal })), 5_000)
   const go = useNavigate()
   const open = (next: string) => void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
-  // Without a choice a new one: the newest may be a workflow's, or somebody else's.
+  // Start a new session by default, because the latest one may belong to a workflow or to another user.
   const now = String(session ?? '')
   return (
     <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={<AgentForm agent={agent} />}>
@@ -35,15 +35,15 @@ export default function AgentPage() {
         <Talk key={now} agent={name} session={now} open={open} />
         <div>
           {now && <Mailbox agent={name} session={now} />}
-          <h2>What it may do</h2>
+          <h2>Tool permissions</h2>
           <May agent={agent} />
           <Spent agent={name} />
-          <h2 className={css.next}>Conversations</h2>
-          <ul className={css.sessions}>{sessions.rows.map(({ session: each, lastAt }) => <li key={each}><Link to="/agents/$name" params={{ name }} search={{ session: each } as never} aria-current={each === now || undefined}>{each.length > 28 ? `No. ${each.slice(-8)}` : each}</Link> <span className="quiet">{moment(lastAt)}</span></li>)}</ul>
+          <h2 className={css.next}>Sessions</h2>
+          <ul className={css.sessions}>{sessions.rows.map(({ session: each, lastAt }) => <li key={each}><Link to="/agents/$name" params={{ name }} search={{ session: each } as never} aria-current={each === now || undefined}>{each.length > 28 ? `…${each.slice(-8)}` : each}</Link> <span className="quiet">{moment(lastAt)}</span></li>)}</ul>
           <div className={css.acts}>
-            <Button onPress={() => open(`console-${fresh().slice(0, 8)}`)}>Begin a new one</Button>
+            <Button onPress={() => open(`console-${fresh().slice(0, 8)}`)}>New session</Button>
             {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
-            <FormDialog button="Open another …" title="Open a conversation" act="Open it" fields={[{ name: 'session', label: 'Its name', needed: true, hint: 'Workflows often name it after the run' }]} send={async (filled) => open(filled.session!.trim())} />
+            <FormDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
           </div>
         </div>
       </div>
@@ -68,21 +68,21 @@ function Talk({ agent, session, open }: { agent: string; session: string; open: 
   return (
     <section className={css.talk} aria-label="Conversation">
       <ol aria-live="polite">
-        {turns.length === 0 && !say.isPending && <li className={css.empty}>Nothing has been said yet.</li>}
+        {turns.length === 0 && !say.isPending && <li className={css.empty}>No messages yet. Send one to start the conversation.</li>}
         {turns.map((turn, i) => (turn.role === 'tool' ? null : turn.tool ? <Used key={i} turn={turn} result={turns.find((other) => other.role === 'tool' && call(other) === call(turn))} /> : (
           <li key={i} className={css.said} data-you={turn.role === 'user' || undefined}>
-            <p className="quiet">{turn.role === 'user' ? 'Asked' : heading(agent)}, {moment(turn.at)}</p>
+            <p className="quiet">{turn.role === 'user' ? 'User' : heading(agent)}, {moment(turn.at)}</p>
             <div className={css.words}><Value value={data(turn.content)} /></div>
           </li>
         )))}
-        {say.isPending && <><li className={css.said} data-you><p className="quiet">You, now</p><p className={css.words}>{say.variables.content}</p></li><li><Aspect state="running" word={`${heading(agent)} is at it`} small /></li></>}
-        {pending?.id && <li><Aspect state="asks" word={false} small /> Waits for a decision: <Link to="/approvals/$id" params={{ id: pending.id }}>{pending.what}</Link></li>}
-        {talk?.heldBy && <li><Aspect state="caution" word={`Held back by ${talk.heldBy.replace(':', ' ')}`} small /></li>}
+        {say.isPending && <><li className={css.said} data-you><p className="quiet">You, now</p><p className={css.words}>{say.variables.content}</p></li><li><Aspect state="running" word={`${heading(agent)} is working`} small /></li></>}
+        {pending?.id && <li><Aspect state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id: pending.id }}>{pending.what}</Link></li>}
+        {talk?.heldBy && <li><Aspect state="caution" word={`Blocked by ${talk.heldBy.replace(':', ' ')}`} small /></li>}
         <li ref={end} />
       </ol>
-      {say.error && <p role="alert" className={css.fault}>{say.error instanceof Refusal ? say.error.message : 'The gateway did not answer.'}</p>}
+      {say.error && <p role="alert" className={css.fault}>{say.error instanceof Refusal ? say.error.message : 'The gateway did not respond. Try again.'}</p>}
       <form className={css.write} onSubmit={(event) => { event.preventDefault(); if (draft.trim()) say.mutate({ to: session || `console-${fresh().slice(0, 8)}`, content: draft.trim() }) }}>
-        <TextField aria-label="Message" value={draft} onChange={write}><Input placeholder={`Write to ${agent}`} /></TextField>
+        <TextField aria-label="Message" value={draft} onChange={write}><Input placeholder={`Message ${agent}`} /></TextField>
         <Button type="submit" look="main" icon aria-label="Send" isDisabled={say.isPending}><Send size={17} /></Button>
       </form>
     </section>
@@ -92,7 +92,7 @@ function Talk({ agent, session, open }: { agent: string; session: string; open: 
 type Turn = Schemas['Session']['transcript'][number]
 const call = ({ metadata }: Turn) => (metadata as { callId?: string } | null)?.callId
 
-/** What somebody said as data is shown as such. */
+/** Parses a message that contains JSON, so that it is shown as fields. */
 function data(text: string): unknown {
   try {
     const value: unknown = /^[[{]/.test(text) ? JSON.parse(text) : text
@@ -102,9 +102,9 @@ function data(text: string): unknown {
   }
 }
 
-const short = (answer: unknown) => (typeof answer === 'object' && answer !== null ? `Answered with ${Array.isArray(answer) ? `${answer.length} entries` : several(Object.keys(answer))}` : String(answer).slice(0, 140))
+const short = (answer: unknown) => (typeof answer === 'object' && answer !== null ? `Returned ${Array.isArray(answer) ? `${answer.length} items` : several(Object.keys(answer))}` : String(answer).slice(0, 140))
 
-/** A tool that the agent used, where it used it: what it sent, and what came back. */
+/** Shows a tool call in the transcript, with its arguments and result. */
 function Used({ turn, result }: { turn: Turn; result?: Turn }) {
   const said = result?.content ?? ''
   return (
@@ -112,29 +112,29 @@ function Used({ turn, result }: { turn: Turn; result?: Turn }) {
       <Aspect state={result ? 'done' : 'running'} word={false} small />
       <details>
         <summary><span><b>{heading((turn.tool ?? 'tool').split('.').at(-1)!)}</b>{short(data(said))}</span><code>{turn.tool}</code></summary>
-        <div className={css.more}><p className="quiet">Sent</p><Value value={data(turn.content)} />{result && <><p className="quiet">Answered</p><Value value={data(said)} /></>}</div>
+        <div className={css.more}><p className="quiet">Arguments</p><Value value={data(turn.content)} />{result && <><p className="quiet">Result</p><Value value={data(said)} /></>}</div>
       </details>
     </li>
   )
 }
 
-const WAYS: { decision: 'allow' | 'ask' | 'deny'; state: State; how: string }[] = [{ decision: 'allow', state: 'done', how: 'By itself' }, { decision: 'ask', state: 'asks', how: 'If somebody agrees' }, { decision: 'deny', state: 'failed', how: 'Never' }]
+const WAYS: { decision: 'allow' | 'ask' | 'deny'; state: State; how: string }[] = [{ decision: 'allow', state: 'done', how: 'Allowed' }, { decision: 'ask', state: 'asks', how: 'Requires approval' }, { decision: 'deny', state: 'failed', how: 'Denied' }]
 
-/** Its tools, as the rules of today would decide if it used them for the one who looks. */
+/** Groups the agent's tools by the decision that the current policies would make for the signed-in user. */
 function May({ agent: { name, tools = [] } }: { agent: Agent }) {
   const principal = useQuery(me).data?.principal
   const said = useQueries({ queries: tools.slice(0, 40).map((tool) => ({
     queryKey: ['/v1/policies/simulate', principal, name, tool], enabled: !!principal, staleTime: 60_000, retry: false,
     queryFn: () => got(gateway.POST('/v1/policies/simulate', { body: { principal: principal!, agent: name, tool, arguments: {} } })),
   })) })
-  if (tools.length === 0) return <p className={css.none}>It has no tools: it can only talk.</p>
+  if (tools.length === 0) return <p className={css.none}>This agent has no tools.</p>
   const groups = WAYS.map((way) => ({ ...way, tools: tools.filter((_, i) => said[i]?.data?.decision === way.decision) })).filter((group) => group.tools.length > 0)
-  if (groups.length === 0) return <p className={css.none}>It has {several(tools)} at hand.</p>
+  if (groups.length === 0) return <p className={css.none}>This agent can use {several(tools)}.</p>
   return <dl className={css.may}>{groups.map(({ state, how, tools: which }) => <div key={how}><dt><Aspect state={state} word={how} small /></dt><dd>{which.map((tool, i) => <span key={tool}>{i > 0 && ', '}<Link to="/tools/$name" params={{ name: tool }}>{tool}</Link></span>)}</dd></div>)}</dl>
 }
 
 function Spent({ agent }: { agent: string }) {
   const today = useQuery(summary).data?.spentToday.find((each) => each.agent === agent)
-  if (!today) return <p className="quiet">It has spent nothing today.</p>
-  return <p className="quiet">It has spent {dollars(today.money)}{today.budget?.limits.money ? ` of its ${dollars(today.budget.limits.money)}` : ''} today, in {today.calls} {today.calls === 1 ? 'call' : 'calls'} of its model.</p>
+  if (!today) return <p className="quiet">No spending today.</p>
+  return <p className="quiet">Spent {dollars(today.money)}{today.budget?.limits.money ? ` of ${dollars(today.budget.limits.money)}` : ''} today on {today.calls} model {today.calls === 1 ? 'call' : 'calls'}.</p>
 }

@@ -9,12 +9,12 @@ import { AgentForm } from './AgentForm'
 export default function AgentsPage() {
   const { rows, ready, more } = usePages(['/v1/agents'], (cursor, signal) => got(gateway.GET('/v1/agents', { params: { query: { cursor } }, signal })))
   return (
-    <Page title="Agents" lead="Who works here beside people, and what they have at hand." actions={<AgentForm />}>
+    <Page title="Agents" lead="Each agent combines a model, instructions and the tools that it can call." actions={<AgentForm />}>
       <Board title="All agents">
-        <Table label="Agents" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'There is none yet.' : '…'} columns={[
+        <Table label="Agents" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No agents yet. Select “New agent” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/agents/$name" params={{ name }}>{heading(name)}</Link> },
-          { name: 'What it does', show: ({ role, goal }) => role ?? goal },
-          { name: 'Tools', show: ({ tools = [] }) => (tools.length ? several(tools) : <span className="quiet">none</span>) },
+          { name: 'Role', show: ({ role, goal }) => role ?? goal },
+          { name: 'Tools', show: ({ tools = [] }) => (tools.length ? several(tools) : <span className="quiet">None</span>) },
           { name: 'Model', show: ({ model }) => model },
         ]} />
       </Board>

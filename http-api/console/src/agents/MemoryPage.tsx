@@ -13,7 +13,7 @@ import { moment } from '../ui/time'
 import css from './AgentPage.module.css'
 
 const remember = (scope: string, body: Schemas['Note']) => got(gateway.POST('/v1/memory/{scope}', { params: { path: { scope } }, body: { ...body, trust: 'trusted' } }))
-const TEXT = { name: 'text', needed: true, lines: 4, prose: true, hint: 'Agents will trust it, since you say it' }
+const TEXT = { name: 'text', needed: true, lines: 4, prose: true, hint: 'Memories that you add are marked as trusted' }
 
 export default function MemoryPage() {
   const scopes = useQuery(read('/v1/memory', { query: { limit: 500 } })).data?.items.map((it) => it.scope) ?? []
@@ -23,13 +23,13 @@ export default function MemoryPage() {
   const [draft, write] = useState('')
   const [query, search] = useState('')
   return (
-    <Page title="Memory" lead="What agents remember, and the documents that they know." actions={
-      <FormDialog button="Remember …" look="main" title="Remember something" act="Keep it" fields={[{ name: 'scope', label: 'For whom', needed: true, value: scope, hint: 'Such as agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
+    <Page title="Memory" lead="Agent memories and knowledge base documents." actions={
+      <FormDialog button="Add memory …" look="main" title="Add memory" act="Save" fields={[{ name: 'scope', label: 'Scope', needed: true, value: scope, hint: 'For example, agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
     }>
-      {!scope ? <p className="quiet">Nothing is remembered yet.</p> : (
-        <Board title={query ? 'The best first' : 'The newest first'}>
+      {!scope ? <p className="quiet">No memories yet. Select “Add memory” to create one.</p> : (
+        <Board title={query ? 'Best matches' : 'Recent memories'}>
           <form onSubmit={(event) => { event.preventDefault(); search(draft.trim()) }}>
-            <Bar><Chosen label="Whose" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><Typed label="Look for" change={write} /><Button type="submit">Search</Button></Bar>
+            <Bar><Chosen label="Scope" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><Typed label="Query" change={write} /><Button type="submit">Search</Button></Bar>
           </form>
           {scope.startsWith('knowledge:') && <Troubles name={scope.replace('knowledge:', '')} />}
           <Memories scope={scope} query={query} />
@@ -46,13 +46,13 @@ function Troubles({ name }: { name: string }) {
 function Memories({ scope, query }: { scope: string; query: string }) {
   const { rows, ready, more } = usePages(['/v1/memory/{scope}', scope, query], (cursor, signal) => got(gateway.GET('/v1/memory/{scope}', { params: { path: { scope }, query: { query, cursor, limit: 20 } }, signal })))
   return (
-    <Table label="Memories" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'There is nothing here.' : '…'} columns={[
-      { name: 'From', show: ({ by, at, source: { run, page, heading } }) => <>{run ? <Link to="/runs/$id" params={{ id: run }}>{by}</Link> : by}<p className="quiet">{page ? [heading, `page ${page}`].filter(Boolean).join(', ') : moment(at)}</p></> },
-      { name: 'What', show: ({ text, supersededBy, contradicts }) => <div className={css.words}>{supersededBy ? <><del>{text}</del> <span className="quiet">corrected since</span></> : text}{contradicts.map((it) => <p key={it.id}><Aspect state="caution" word="At odds with" small /> {it.text}</p>)}</div> },
-      { name: 'Trust', show: ({ trust }) => <Aspect state={trust === 'trusted' ? 'done' : 'caution'} word={trust === 'trusted' ? 'Trusted' : 'Hearsay'} small /> },
-      { name: 'Acts', acts: true, show: ({ id, text, about, supersededBy, source }) => !source.document && <>
-        {!supersededBy && <FormDialog button="Correct …" title="Correct this" act="Keep it" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, { text: it.text!, about, supersedes: id })} />}
-        <FormDialog button="Forget …" title="Forget this?" act="Forget it" stop fields={[]} send={() => got(gateway.DELETE('/v1/memory/{scope}/{id}', { params: { path: { scope, id } } }))}><p>It goes for good, with all that it has corrected. Runs that have read it keep it until they are erased.</p></FormDialog>
+    <Table label="Memories" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'No memories found.' : '…'} columns={[
+      { name: 'Source', show: ({ by, at, source: { run, page, heading } }) => <>{run ? <Link to="/runs/$id" params={{ id: run }}>{by}</Link> : by}<p className="quiet">{page ? [heading, `page ${page}`].filter(Boolean).join(', ') : moment(at)}</p></> },
+      { name: 'Text', show: ({ text, supersededBy, contradicts }) => <div className={css.words}>{supersededBy ? <><del>{text}</del> <span className="quiet">superseded</span></> : text}{contradicts.map((it) => <p key={it.id}><Aspect state="caution" word="Contradicts" small /> {it.text}</p>)}</div> },
+      { name: 'Trust', show: ({ trust }) => <Aspect state={trust === 'trusted' ? 'done' : 'caution'} word={trust === 'trusted' ? 'Trusted' : 'Untrusted'} small /> },
+      { name: 'Actions', acts: true, show: ({ id, text, about, supersededBy, source }) => !source.document && <>
+        {!supersededBy && <FormDialog button="Edit …" title="Edit memory" act="Save" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, { text: it.text!, about, supersedes: id })} />}
+        <FormDialog button="Delete …" title="Delete this memory?" act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/memory/{scope}/{id}', { params: { path: { scope, id } } }))}><p>The memory and its earlier versions are deleted permanently. Runs that have read it keep a copy until they are erased.</p></FormDialog>
       </> },
     ]} />
   )

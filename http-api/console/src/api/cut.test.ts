@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { cut } from './cut'
 
-it('reads events wherever the text was cut, and skips heartbeats', () => {
+it('parses events across chunk boundaries and skips heartbeats', () => {
   const text = 'retry: 1000\n\n: still here\n\nid: 7\nevent: task.completed\ndata: {"a":\ndata: 1}\n\n'
   for (let at = 0; at <= text.length; at++) {
     const first = cut(text.slice(0, at))

@@ -1,6 +1,6 @@
 export interface Sent { id: string; event: string; data: string }
 
-/** Cuts server-sent events out of a text that comes in pieces; what is not whole yet stays for the next piece. */
+/** Parses the complete server-sent events in a buffer. An incomplete event is returned as `rest`. */
 export function cut(text: string): { events: Sent[]; rest: string } {
   const parts = text.replaceAll('\r\n', '\n').split('\n\n')
   const rest = parts.pop()!

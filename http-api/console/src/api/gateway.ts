@@ -5,14 +5,14 @@ import type { components, paths } from './schema'
 export type Schemas = components['schemas']
 export type Problem = Schemas['Problem']
 
-/** A "no" of the gateway, in its own words. */
+/** An error response from the gateway, with its problem details. */
 export class Refusal extends Error {
   constructor(readonly problem: Problem) {
     super(problem.detail || problem.title)
   }
 }
 
-/** The gateway's API. Pages read with `read`, and change things with `got(gateway.POST(…))`. */
+/** The typed API client. Pages query with `read` and send changes with `got(gateway.POST(…))`. */
 export const gateway = createClient<paths>({ baseUrl: location.origin })
 
 gateway.use({
@@ -26,17 +26,17 @@ gateway.use({
   },
 })
 
-/** To the door, and back to this page afterwards. Everything that was read is forgotten on the way. */
+/** Redirects to the sign-in page, which returns to the current page. The reload discards all cached data. */
 export function signIn() {
   if (location.pathname !== '/signin') location.replace(`/signin?to=${encodeURIComponent(location.pathname + location.search)}`)
 }
 
-/** What was answered, or the refusal as an error. */
+/** Returns the response body, or throws if the gateway responded with an error. */
 export async function got<T>(answer: Promise<{ data?: T; error?: unknown; response: Response }>): Promise<T> {
   const { data, error, response } = await answer
   if (response.ok) return data as T
   const said = error as Partial<Problem> | undefined
-  throw new Refusal({ type: 'about:blank', title: response.statusText || 'No answer', detail: '', instance: '', ...(typeof said === 'object' ? said : {}), status: response.status })
+  throw new Refusal({ type: 'about:blank', title: response.statusText || 'No response', detail: '', instance: '', ...(typeof said === 'object' ? said : {}), status: response.status })
 }
 
 type Reads = { [P in keyof paths]: paths[P] extends { get: { responses: { 200: { content: { 'application/json': unknown } } } } } ? P : never }[keyof paths]
@@ -47,7 +47,7 @@ type Asked<P extends Reads> = {
   query?: Get<P> extends { parameters: { query?: infer Q } } ? Q : never
 }
 
-/** What a page shows, for `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. Its key begins with the path. */
+/** Builds query options, as in `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. The query key starts with the path. */
 export function read<P extends Reads>(path: P, params: Asked<P> = {}) {
   return queryOptions({
     queryKey: [path, params] as const,
@@ -55,5 +55,5 @@ export function read<P extends Reads>(path: P, params: Asked<P> = {}) {
   })
 }
 
-/** An id that nobody else has; `randomUUID` is only there where the page came by HTTPS. */
+/** Returns a random ID. Browsers provide `crypto.randomUUID` only in secure contexts. */
 export const fresh = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')

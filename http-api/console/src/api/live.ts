@@ -5,7 +5,7 @@ import { follow } from './stream'
 const PAUSE = 400
 const EVERY = 5_000
 
-/** Keeps what is on the page as it is in the gateway: whatever changes there is asked for anew. Says whether the gateway answers. */
+/** Refetches queries when the gateway reports a change. Returns whether the gateway is reachable. */
 export function useLive(): boolean {
   const [up, setUp] = useState(true)
   useEffect(() => {
@@ -20,7 +20,7 @@ export function useLive(): boolean {
     }
     let asking = 0
     void follow('/v1/changes', { signal: stop.signal, line, hear: () => { due ||= window.setTimeout(renew, PAUSE) } })
-      // A gateway that does not tell by itself is asked again and again.
+      // Fall back to polling when the change stream is not available.
       .then(() => { if (!stop.signal.aborted) asking = window.setInterval(renew, EVERY) })
     return () => { stop.abort(); clearTimeout(due); clearInterval(asking) }
   }, [])

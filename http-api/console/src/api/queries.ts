@@ -1,7 +1,7 @@
 import { QueryClient } from '@tanstack/react-query'
 import { Refusal } from './gateway'
 
-/** A gateway that is not there, or not ready, comes back; any other "no" stays one. */
+/** Network errors and 502, 503 and 504 responses are transient. Other errors are not retried. */
 const passing = (error: unknown) => !(error instanceof Refusal) || [502, 503, 504].includes(error.problem.status)
 
 export const queries = new QueryClient({

@@ -2,12 +2,12 @@ import { cut, type Sent } from './cut'
 import { signIn } from './gateway'
 
 const PATIENCE = [250, 500, 1_000, 2_000, 4_000]
-/** The gateway says something every 15 s; a line that is silent for longer is dead. */
+/** The gateway sends a heartbeat every 15 s. A connection that is silent for this long is considered dead. */
 const SILENCE = 40_000
 
-interface Ear { last?: string; signal: AbortSignal; hear: (events: Sent[]) => void; /** Whether somebody answers. */ line?: (up: boolean) => void; /** Whether the stream may end. */ done?: () => boolean }
+interface Ear { last?: string; signal: AbortSignal; hear: (events: Sent[]) => void; /** Reports whether the stream is connected. */ line?: (up: boolean) => void; /** Returns whether the stream may end. */ done?: () => boolean }
 
-/** Follows a stream for as long as it is wanted, also over a restart of the gateway: it goes on after the last event heard. */
+/** Follows an event stream until it is aborted. After a disconnect, it resumes from the last event received. */
 export async function follow(path: string, { last = '', signal, hear, line, done = () => false }: Ear): Promise<void> {
   for (let tries = 0; !signal.aborted; tries++) {
     const quiet = new AbortController()
@@ -33,7 +33,7 @@ export async function follow(path: string, { last = '', signal, hear, line, done
         if (done()) return
       }
     } catch {
-      // Cut off, refused or silent: all the same, it is tried again.
+      // Every connection failure is retried below.
     } finally {
       clearTimeout(timer)
     }

@@ -11,7 +11,7 @@ import { Chosen, Typed } from './Inputs'
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
-/** Makes a crew, or changes one, without any code. What has no field here stays as it is. */
+/** Creates or edits a crew in a form. Settings that have no field here are preserved. */
 export function Builder({ kept }: { kept?: Schemas['Crew'] }) {
   const [crew, change] = useState<Crew>(kept ?? { members: [] })
   const [name, setName] = useState(kept?.name ?? '')
@@ -26,30 +26,30 @@ export function Builder({ kept }: { kept?: Schemas['Crew'] }) {
   const faults = keep.error instanceof Refusal ? keep.error.problem.errors : undefined
   return (
     <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate() }}>
-      <Board title="What it is">
+      <Board title="General">
         <div className={css.row}>
           {!kept && <Typed label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
-          <Typed label="What it is for" value={crew.description} change={(text) => set({ description: text || undefined })} />
-          <Chosen label="How they work" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
-          {has(crew, 'manager') && <Chosen label="Manager" none="Choose …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
-          {has(crew, 'selector') && <Chosen label="Who picks" none={crew.selector?.expression ? 'A formula' : 'Choose …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
+          <Typed label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
+          <Chosen label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
+          {has(crew, 'manager') && <Chosen label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
+          {has(crew, 'selector') && <Chosen label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
           {has(crew, 'vote') && <>
-            <Typed label="The choices, with commas" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: listed(text) } })} />
-            <Chosen label="Who decides a tie" none="Nobody" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
+            <Typed label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: listed(text) } })} />
+            <Chosen label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
           </>}
         </div>
       </Board>
       <Members crew={crew} set={set} agents={agents} name={name} />
       {has(crew, 'tasks') && <Tasks crew={crew} set={set} />}
-      <Board title="When it stops" lead="When its work is done, or at the first of these.">
+      <Board title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
         <div className={css.row}>
-          <Typed label="After so many messages" number value={end(crew, 'messages')} change={(text) => set({ until: ending(crew, 'messages', text) })} />
-          <Typed label="When somebody says" value={end(crew, 'text')} change={(text) => set({ until: ending(crew, 'text', text) })} />
-          <Typed label="After so many dollars" number value={end(crew, 'budget')} change={(text) => set({ until: ending(crew, 'budget', text) })} />
+          <Typed label="Maximum messages" number value={end(crew, 'messages')} change={(text) => set({ until: ending(crew, 'messages', text) })} />
+          <Typed label="Stop phrase" value={end(crew, 'text')} change={(text) => set({ until: ending(crew, 'text', text) })} />
+          <Typed label="Budget (USD)" number value={end(crew, 'budget')} change={(text) => set({ until: ending(crew, 'budget', text) })} />
         </div>
       </Board>
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{place(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
-      <p><Button type="submit" look="main" isDisabled={keep.isPending}>Keep the crew</Button> <span role="status" className="quiet">{keep.data && `Kept as version ${keep.data.version}.`}</span></p>
+      <p><Button type="submit" look="main" isDisabled={keep.isPending}>Save crew</Button> <span role="status" className="quiet">{keep.data && `Saved as version ${keep.data.version}.`}</span></p>
     </form>
   )
 }
@@ -64,11 +64,11 @@ function Members({ crew, set, agents, name }: Part & { agents: string[]; name: s
     <Board title="Members">
       {crew.members.length > 0 && <ol className={css.members}>{crew.members.map((it) => <li key={nameOf(it)}><b>{nameOf(it)}</b><Button look="quiet" aria-label={`Remove ${nameOf(it)}`} onPress={() => set({ members: crew.members.filter((other) => other !== it) })}>Remove</Button></li>)}</ol>}
       <div className={css.row}>
-        <Chosen label="Who else" none="Choose …" value={chosen} change={choose} options={[...agents.filter(free), ...crews.filter(free).map((it): [string, string] => [`crew:${it}`, `The crew ${it}`]), [':', 'A person']]} />
-        {chosen === ':' && <Typed label="Their user name" value={person} change={(text) => setPerson(text.trim())} />}
-        <p><Button isDisabled={!nameOf(member) || !free(nameOf(member))} onPress={() => { set({ members: [...crew.members, member] }); choose('') }}>Add the member</Button></p>
+        <Chosen label="New member" none="Select …" value={chosen} change={choose} options={[...agents.filter(free), ...crews.filter(free).map((it): [string, string] => [`crew:${it}`, `Crew: ${it}`]), [':', 'A person']]} />
+        {chosen === ':' && <Typed label="User name" value={person} change={(text) => setPerson(text.trim())} />}
+        <p><Button isDisabled={!nameOf(member) || !free(nameOf(member))} onPress={() => { set({ members: [...crew.members, member] }); choose('') }}>Add member</Button></p>
       </div>
-      <label className={css.check}><input type="checkbox" checked={!!crew.messages} onChange={(event) => set({ messages: event.target.checked })} /> Agents may ask and tell each other while they work</label>
+      <label className={css.check}><input type="checkbox" checked={!!crew.messages} onChange={(event) => set({ messages: event.target.checked })} /> Allow agents to message each other while they work</label>
     </Board>
   )
 }
@@ -79,7 +79,7 @@ function Tasks({ crew, set }: Part) {
   const add = () => set({ tasks: [...tasks, { name: `task${Math.max(0, ...tasks.map(({ name }) => Number(name.slice(4)) || 0)) + 1}`, description: '' }] })
   const remove = (gone: string) => set({ tasks: tasks.filter(({ name }) => name !== gone).map((it) => ({ ...it, after: it.after?.filter((name) => name !== gone), context: it.context?.filter((name) => name !== gone) })) })
   return (
-    <Board title="Tasks" lead={led && 'Without any, the manager works on the topic.'}>
+    <Board title="Tasks" lead={led && 'If there are no tasks, the manager works from the topic.'}>
       {tasks.map((task, i) => {
         const edit = (more: Partial<Schemas['CrewTask']>) => set({ tasks: tasks.with(i, { ...task, ...more }) })
         const after = task.after ?? []
@@ -87,15 +87,15 @@ function Tasks({ crew, set }: Part) {
           <fieldset key={task.name} className={css.task}>
             <Typed label={`Task ${i + 1}`} needed value={task.description} change={(description) => edit({ description })} />
             <div className={css.row}>
-              <Chosen label={`Who does task ${i + 1}`} none={led ? 'The manager decides' : 'Choose …'} value={task.member} options={crew.members.map(nameOf)} change={(member) => edit({ member: member || undefined })} />
-              <Typed label="What is expected" value={task.expected} change={(text) => edit({ expected: text || undefined })} />
+              <Chosen label={`Assignee of task ${i + 1}`} none={led ? 'Chosen by the manager' : 'Select …'} value={task.member} options={crew.members.map(nameOf)} change={(member) => edit({ member: member || undefined })} />
+              <Typed label="Expected output" value={task.expected} change={(text) => edit({ expected: text || undefined })} />
               <p><Button look="quiet" onPress={() => remove(task.name)}>Remove task {i + 1}</Button></p>
             </div>
-            {['parallel', 'graph'].includes(crew.process ?? '') && tasks.slice(0, i).map(({ name }, k) => <label key={name} className={css.check}><input type="checkbox" checked={after.includes(name)} onChange={(event) => edit({ after: event.target.checked ? [...after, name] : after.filter((it) => it !== name) })} /> Waits for task {k + 1}</label>)}
+            {['parallel', 'graph'].includes(crew.process ?? '') && tasks.slice(0, i).map(({ name }, k) => <label key={name} className={css.check}><input type="checkbox" checked={after.includes(name)} onChange={(event) => edit({ after: event.target.checked ? [...after, name] : after.filter((it) => it !== name) })} /> Depends on task {k + 1}</label>)}
           </fieldset>
         )
       })}
-      <Button onPress={add}>Add a task</Button>
+      <Button onPress={add}>Add task</Button>
     </Board>
   )
 }

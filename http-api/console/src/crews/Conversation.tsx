@@ -13,7 +13,7 @@ type Remark = Schemas['Remark']
 const SHOWN = 30
 const DOES: Record<Remark['kind'], string> = { say: 'to', reply: 'to', handoff: 'hands off to', ask: 'asks', tell: 'tells', answer: 'answers' }
 
-/** What was said in a run, live, with a line for each member. */
+/** Shows the messages of a crew conversation live, as a sequence diagram with one line per member. */
 export function Conversation({ run, name, live }: { run: string; name: string; live: boolean }) {
   const [all, setAll] = useState<Remark[]>([])
   const [most, show] = useState(SHOWN)
@@ -28,11 +28,11 @@ export function Conversation({ run, name, live }: { run: string; name: string; l
   const shown = all.slice(-most)
   const names = [...new Set(shown.flatMap(({ by, to }) => (to ? [by, to] : [by])))]
   return (
-    <Board title={name === 'main' ? 'What is said' : `What is said in ${name}`} actions={live && (
-      <FormDialog button="Say something …" look="plain" title="Say something to the crew" act="Say it" fields={[{ name: 'text', label: 'Your words', needed: true, lines: 3, prose: true, hint: 'Each member hears them before it thinks again' }]}
+    <Board title={name === 'main' ? 'Conversation' : `Conversation: ${name}`} actions={live && (
+      <FormDialog button="Send message …" look="plain" title="Send a message to the crew" act="Send" fields={[{ name: 'text', label: 'Message', needed: true, lines: 3, prose: true, hint: 'Each member receives the message before its next model call' }]}
         send={({ text }) => got(gateway.POST('/v1/runs/{id}/conversations/{conversation}', { params: { path: { id: run, conversation: name } }, body: { text: text! } }))} />
     )}>
-      {all.length > most && <Button look="quiet" onPress={() => show(most + 10 * SHOWN)}>Show earlier ones ({all.length - most})</Button>}
+      {all.length > most && <Button look="quiet" onPress={() => show(most + 10 * SHOWN)}>Show earlier messages ({all.length - most})</Button>}
       <div className={css.sequence} style={{ '--lines': names.length } as CSSProperties}>
         <p className={css.names} aria-hidden>{names.map((it) => <b key={it} title={it}>{it}</b>)}</p>
         <ol aria-live="polite">

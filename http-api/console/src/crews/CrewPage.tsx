@@ -14,7 +14,7 @@ import css from './Crews.module.css'
 
 export default function CrewPage() {
   const { name } = useParams({ strict: false }) as { name?: string }
-  return name ? <Kept key={name} name={name} /> : <Page title="A new crew" lead="Say who is in it, how they work together, and when they stop."><Builder /></Page>
+  return name ? <Kept key={name} name={name} /> : <Page title="New crew" lead="Choose the members, the process and the stop conditions."><Builder /></Page>
 }
 
 function Kept({ name }: { name: string }) {
@@ -26,13 +26,13 @@ function Kept({ name }: { name: string }) {
   const editor = `/workflows/crews/${name}`
   return (
     <Page wide title={heading(name)} lead={crew.description} actions={<>
-      <ButtonLink look="quiet" href={editor}>Open its workflow</ButtonLink>
-      <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start it" fields={[{ name: 'topic', label: 'What it is to do', needed: true, lines: 3, prose: true }]}
+      <ButtonLink look="quiet" href={editor}>Open workflow</ButtonLink>
+      <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
         send={(input) => got(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
     </>}>
       <div className={css.pair}>
         <Builder kept={crew} />
-        <section className={css.blocks} aria-label="Steps">{main && <Blocks list={main} start="Starts with a topic" end="The result" selected={null} select={() => void go({ to: editor })} />}</section>
+        <section className={css.blocks} aria-label="Steps">{main && <Blocks list={main} start="Starts with a topic" end="Result" selected={null} select={() => void go({ to: editor })} />}</section>
       </div>
     </Page>
   )

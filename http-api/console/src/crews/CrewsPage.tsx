@@ -10,12 +10,12 @@ import { nameOf, PROCESSES } from './draft'
 export default function CrewsPage() {
   const { rows, ready, more } = usePages(['/v1/crews'], (cursor, signal) => got(gateway.GET('/v1/crews', { params: { query: { cursor } }, signal })))
   return (
-    <Page title="Crews" lead="Agents and people who work on a topic together." actions={<ButtonLink look="main" href="/crews/-new">New crew</ButtonLink>}>
+    <Page title="Crews" lead="A crew is a team of agents and people who work on one topic." actions={<ButtonLink look="main" href="/crews/-new">New crew</ButtonLink>}>
       <Board title="All crews">
-        <Table label="Crews" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'There is none yet.' : '…'} columns={[
+        <Table label="Crews" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No crews yet. Select “New crew” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/crews/$name" params={{ name }}>{heading(name)}</Link> },
-          { name: 'What it is for', show: ({ description }) => description },
-          { name: 'How they work', show: ({ process = 'sequential' }) => PROCESSES[process] },
+          { name: 'Description', show: ({ description }) => description },
+          { name: 'Process', show: ({ process = 'sequential' }) => PROCESSES[process] },
           { name: 'Members', show: ({ members }) => several(members.map(nameOf)) },
         ]} />
       </Board>

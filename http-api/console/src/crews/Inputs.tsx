@@ -7,7 +7,7 @@ export function Typed({ label, value = '', change, number, needed }: Given & { n
   return <div><label htmlFor={id}>{label}</label><input id={id} defaultValue={value} required={needed} {...(number && { type: 'number', min: 0, step: 'any' })} onChange={(event) => change(event.target.value)} /></div>
 }
 
-/** `options` are values, or values with their words; `none` is what no value is called. */
+/** Each option is a value or a pair of value and label. `none` is the label of the empty value. */
 export function Chosen({ label, value = '', change, options, none }: Given & { options: (string | [string, string])[]; none?: string }) {
   const id = useId()
   return (

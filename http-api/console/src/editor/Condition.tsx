@@ -9,7 +9,7 @@ import type { Seen } from './useSample'
 
 interface Props { label: string; when: string; seen: Seen | null; save: (when: string) => void }
 
-/** A condition as rows in plain words; what they cannot say is a formula. */
+/** Edits a simple condition as rows of comparisons, and any other condition as an expression. */
 export function Condition({ label, when, seen, save }: Props) {
   const [asFormula, setAsFormula] = useState(false)
   const found: Rows | null = when.trim() === '' ? { join: 'and', rows: [] } : rows(when)
@@ -17,8 +17,8 @@ export function Condition({ label, when, seen, save }: Props) {
   if (!found || asFormula) {
     return (
       <div className={css.condition}>
-        <Field label={label} value={when} seen={seen} code long save={save} hint="A formula: true or false" />
-        {found && <Button className={css.small!} onPress={() => setAsFormula(false)}>In plain words</Button>}
+        <Field label={label} value={when} seen={seen} code long save={save} hint="An expression that evaluates to true or false" />
+        {found && <Button className={css.small!} onPress={() => setAsFormula(false)}>Edit as rules</Button>}
       </div>
     )
   }
@@ -35,43 +35,43 @@ export function Condition({ label, when, seen, save }: Props) {
       <legend>{label}</legend>
       {found.rows.map(({ left, is, right }, i) => (
         <div key={i} className={css.row}>
-          <Left left={left} label={i === 0 ? 'What' : found.join} paths={paths} save={(path) => change(i, { left: path, right: sample(path) === undefined ? right : typed(sample(path)) })} />
-          <select aria-label={`How ${spoken(left)} compares`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
+          <Left left={left} label={i === 0 ? 'Field' : found.join} paths={paths} save={(path) => change(i, { left: path, right: sample(path) === undefined ? right : typed(sample(path)) })} />
+          <select aria-label={`Comparison for ${spoken(left)}`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
             {Object.entries(COMPARISONS).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
           </select>
           {typeof right === 'boolean'
-            ? <select aria-label="Value" value={String(right)} onChange={(event) => change(i, { right: event.target.value === 'true' ? true : event.target.value === 'false' ? false : '' })}><option value="true">yes</option><option value="false">no</option><option value="">a text or number …</option></select>
+            ? <select aria-label="Value" value={String(right)} onChange={(event) => change(i, { right: event.target.value === 'true' ? true : event.target.value === 'false' ? false : '' })}><option value="true">yes</option><option value="false">no</option><option value="">text or number …</option></select>
             : <input aria-label="Value" defaultValue={right === null ? 'nothing' : String(right)} key={String(right)} onBlur={({ target }) => target.value !== (right === null ? 'nothing' : String(right)) && change(i, { right: meant(target.value, sample(left) ?? right) })} />}
-          <Button className={css.small!} aria-label={`Take away: ${spoken(left)}`} onPress={() => write({ ...found, rows: found.rows.filter((_, k) => k !== i) })}><Close size={13} /></Button>
+          <Button className={css.small!} aria-label={`Remove condition: ${spoken(left)}`} onPress={() => write({ ...found, rows: found.rows.filter((_, k) => k !== i) })}><Close size={13} /></Button>
         </div>
       ))}
       <p className={css.tools}>
-        <Button className={css.small!} onPress={more}><Add size={13} />{found.rows.length === 0 ? 'a condition' : 'another'}</Button>
+        <Button className={css.small!} onPress={more}><Add size={13} />condition</Button>
         {found.rows.length > 1 && (
-          <select aria-label="How many must hold" value={found.join} onChange={(event) => write({ ...found, join: event.target.value as Rows['join'] })}><option value="and">all must hold</option><option value="or">one is enough</option></select>
+          <select aria-label="Match" value={found.join} onChange={(event) => write({ ...found, join: event.target.value as Rows['join'] })}><option value="and">match all</option><option value="or">match any</option></select>
         )}
-        <Button className={css.small!} onPress={() => setAsFormula(true)}><Formula size={13} />formula</Button>
+        <Button className={css.small!} onPress={() => setAsFormula(true)}><Formula size={13} />expression</Button>
       </p>
     </fieldset>
   )
 }
 
-/** Which value is looked at: one that a recent run had, or any other by its path. */
+/** Selects the field to compare, either from the values of a recent run or by its path. */
 function Left({ left, label, paths, save }: { left: string; label: string; paths: { path: string; value: unknown }[]; save: (path: string) => void }) {
   const [typing, setTyping] = useState(false)
   if (typing) {
-    return <input className={css.left} data-code aria-label={`${label}, as a path`} defaultValue={left} key={left} ref={(field) => field?.focus()} onBlur={({ target }) => { setTyping(false); if (target.value.trim() !== left && rows(`${target.value.trim()} == true`)) save(target.value.trim()) }} />
+    return <input className={css.left} data-code aria-label={`${label} path`} defaultValue={left} key={left} ref={(field) => field?.focus()} onBlur={({ target }) => { setTyping(false); if (target.value.trim() !== left && rows(`${target.value.trim()} == true`)) save(target.value.trim()) }} />
   }
   return (
     <select className={css.left} aria-label={label} value={left} onChange={({ target }) => (target.value === '' ? setTyping(true) : save(target.value))}>
       {!paths.some(({ path }) => path === left) && <option value={left}>{spoken(left)}</option>}
       {paths.map(({ path, value }) => <option key={path} value={path}>{spoken(path)} ({brief(value, 24)})</option>)}
-      <option value="">another value …</option>
+      <option value="">other field …</option>
     </select>
   )
 }
 
-/** A typed word as what it is meant to be: a number beside numbers, a text beside texts. */
+/** Converts typed text to the type of the value that it is compared with. */
 function meant(word: string, like: unknown): string | number | boolean | null {
   if (word === 'nothing' || word === 'null') return null
   if (typeof like !== 'string' && (word === 'true' || word === 'false')) return word === 'true'

@@ -36,7 +36,7 @@ function next(history: History, act: Act): History {
   return act === 'undo' ? undo(history) : act === 'redo' ? redo(history) : record(history, act.changes, act.label)
 }
 
-interface Props { namespace: string; name: string; /** The version that the draft began from. */ published: Version | null; /** The version that is in use now. */ newest: string | null; begun: string }
+interface Props { namespace: string; name: string; /** The version that the draft is based on. */ published: Version | null; /** The latest published version. */ newest: string | null; begun: string }
 
 export function Editor({ namespace, name, published, newest, begun }: Props) {
   const [history, act] = useReducer(next, begun, begin)
@@ -50,7 +50,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const now = useMemo(() => read(text), [text])
   const [good, setGood] = useState(now)
   if (now.faults.length === 0 && now !== good) setGood(now)
-  // A step that came to another place is still the one that was chosen: its name says so when its path no longer does.
+  // A moved step has a new path, so the selection falls back to its name.
   const blocks = [...every(good.main)]
   const block = blocks.find(({ path }) => key(path) === selected) ?? blocks.find(({ name }) => name === selected.split('/').at(-1)) ?? null
 
@@ -71,12 +71,12 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
 
   const [kept, setKept] = useState(true)
   useEffect(() => {
-    const room = keep(namespace, name, base?.text === text ? null : { text, base: base?.version ?? null, at: new Date().toISOString() })
-    const told = setTimeout(() => setKept(room))
-    return () => clearTimeout(told)
+    const stored = keep(namespace, name, base?.text === text ? null : { text, base: base?.version ?? null, at: new Date().toISOString() })
+    const timer = setTimeout(() => setKept(stored))
+    return () => clearTimeout(timer)
   }, [namespace, name, text, base])
 
-  /** Every edit of a block goes this way: its changes become one step of the text's only history. */
+  /** Applies an edit from the diagram or the form as one entry in the shared undo history. */
   function edit(label: string, changes: (workflow: Workflow) => Changes): boolean {
     try {
       act({ label, changes: changes(good) })
@@ -92,11 +92,11 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
     const step = way === 'undo' ? history.past.at(-1) : history.future.at(-1)
     if (!step) return
     act(way)
-    setSaid(`${way === 'undo' ? 'Taken back' : 'Done again'}: ${step.label}`)
+    setSaid(`${way === 'undo' ? 'Undone' : 'Redone'}: ${step.label}`)
   }
   const latest = useRef<{ back: typeof back; nudge: (by: -1 | 1) => void }>({ back, nudge: () => {} })
   useEffect(() => {
-    // On the whole page, because a step that was dragged takes the focus away with it. A field being typed in keeps its own undo.
+    // Listen on the window, because dragging a step loses the focus. Input fields keep their own undo.
     const listen = (event: KeyboardEvent) => {
       if (event.defaultPrevented || (event.target as Element).matches('input, textarea, select')) return
       const turn = event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key]
@@ -118,7 +118,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
     focus(String(path.at(-1)))
   }
   useEffect(() => void (latest.current = { back, nudge }))
-  /** Another text takes the place of this one, as one step that can be taken back. */
+  /** Replaces the whole text as one undoable edit. */
   function replace(label: string, text: string, by: Version) {
     act({ label, changes: whole(history.text, text) })
     setBase(by)
@@ -128,8 +128,8 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
 
   const title = String(good.document.getIn(['document', 'title']) ?? heading(String(good.document.getIn(['document', 'name']) ?? name)))
   const movedOn = base && newest && newest !== base.version
-  const use = base ? `Version ${newest ?? base.version} is in use${underWay > 0 ? `; ${underWay}${underWay === 50 ? ' or more' : ''} ${underWay === 1 ? 'run is' : 'runs are'} under way` : ''}.` : 'It is not published yet.'
-  const state = !kept ? 'There is no room in this browser to keep your draft; publish it before you leave.' : base?.text === text ? 'Nothing is changed.' : base ? `Your draft has ${made || 'some'} ${made === 1 ? 'change' : 'changes'}, which nobody else sees.` : 'This browser keeps your draft.'
+  const use = base ? `Version ${newest ?? base.version} is published${underWay > 0 ? `; ${underWay}${underWay === 50 ? ' or more' : ''} ${underWay === 1 ? 'run is' : 'runs are'} in progress` : ''}.` : 'Not published yet.'
+  const state = !kept ? 'Browser storage is full, so your draft is not saved. Publish it before you leave.' : base?.text === text ? 'No changes.' : base ? `Your draft has ${made || 'some'} unpublished ${made === 1 ? 'change' : 'changes'}.` : 'Your draft is saved in this browser.'
 
   return (
     <Page wide title={title} lead={`${use} ${state}`}
@@ -141,13 +141,13 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         <Button look="main" isDisabled={base?.text === text || findings.length > 0} onPress={() => setDialog(movedOn ? 'merge' : 'publish')}>Publish …</Button>
       </>}>
       {movedOn && (
-        <p className={css.stale}><Warning size={16} />Version {newest} has been published since you began with {base.version}.<Button onPress={() => setDialog('merge')}>Bring both together …</Button></p>
+        <p className={css.stale}><Warning size={16} />Version {newest} was published after you started editing {base.version}.<Button onPress={() => setDialog('merge')}>Merge …</Button></p>
       )}
-      <div className={css.desk}>
+      <div className={css.layout}>
         <section className={css.board} aria-label="Steps" data-theme={lit && 'dark'}>
-          {now.faults.length > 0 && <p className={css.stale}><Warning size={16} />The text cannot be read right now. These are the steps as they last were.</p>}
+          {now.faults.length > 0 && <p className={css.stale}><Warning size={16} />The YAML is invalid. The diagram shows the last valid version.</p>}
           {good.main && (
-            <Blocks list={good.main} start={beginning(good)} end="The end" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
+            <Blocks list={good.main} start={beginning(good)} end="End" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
               state={lit} grip={lit ? undefined : (one) => <Handle block={one} />}
               slot={lit ? undefined : (spot, label) => <Slot spot={spot} label={label}
                 add={(step, place) => {
@@ -161,8 +161,8 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         </section>
         <Tabs className={css.side!} selectedKey={side} onSelectionChange={(next) => setSide(String(next))}>
           <div className={css.tabs}>
-            <TabList aria-label="Views of the selected step"><Tab id="step">Step</Tab><Tab id="text">Text</Tab><Tab id="try">Try</Tab></TabList>
-            <span className={css.verdict} data-bad={findings.length > 0 || undefined}>{findings.length === 0 ? <><Check size={15} />No faults</> : <><Warning size={15} />{findings.length} to mend</>}</span>
+            <TabList aria-label="Editor views"><Tab id="step">Step</Tab><Tab id="text">YAML</Tab><Tab id="try">Test</Tab></TabList>
+            <span className={css.verdict} data-bad={findings.length > 0 || undefined}>{findings.length === 0 ? <><Check size={15} />No errors</> : <><Warning size={15} />{findings.length} {findings.length === 1 ? 'error' : 'errors'}</>}</span>
           </div>
           <TabPanel id="step" className={css.panel!}>
             {findings.length > 0 && <ul className={css.findings}>{findings.map(({ message, path }, i) => <li key={i}><button type="button" onClick={() => { if (path) { setSelected(key(path)); focus(String(path.at(-1))) } }}>{message}</button></li>)}</ul>}
@@ -175,15 +175,15 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
                 setSelected(next ?? '')
                 focus(next)
               }} />
-              : <p className="quiet">Choose a step to see and change what it does. The plus between two steps adds another.</p>}
+              : <p className="quiet">Select a step to edit it. Use the plus button between two steps to add one.</p>}
           </TabPanel>
           <TabPanel id="text" className={css.panel!} data-text>
-            <Suspense fallback={<p className="quiet">Opening the text …</p>}>
+            <Suspense fallback={<p className="quiet">Loading …</p>}>
               <TextView text={text} step={now.faults.length === 0 ? (block?.body ?? null) : null} change={(changes) => act({ label: TYPING, changes })} undo={() => back('undo')} redo={() => back('redo')} />
             </Suspense>
           </TabPanel>
           <TabPanel id="try" className={css.panel!}>
-            <Suspense fallback={<p className="quiet">One moment …</p>}><Rehearsal trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
+            <Suspense fallback={<p className="quiet">Loading …</p>}><Rehearsal trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
           </TabPanel>
         </Tabs>
       </div>
@@ -191,24 +191,24 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         <Publish base={base} newest={newest} text={text} underWay={underWay} close={() => setDialog(null)}
           published={(version) => {
             queries.setQueryData(versions(namespace, name).queryKey, (old) => [{ namespace, name, version: version.version, digest: '', createdAt: new Date().toISOString() }, ...(old ?? [])])
-            replace(`Version ${version.version} is in use.`, version.text, version)
+            replace(`Published version ${version.version}.`, version.text, version)
           }}
           overtaken={async () => { await queries.invalidateQueries({ queryKey: versions(namespace, name).queryKey }); setDialog('merge') }} />
       )}
       {dialog === 'merge' && newest && (
-        <Merge namespace={namespace} name={name} base={base} newest={newest} text={text} close={() => setDialog(null)} merged={(text, by) => replace(`Brought together with version ${by.version}`, text, by)} />
+        <Merge namespace={namespace} name={name} base={base} newest={newest} text={text} close={() => setDialog(null)} merged={(text, by) => replace(`Merged with version ${by.version}`, text, by)} />
       )}
       <p role="status" className={css.said}>{said.words && <span key={said.at}>{said.words}</span>}</p>
     </Page>
   )
 }
 
-/** Where a step may lead, unless it stands in a column or decides itself. */
+/** Returns the possible next steps. Returns null for a switch and for a step inside one of its branches. */
 function onward(workflow: Workflow, block: Block, edit: (label: string, changes: (workflow: Workflow) => Changes) => boolean) {
   const list = listAt(workflow, block.path.slice(0, -2))
   if (!list || block.kind === 'switch' || inLane(list, block.path.at(-2) as number)) return null
   return {
     value: thenOf(block) ?? 'continue', names: list.blocks.map(({ name }) => name).filter((name) => name !== block.name),
-    set: (then: string) => void edit(`Changed what follows ${heading(block.name)}`, (now) => then === 'continue' ? unset(now, block.path, ['then']) : put(now, block.path, ['then'], then)),
+    set: (then: string) => void edit(`Changed the step after ${heading(block.name)}`, (now) => then === 'continue' ? unset(now, block.path, ['then']) : put(now, block.path, ['then'], then)),
   }
 }

@@ -12,16 +12,16 @@ interface Props {
   label: string
   value: string
   hint?: string
-  /** Written in code: names, YAML. */
+  /** Uses a monospace font, for names and YAML. */
   code?: boolean
   long?: boolean
-  /** Given where a value of a run may be put in. */
+  /** Values from a recent run that can be inserted. */
   seen?: Seen | null
   save: (value: string) => void
   remove?: () => void
 }
 
-/** One text, kept when it is left. A formula shows what it gives on the values of a recent run. */
+/** A text field that saves on blur. An expression is previewed against the values of a recent run. */
 export function Field({ label, value, hint, code, long, seen = null, save, remove }: Props) {
   const [draft, setDraft] = useState(value)
   const [last, setLast] = useState(value)
@@ -43,23 +43,23 @@ export function Field({ label, value, hint, code, long, seen = null, save, remov
     <TextField className={css.field!} value={draft} onChange={setDraft} onFocus={() => setHere(true)} onBlur={() => { setHere(false); done() }}>
       <span className={css.head}>
         <Label>{label}</Label>
-        {formula && <span className={css.formula}><Formula size={13} aria-hidden />formula</span>}
+        {formula && <span className={css.formula}><Formula size={13} aria-hidden />expression</span>}
         {seen && seen.known.length > 0 && (
           <MenuTrigger>
-            <Button className={css.small!} aria-label={`Put a value into ${label}`}><Add size={13} />value</Button>
+            <Button className={css.small!} aria-label={`Insert a value into ${label}`}><Add size={13} />value</Button>
             <Popover className={slot.popover!} placement="bottom end">
-              <Menu aria-label="Values of a recent run" className={slot.menu!} onAction={(path) => insert(String(path))}>
+              <Menu aria-label="Values from a recent run" className={slot.menu!} onAction={(path) => insert(String(path))}>
                 {seen.known.map(({ path, value }) => <MenuItem key={path} id={path} textValue={spoken(path)} className={slot.item!}><span className={css.known}><b>{spoken(path)}</b><span>{brief(value)}</span></span></MenuItem>)}
               </Menu>
             </Popover>
           </MenuTrigger>
         )}
-        {remove && <Button className={css.small!} aria-label={`Take ${label} away`} onPress={remove}><Close size={13} /></Button>}
+        {remove && <Button className={css.small!} aria-label={`Remove ${label}`} onPress={remove}><Close size={13} /></Button>}
       </span>
       {long || rows > 1
         ? <TextArea ref={input} rows={rows} data-code={formula || code || undefined} />
         : <Input ref={input} data-code={formula || code || undefined} onKeyDown={(event) => event.key === 'Enter' && done()} />}
-      {outcome ? <span className={css.gives} data-bad={!outcome.good || undefined} role="status">{outcome.good ? <>Gives <b>{outcome.words}</b></> : outcome.words}</span> : hint && <Text slot="description">{hint}</Text>}
+      {outcome ? <span className={css.gives} data-bad={!outcome.good || undefined} role="status">{outcome.good ? <>Result: <b>{outcome.words}</b></> : outcome.words}</span> : hint && <Text slot="description">{hint}</Text>}
     </TextField>
   )
 }

@@ -19,7 +19,7 @@ import { Field } from './Field'
 import css from './Form.module.css'
 import type { Seen } from './useSample'
 
-/** Where a step may lead; null where lines say so. */
+/** The current and the possible `then` targets of a step. */
 export interface Onward { value: string; names: string[]; set: (then: string) => void }
 
 interface Props {
@@ -50,19 +50,19 @@ export function Form({ workflow, block, sample, tools, agents, onward, edit, ren
       {block.kind === 'switch' && <Ways workflow={workflow} block={block} seen={sample} change={change} />}
       {fields.filter(shown).map(({ field, of }) => <One key={id(of, field)} field={field} of={of} {...shared} />)}
       {onward && (
-        <Choice label="And then" value={onward.value} save={onward.set} choices={{ continue: 'go on with the next step', end: 'the workflow ends', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />
+        <Choice label="Next step" value={onward.value} save={onward.set} choices={{ continue: 'continue with the next step', end: 'end the workflow', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />
       )}
       {rest.length > 0 && (
-        <Choice label="More" value="" save={(id) => setOpened([...opened, id])} choices={{ '': 'Say more about this step …', ...Object.fromEntries(rest.map(({ field, of }) => [id(of, field), field.label])) }} />
+        <Choice label="More" value="" save={(id) => setOpened([...opened, id])} choices={{ '': 'Add an option …', ...Object.fromEntries(rest.map(({ field, of }) => [id(of, field), field.label])) }} />
       )}
-      <footer><Button look="stop" onPress={remove}><Delete size={16} />Delete this step</Button></footer>
+      <footer><Button look="stop" onPress={remove}><Delete size={16} />Delete step</Button></footer>
     </form>
   )
 }
 
 interface OneProps { field: Known; of: Block; text: string; seen: Seen | null; tools: Schemas['Tool'][]; agents: { name: string }[]; change: (changes: (now: Workflow) => Changes) => void }
 
-/** One field of a step, filled in as what it is. */
+/** Renders one field of a step with the control that suits its type. */
 function One({ field, of, text, seen, tools, agents, change }: OneProps) {
   const { keys, label, as, choices, hint } = field
   const node = nodeAt(of, keys)
@@ -78,12 +78,12 @@ function One({ field, of, text, seen, tools, agents, change }: OneProps) {
   }
   if (as === 'people' && !formula && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
     const people = (json(node) ?? []) as string[]
-    return <Field label={label} value={people.join(', ')} hint={people.length > 0 ? spokenPeople(people) : 'role:NAME or user:NAME, with commas between them'}
+    return <Field label={label} value={people.join(', ')} hint={people.length > 0 ? spokenPeople(people) : 'role:NAME or user:NAME, separated by commas'}
       save={(next) => setParts(next.trim() === '' ? '' : flow(next.split(',').map((one) => one.trim()).filter(Boolean)))} />
   }
   if (as === 'condition' && plain) return <Condition label={label} when={old} seen={seen} save={set} />
-  if (as === 'yes' && plain) return <Choice label={label} value={old} save={(next) => set(next === '' ? '' : next === 'true')} choices={{ '': 'as usual', true: 'yes', false: 'no' }} />
-  if (choices && plain && !formula) return <Choice label={label} value={old} save={set} choices={{ ...(old === '' || old in choices ? {} : { [old]: old }), ...(field.wanted && old ? {} : { '': 'as usual' }), ...choices }} />
+  if (as === 'yes' && plain) return <Choice label={label} value={old} save={(next) => set(next === '' ? '' : next === 'true')} choices={{ '': 'default', true: 'yes', false: 'no' }} />
+  if (choices && plain && !formula) return <Choice label={label} value={old} save={set} choices={{ ...(old === '' || old in choices ? {} : { [old]: old }), ...(field.wanted && old ? {} : { '': 'default' }), ...choices }} />
   if ((as === 'tool' || as === 'agent') && plain && !formula) {
     const names = (as === 'tool' ? tools : agents).map(({ name }) => name)
     if (names.length > 0) return <Choice label={label} value={old} save={set} hint={tools.find(({ name }) => as === 'tool' && name === old)?.description} choices={Object.fromEntries([...new Set([old, ...names])].map((name) => [name, name]))} />
@@ -101,12 +101,12 @@ const json = (node: Node | undefined): unknown => (node as Scalar | undefined)?.
 const numeric = (next: string, node: Node | undefined, as?: string) =>
   (as === 'number' || (isScalar(node) && typeof node.value === 'number')) && next.trim() !== '' && !Number.isNaN(Number(next))
 
-const spokenPeople = (people: string[]) => `${several(people.map((who) => (who.startsWith('role:') ? `everybody who is ${person(who)}` : person(who))), 'or')}`.replace(/^./, (letter) => letter.toUpperCase())
+const spokenPeople = (people: string[]) => `${several(people.map((who) => (who.startsWith('role:') ? `any user who is ${person(who)}` : person(who))), 'or')}`.replace(/^./, (letter) => letter.toUpperCase())
 
 interface Schema { properties?: Record<string, { description?: string; title?: string }>; required?: string[] }
 interface ValuesProps { label: string; keys: Keys; of: Block; node: Node | undefined; text: string; seen: Seen | null; schema?: Schema; change: OneProps['change'] }
 
-/** Names and their values; a tool says itself which ones it takes. */
+/** Edits a map of names and values. For a tool call, the tool's schema suggests the names. */
 function Values({ label, keys, of, node, text, seen, schema, change }: ValuesProps) {
   const [more, setMore] = useState<string[]>([])
   const [name, setName] = useState('')
@@ -127,9 +127,9 @@ function Values({ label, keys, of, node, text, seen, schema, change }: ValuesPro
       })}
       {missing.map((name) => <Field key={name} label={heading(said(name))} seen={seen} value="" hint={schema?.properties?.[name]?.description} save={(next) => change((now) => put(now, of.path, [...keys, name], next))} />)}
       <div className={css.adding}>
-        <input aria-label={`Another name in ${label}`} placeholder="another name" value={name} list={list} onChange={({ target }) => setName(target.value)} onKeyDown={(event) => { if (event.key === 'Enter') { event.preventDefault(); add() } }} />
+        <input aria-label={`New field in ${label}`} placeholder="field name" value={name} list={list} onChange={({ target }) => setName(target.value)} onKeyDown={(event) => { if (event.key === 'Enter') { event.preventDefault(); add() } }} />
         {others.length > 0 && <datalist id={list}>{others.map((one) => <option key={one} value={one}>{one}</option>)}</datalist>}
-        <Button icon aria-label={`Add it to ${label}`} isDisabled={name.trim() === ''} onPress={add}><Add size={16} /></Button>
+        <Button icon aria-label={`Add field to ${label}`} isDisabled={name.trim() === ''} onPress={add}><Add size={16} /></Button>
       </div>
     </fieldset>
   )
@@ -147,20 +147,20 @@ function Choice({ label, value, choices, hint, save }: { label: string; value: s
   )
 }
 
-/** A number and its unit; without a number it is taken away. */
+/** Edits a duration as an amount and a unit. Clearing the amount removes the field. */
 function Time({ label, value, save }: { label: string; value: { amount: number; unit: Unit } | null; save: (value: { amount: number; unit: Unit } | null) => void }) {
   const [unit, setUnit] = useState<Unit>(value?.unit ?? 'hours')
   const leave = (word: string) => { if (word === '' ? value !== null : Number(word) > 0 && Number(word) !== value?.amount) save(word === '' ? null : { amount: Number(word), unit }) }
   return (
     <fieldset className={css.time}>
       <legend>{label}</legend>
-      <input type="number" min={1} aria-label="How many" defaultValue={value?.amount ?? ''} key={value?.amount} onBlur={({ target }) => leave(target.value)} />
-      <select aria-label="Of what" value={value?.unit ?? unit} onChange={({ target }) => { setUnit(target.value as Unit); if (value) save({ amount: value.amount, unit: target.value as Unit }) }}>{Object.keys(UNITS).map((unit) => <option key={unit} value={unit}>{unit}</option>)}</select>
+      <input type="number" min={1} aria-label="Amount" defaultValue={value?.amount ?? ''} key={value?.amount} onBlur={({ target }) => leave(target.value)} />
+      <select aria-label="Unit" value={value?.unit ?? unit} onChange={({ target }) => { setUnit(target.value as Unit); if (value) save({ amount: value.amount, unit: target.value as Unit }) }}>{Object.keys(UNITS).map((unit) => <option key={unit} value={unit}>{unit}</option>)}</select>
     </fieldset>
   )
 }
 
-/** The ways of a switch: when each is taken, and where it leads unless lines say so. */
+/** Edits the cases of a switch: the condition of each, and its target unless the diagram draws it as a branch. */
 function Ways({ workflow, block, seen, change }: { workflow: Workflow; block: Block; seen: Seen | null; change: OneProps['change'] }) {
   const list = listAt(workflow, block.path.slice(0, -2) as Path)!
   const at = block.path.at(-2) as number
@@ -168,8 +168,8 @@ function Ways({ workflow, block, seen, change }: { workflow: Workflow; block: Bl
   const cases = casesOf(block)
   const others = list.blocks.map(({ name }) => name).filter((name) => name !== block.name)
   const add = () => {
-    let name = 'anotherWay'
-    for (let i = 2; cases.some(({ key }) => key === name); i++) name = `anotherWay${i}`
+    let name = 'newBranch'
+    for (let i = 2; cases.some(({ key }) => key === name); i++) name = `newBranch${i}`
     const then = !lanes || lanes.meet === at + 1 ? 'continue' : (list.blocks[lanes.meet]?.name ?? 'exit')
     change((now) => addCase(now, block.path, name, `\${ ${seen?.known.find(({ value }) => typeof value === 'boolean')?.path ?? '.value'} == true }`, then))
   }
@@ -180,14 +180,14 @@ function Ways({ workflow, block, seen, change }: { workflow: Workflow; block: Bl
         return (
           <fieldset key={i} className={css.case}>
             <legend>{heading(key)}</legend>
-            {when === null ? <p>When nothing else holds.</p> : <Condition label="If" when={when} seen={seen} save={(next) => next && change((now) => put(now, block.path, ['switch', i, key, 'when'], next))} />}
-            <Field label="Called" value={key} code save={(next) => change((now) => renameCase(now, block.path, i, next))} />
-            {!lanes && <Choice label="Then" value={then} save={(next) => change((now) => put(now, block.path, ['switch', i, key, 'then'], next))} choices={{ continue: 'go on with the next step', end: 'the workflow ends', exit: 'leave this list', ...Object.fromEntries(others.map((name) => [name, `go to ${heading(name)}`])) }} />}
-            {cases.length > 1 && !busy && <Button look="quiet" onPress={() => change((now) => removeCase(now, block.path, i))}><Delete size={15} />Take this way out</Button>}
+            {when === null ? <p>Default branch, taken when no condition matches.</p> : <Condition label="If" when={when} seen={seen} save={(next) => next && change((now) => put(now, block.path, ['switch', i, key, 'when'], next))} />}
+            <Field label="Branch name" value={key} code save={(next) => change((now) => renameCase(now, block.path, i, next))} />
+            {!lanes && <Choice label="Then" value={then} save={(next) => change((now) => put(now, block.path, ['switch', i, key, 'then'], next))} choices={{ continue: 'continue with the next step', end: 'end the workflow', exit: 'exit this block', ...Object.fromEntries(others.map((name) => [name, `go to ${heading(name)}`])) }} />}
+            {cases.length > 1 && !busy && <Button look="quiet" onPress={() => change((now) => removeCase(now, block.path, i))}><Delete size={15} />Remove branch</Button>}
           </fieldset>
         )
       })}
-      <Button onPress={add}><Add size={15} />Another way</Button>
+      <Button onPress={add}><Add size={15} />Add branch</Button>
     </>
   )
 }

@@ -15,13 +15,13 @@ import css from './EditorPage.module.css'
 
 function Sheet({ title, close, children }: { title: string; close: () => void; children: ReactNode }) {
   return (
-    <ModalOverlay isOpen isDismissable onOpenChange={(open) => !open && close()} className={css.veil!}>
+    <ModalOverlay isOpen isDismissable onOpenChange={(open) => !open && close()} className={css.overlay!}>
       <Modal className={css.modal!}><Dialog className={css.dialog!}><Heading slot="title">{title}</Heading>{children}</Dialog></Modal>
     </ModalOverlay>
   )
 }
 
-/** The version after one: what changes here is no repair, so the middle number goes up. */
+/** Suggests the next version by incrementing the minor number. */
 export function following(version: string | null): string {
   const [, major = '1', minor = '0'] = /^(\d+)\.(\d+)/.exec(version ?? '') ?? []
   return version === null ? '1.0.0' : `${major}.${Number(minor) + 1}.0`
@@ -29,7 +29,7 @@ export function following(version: string | null): string {
 
 interface PublishProps { base: Version | null; newest: string | null; text: string; underWay: number; close: () => void; published: (version: Version) => void; overtaken: () => Promise<void> }
 
-/** A look at what changes, in words and as text, and then a new version of it. */
+/** Shows the changes in words and as a diff, and publishes them as a new version. */
 export function Publish({ base, newest, text, underWay, close, published, overtaken }: PublishProps) {
   const [version, setVersion] = useState(() => following(newest))
   const after = useMemo(() => apply(text, put(read(text), [], ['document', 'version'], version)), [text, version])
@@ -38,14 +38,14 @@ export function Publish({ base, newest, text, underWay, close, published, overta
   const faster = problem?.status === 409
   return (
     <Sheet title={`Publish version ${version}?`} close={close}>
-      <p>New runs follow it from now on.{underWay > 0 && base && ` The ${underWay === 1 ? 'run' : `${underWay} runs`} under way ${underWay === 1 ? 'stays' : 'stay'} with the version ${underWay === 1 ? 'it' : 'they'} began with.`}</p>
-      <Words changes={base ? changes(base.text, text) : ['A new workflow']} />
+      <p>New runs will use this version.{underWay > 0 && base && ` The ${underWay === 1 ? 'run' : `${underWay} runs`} in progress ${underWay === 1 ? 'stays' : 'stay'} on the version ${underWay === 1 ? 'it' : 'they'} started with.`}</p>
+      <Words changes={base ? changes(base.text, text) : ['New workflow']} />
       <Diff before={base?.text ?? ''} after={after} />
-      {error && <p role="alert" className={css.refusal}>{faster ? `Somebody else has published version ${version} meanwhile.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
+      {error && <p role="alert" className={css.refusal}>{faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
       <label>Version<input value={version} onChange={({ target }) => setVersion(target.value.trim())} /></label>
       <footer>
-        <Button onPress={close}>Not yet</Button>
-        {faster ? <Button look="main" onPress={() => void overtaken()}>Bring both together …</Button> : <Button look="main" isDisabled={isPending || version === ''} onPress={() => mutate()}>Publish</Button>}
+        <Button onPress={close}>Cancel</Button>
+        {faster ? <Button look="main" onPress={() => void overtaken()}>Merge …</Button> : <Button look="main" isDisabled={isPending || version === ''} onPress={() => mutate()}>Publish</Button>}
       </footer>
     </Sheet>
   )
@@ -53,27 +53,27 @@ export function Publish({ base, newest, text, underWay, close, published, overta
 
 interface MergeProps { namespace: string; name: string; base: Version | null; newest: string; text: string; close: () => void; merged: (text: string, by: Version) => void }
 
-/** What somebody else published and one's own draft become one text; where both changed the same lines, the reader chooses. */
+/** Merges the draft with a newer published version. The user resolves each conflict. */
 export function Merge({ namespace, name, base, newest, text, close, merged: done }: MergeProps) {
   const theirs = useQuery(source(namespace, name, newest)).data
   const pieces = useMemo(() => (theirs === undefined ? [] : merge(base?.text ?? '', text, theirs)), [base, text, theirs])
   const questions = pieces.filter((piece) => 'mine' in piece)
   const [choices, setChoices] = useState<('mine' | 'theirs')[]>([])
   const result = merged(pieces, choices)
-  if (theirs === undefined) return <Sheet title={`Bring your draft and version ${newest} together`} close={close}><p className="quiet">One moment …</p></Sheet>
+  if (theirs === undefined) return <Sheet title={`Merge your draft with version ${newest}`} close={close}><p className="quiet">Loading …</p></Sheet>
   return (
-    <Sheet title={`Bring your draft and version ${newest} together`} close={close}>
-      <p>{questions.length === 0 ? 'You changed different places; both remain.' : questions.length === 1 ? 'In one place you both changed the same lines. Choose which remain.' : `In ${questions.length} places you both changed the same lines. Choose which remain.`}</p>
-      {base && <div><p className="quiet">Version {newest} brings:</p><Words changes={changes(base.text, theirs)} /></div>}
+    <Sheet title={`Merge your draft with version ${newest}`} close={close}>
+      <p>{questions.length === 0 ? 'There are no conflicts. Both sets of changes are kept.' : questions.length === 1 ? 'There is one conflict. Choose the lines to keep.' : `There are ${questions.length} conflicts. Choose the lines to keep.`}</p>
+      {base && <div><p className="quiet">Changes in version {newest}:</p><Words changes={changes(base.text, theirs)} /></div>}
       {questions.length > 0 && (
         <div className={css.questions}>
           {questions.map((piece, i) => (
             <fieldset key={i} className={css.question}>
-              <legend>{questions.length === 1 ? 'These lines' : `Place ${i + 1}`}</legend>
+              <legend>{questions.length === 1 ? 'Conflict' : `Conflict ${i + 1}`}</legend>
               {(['mine', 'theirs'] as const).map((whose) => (
                 <label key={whose}>
                   <input type="radio" name={`question-${i}`} checked={(choices[i] ?? 'mine') === whose} onChange={() => setChoices(Object.assign(Array.from({ length: questions.length }, (_, k) => choices[k] ?? 'mine'), { [i]: whose }))} />
-                  {whose === 'mine' ? 'Yours' : `From ${newest}`}
+                  {whose === 'mine' ? 'Your draft' : `Version ${newest}`}
                   <pre>{piece[whose].join('\n') || '(nothing)'}</pre>
                 </label>
               ))}
@@ -82,7 +82,7 @@ export function Merge({ namespace, name, base, newest, text, close, merged: done
         </div>
       )}
       <Diff before={theirs} after={result} />
-      <footer><Button onPress={close}>Not now</Button><Button look="main" onPress={() => done(result, { version: newest, text: theirs })}>Bring together</Button></footer>
+      <footer><Button onPress={close}>Cancel</Button><Button look="main" onPress={() => done(result, { version: newest, text: theirs })}>Merge</Button></footer>
     </Sheet>
   )
 }

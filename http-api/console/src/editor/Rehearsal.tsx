@@ -16,13 +16,13 @@ import css from './Rehearsal.module.css'
 import { asIn, type StandIn, type useRehearsal } from './useRehearsal'
 
 type Asked = Schemas['Rehearsed']['asked'][number]
-interface Props { trial: ReturnType<typeof useRehearsal>; workflow: Workflow; block: Block | null; /** A real run to take answers from. */ run?: string }
+interface Props { trial: ReturnType<typeof useRehearsal>; workflow: Workflow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
 
-/** Tries the draft: it goes as far as it has answers, and asks for the next one. */
+/** Tests the draft in a dry run. The run proceeds until it needs a mock result, and then asks for it. */
 export default function Rehearsal({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
   const schema = (workflow.document.toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
   const input = given.input ?? (schema && beginning(schema))
-  // Fields keep what is typed in them, so they are made anew when all is taken from a run.
+  // The fields keep their own state, so they are remounted when results are loaded from a run.
   const [taken, setTaken] = useState(0)
   const take = useMutation({
     mutationFn: () => got(gateway.GET('/v1/runs/{id}/history', { params: { path: { id: run! }, query: { limit: 500 } } })),
@@ -34,14 +34,14 @@ export default function Rehearsal({ trial: { given, give, played, current, play,
   return (
     <form className={`${form.form} ${css.trial}`} onSubmit={(event) => { event.preventDefault(); if (!isPending) play({ ...given, input }) }}>
       <div className={css.acts}>
-        <Button type="submit" look="main">{played ? 'Try again' : 'Try it'}</Button>
-        {run && <Button onPress={() => take.mutate()}>With the answers of a real run</Button>}
+        <Button type="submit" look="main">{played ? 'Run test again' : 'Run test'}</Button>
+        {run && <Button onPress={() => take.mutate()}>Use results from a real run</Button>}
       </div>
       {trouble && <p role="alert" className={form.refusal}>{[trouble.message, ...(trouble instanceof Refusal ? (trouble.problem.errors ?? []) : []).map(({ message }) => message)].join(': ')}</p>}
       <div role="status">
-        {current ? <Ending played={current} /> : <p className="quiet">{played ? 'The draft has changed since it was tried.' : 'Nothing is called, nobody is asked, and waiting takes no time. You say what the outside answers.'}</p>}
+        {current ? <Ending played={current} /> : <p className="quiet">{played ? 'The draft has changed since the last test.' : 'A test makes no calls, requests no approvals and skips waits. You supply a mock result for each call.'}</p>}
       </div>
-      {step && <section className={css.part}><h2>{heading(block.name)}</h2><p className="quiet">Came in</p><Value value={step.input} /><p className="quiet">Went out</p><Value value={step.output} /></section>}
+      {step && <section className={css.part}><h2>{heading(block.name)}</h2><p className="quiet">Input</p><Value value={step.input} /><p className="quiet">Output</p><Value value={step.output} /></section>}
       {played?.asked.toReversed().map((asked) => {
         const own = given.standIns[named(asked.task)] ?? {}
         return <Answer key={`${taken} ${asked.wants} ${asked.task}`} asked={asked} given={own} give={(more) => give({ ...given, standIns: { ...given.standIns, [named(asked.task)]: { ...own, ...more } } })} />
@@ -52,11 +52,11 @@ export default function Rehearsal({ trial: { given, give, played, current, play,
 }
 
 function Ending({ played: { status, output, error, asked, cut } }: { played: Schemas['Rehearsed'] }) {
-  if (cut) return <><Aspect state="caution" word="It was broken off" /><p>It goes on for longer than can be tried, or in a circle.</p></>
-  if (status === 'completed') return <><Aspect state="done" word="It came to its end" /><Value value={output} /></>
-  if (error) return <><Aspect state="failed" word={error.instance ? `It failed at “${last(error.instance)}”` : 'It failed'} /><p>{fault(error)}</p></>
+  if (cut) return <><Aspect state="caution" word="Test stopped" /><p>The workflow is too long to test or contains an endless loop.</p></>
+  if (status === 'completed') return <><Aspect state="done" word="Test completed" /><Value value={output} /></>
+  if (error) return <><Aspect state="failed" word={error.instance ? `Failed at “${last(error.instance)}”` : 'Test failed'} /><p>{fault(error)}</p></>
   const open = asked.findLast(({ answered }) => !answered)
-  return open ? <Aspect state="asks" word={`Say what happens at “${last(open.task)}”`} /> : <Aspect state="waits" word="With these answers it waits for ever" />
+  return open ? <Aspect state="asks" word={`Enter a mock result for “${last(open.task)}”`} /> : <Aspect state="waits" word="With these mock results, the workflow waits forever" />
 }
 
 function Answer({ asked, given, give }: { asked: Asked; given: StandIn; give: (more: StandIn) => void }) {
@@ -66,15 +66,15 @@ function Answer({ asked, given, give }: { asked: Asked; given: StandIn; give: (m
       {asked.wants === 'decision' && (
         <label className={form.field}><span>Decision at “{step}”</span>
           <select value={given.decision ?? ''} onChange={({ target }) => give({ decision: (target.value || undefined) as StandIn['decision'] })}>
-            <option value="">Choose …</option><option value="approve">Approved</option><option value="reject">Rejected</option><option value="nobody">Nobody decides</option>
+            <option value="">Select …</option><option value="approve">Approved</option><option value="reject">Rejected</option><option value="nobody">Expired</option>
           </select>
         </label>
       )}
-      {asked.wants === 'events' && <Json label={`Events for “${step}”`} hint='Such as [{"type": "order.paid", "data": {}}]' value={given.events} change={(events) => give({ events: events === undefined ? undefined : ([events].flat() as StandIn['events']) })} />}
+      {asked.wants === 'events' && <Json label={`Events for “${step}”`} hint='For example, [{"type": "order.paid", "data": {}}]' value={given.events} change={(events) => give({ events: events === undefined ? undefined : ([events].flat() as StandIn['events']) })} />}
       {asked.wants === 'result' && <>
-        {given.status === undefined ? <Json label={`Answer to “${step}”`} hint="As JSON; {} if it does not matter" value={given.result} change={(result) => give({ result })} />
-          : <label className={form.field}><span>Status with which “{step}” fails</span><input type="number" required min={400} max={599} defaultValue={given.status} onChange={({ target }) => give({ status: Number(target.value) })} /></label>}
-        <label className={form.check}><input type="checkbox" checked={given.status !== undefined} onChange={({ target }) => give({ status: target.checked ? 503 : undefined })} />Let “{step}” fail</label>
+        {given.status === undefined ? <Json label={`Result of “${step}”`} hint="JSON. Enter {} if the result does not matter." value={given.result} change={(result) => give({ result })} />
+          : <label className={form.field}><span>Error status of “{step}”</span><input type="number" required min={400} max={599} defaultValue={given.status} onChange={({ target }) => give({ status: Number(target.value) })} /></label>}
+        <label className={form.check}><input type="checkbox" checked={given.status !== undefined} onChange={({ target }) => give({ status: target.checked ? 503 : undefined })} />Make “{step}” fail</label>
       </>}
       <details><summary className="quiet">{asked.what}</summary><Value value={asked.with} /></details>
     </div>

@@ -9,7 +9,7 @@ import { whole } from '../workflow/history'
 import type { Changes } from '../workflow/text'
 import type { Range } from '../workflow/tree'
 
-/** Marks what came from outside, so that it is not reported back. It has no history of its own: the page has the one. */
+/** Marks external changes so that they are not reported back. The page owns the undo history. */
 const outside = Annotation.define<boolean>()
 const mark = StateEffect.define<Range | null>()
 const marked = StateField.define<DecorationSet>({
@@ -27,7 +27,7 @@ const marked = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 })
 
-/** A long line goes on below its own beginning, so that the nesting can still be seen. */
+/** Indents wrapped lines so that the nesting stays visible. */
 const hanging = EditorView.decorations.compute(['doc'], ({ doc }) => Decoration.set(Array.from({ length: doc.lines }, (_, i) => {
   const line = doc.line(i + 1)
   const by = line.text.search(/\S|$/) + 2
@@ -63,7 +63,7 @@ export default function TextView({ text, step, ...hands }: Props) {
   useEffect(() => void (latest.current = hands))
   useEffect(() => {
     const run = (what: 'undo' | 'redo') => () => { latest.current[what](); return true }
-    // Within a shadow root its styles are constructed sheets, which a strict content security policy lets pass.
+    // In a shadow root, CodeMirror uses constructed style sheets, which a strict content security policy allows.
     const root = host.current!.shadowRoot ?? host.current!.attachShadow({ mode: 'open' })
     const parent = root.appendChild(document.createElement('div'))
     parent.style.height = '100%'
@@ -74,7 +74,7 @@ export default function TextView({ text, step, ...hands }: Props) {
         extensions: [
           lineNumbers(), highlightActiveLine(), yaml(), syntaxHighlighting(colours), look, marked,
           keymap.of([{ key: 'Mod-z', run: run('undo') }, { key: 'Mod-y', run: run('redo') }, { key: 'Mod-Shift-z', run: run('redo') }, ...defaultKeymap, indentWithTab]),
-          EditorView.contentAttributes.of({ 'aria-label': 'The workflow as text', tabindex: '0' }),
+          EditorView.contentAttributes.of({ 'aria-label': 'Workflow YAML', tabindex: '0' }),
           EditorView.lineWrapping, hanging,
           EditorView.updateListener.of(({ docChanged, transactions, changes }) => {
             if (!docChanged || transactions.some((one) => one.annotation(outside))) return

@@ -3,7 +3,7 @@ import { gateway, got, read, Refusal, type Schemas } from '../api/gateway'
 
 export interface Fault { pointer: string; message: string }
 
-/** All versions, the newest first; none for a workflow that was never published. */
+/** Fetches the versions of a workflow, newest first. The list is empty for an unpublished workflow. */
 export const versions = (namespace: string, name: string) => queryOptions({
   queryKey: ['versions', namespace, name],
   queryFn: async (): Promise<Schemas['WorkflowVersion'][]> => {
@@ -17,7 +17,7 @@ export const versions = (namespace: string, name: string) => queryOptions({
   },
 })
 
-/** A version as its author wrote it; it never changes. Without a version there is no text. */
+/** Fetches the original YAML of a version, which is immutable. A null version yields an empty text. */
 export const source = (namespace: string, name: string, version: string | null) => queryOptions({
   queryKey: ['source', namespace, name, version],
   staleTime: Infinity,
@@ -26,13 +26,13 @@ export const source = (namespace: string, name: string, version: string | null) 
 
 export const deploy = (text: string) => got<Schemas['DeployedWorkflow']>(gateway.POST('/v1/workflows', { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' } }) as never)
 
-/** What the gateway would refuse a definition for. */
+/** Returns the gateway's validation errors for a definition. */
 export const checked = async (text: string, signal: AbortSignal) =>
   (await got<{ faults: Fault[] }>(gateway.POST('/v1/workflows/check' as never, { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' }, signal } as never) as never)).faults
 
 export interface Tried { value?: unknown; error?: string | { message?: string; detail?: string } }
 
-/** An expression as a run would evaluate it. */
+/** Evaluates an expression on the gateway, exactly as a run would. */
 export const tried = (expression: string, input: unknown, variables: Record<string, unknown>, signal: AbortSignal) =>
   got<Tried>(gateway.POST('/v1/expressions' as never, { body: { expression, input, variables }, signal } as never) as never)
 

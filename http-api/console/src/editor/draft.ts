@@ -1,5 +1,5 @@
-/** What somebody has begun and not published. It is kept in this browser alone. */
-export interface Draft { text: string; /** The version it began from; null for a workflow that is new. */ base: string | null; at: string }
+/** Unpublished changes to a workflow. Drafts are stored only in this browser. */
+export interface Draft { text: string; /** The version that the draft is based on, or null for a new workflow. */ base: string | null; at: string }
 
 const KEY = 'signalbox.draft '
 
@@ -12,7 +12,7 @@ export function draftOf(namespace: string, name: string): Draft | null {
   }
 }
 
-/** Whether there was room for it. */
+/** Stores or removes a draft. Returns false if browser storage rejects it. */
 export function keep(namespace: string, name: string, draft: Draft | null): boolean {
   try {
     if (draft) localStorage.setItem(`${KEY}${namespace}/${name}`, JSON.stringify(draft))

@@ -7,10 +7,10 @@ import { pointer } from '../run/words'
 import { every, type Workflow } from '../workflow/tree'
 
 export type StandIn = Omit<Schemas['StandIn'], 'task'>
-/** What the outside is taken to do. Stand-ins go by their steps' names, so that they stay with a step that moves. */
+/** The input and mock results of a test. Mocks are keyed by step name, so they follow a step that moves. */
 export interface Given { input?: unknown; standIns: Record<string, StandIn> }
 
-/** The draft, played through by the gateway with nothing done outside. */
+/** Runs the draft on the gateway as a dry run, without side effects. */
 export function useRehearsal(text: string, workflow: Workflow) {
   const [given, give] = useState<Given>({ standIns: {} })
   const [played, setPlayed] = useState<Schemas['Rehearsed'] & ReturnType<typeof tell> & { text: string }>()
@@ -26,7 +26,7 @@ export function useRehearsal(text: string, workflow: Workflow) {
   return { given, give, played, current: played?.text === text ? played : undefined, play: (now: Given) => { give(now); mutate(now) }, isPending, error }
 }
 
-/** What a real run was given, answered and told, as far as its history is here. */
+/** Extracts the input, results, decisions and events of a real run from its history. */
 export function asIn(events: Happening[]): Given {
   const standIns: Record<string, StandIn> = {}
   for (const { type, task, data } of events) {

@@ -6,7 +6,7 @@ import { listAt, type Block, type Workflow } from '../workflow/tree'
 
 export interface Seen extends Sample { run: string; known: Known[] }
 
-/** What the chosen step saw in a recent run of the same workflow, a completed one if there is one. */
+/** Returns the values that the selected step saw in a recent run, preferring a completed run. */
 export function useSample(runs: Schemas['RunLine'][] | undefined, workflow: Workflow, block: Block | null): Seen | null {
   const run = runs?.find(({ status }) => status === 'completed') ?? runs?.[0]
   const history = useQuery({ ...read('/v1/runs/{id}/history', { path: { id: run?.id ?? '' }, query: { limit: 500 } }), enabled: !!run && !!block, staleTime: 60_000 }).data

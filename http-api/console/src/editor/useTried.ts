@@ -5,7 +5,7 @@ import type { Seen } from './useSample'
 
 export interface Outcome { good: boolean; words: string }
 
-/** What an expression gives on the values of a real run, shortly after the last key; null where there is nothing to try. */
+/** Evaluates an expression against a real run after a typing pause. Returns null if there is nothing to evaluate. */
 export function useTried(expression: string | null, seen: Seen | null): Outcome | null {
   const [outcome, setOutcome] = useState<Outcome & { of: string } | null>(null)
   useEffect(() => {
@@ -13,7 +13,7 @@ export function useTried(expression: string | null, seen: Seen | null): Outcome 
     const stop = new AbortController()
     const timer = setTimeout(() => void tried(expression, seen.input, { context: seen.context, input: seen.input }, stop.signal).then(({ value, error }) => {
       const fault = typeof error === 'string' ? error : (error?.detail ?? error?.message)
-      setOutcome({ of: expression, good: error === undefined, words: error === undefined ? brief(value, 160) : (fault ?? 'This cannot be evaluated.') })
+      setOutcome({ of: expression, good: error === undefined, words: error === undefined ? brief(value, 160) : (fault ?? 'The expression cannot be evaluated.') })
     }, () => !stop.signal.aborted && setOutcome(null)), 350)
     return () => { clearTimeout(timer); stop.abort() }
   }, [expression, seen])

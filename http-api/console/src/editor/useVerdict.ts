@@ -3,7 +3,7 @@ import type { Finding } from '../workflow/check'
 import { every, type Workflow } from '../workflow/tree'
 import { checked, type Fault } from './calls'
 
-/** What the gateway says of a text, shortly after the last change to it; nothing while it cannot be asked. */
+/** Validates the text on the gateway after a typing pause. Returns no findings if the request fails. */
 export function useVerdict(text: string, workflow: Workflow, worthwhile: boolean): Finding[] {
   const [faults, setFaults] = useState<Fault[]>([])
   useEffect(() => {
@@ -15,7 +15,7 @@ export function useVerdict(text: string, workflow: Workflow, worthwhile: boolean
   return faults.map(({ pointer, message }) => placed(workflow, pointer, message))
 }
 
-/** A fault belongs to the innermost step around its place. */
+/** Assigns a validation error to the innermost step that contains its pointer. */
 export function placed({ main }: Workflow, pointer: string, message: string): Finding {
   const parts = pointer.split('/').slice(1).map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
   const around = [...every(main)].filter(({ path }) => path.every((part, i) => String(part) === parts[i])).at(-1)

@@ -18,33 +18,33 @@ export default function AccessPage() {
   const made = (answer: unknown) => show((answer as { secret?: string }).secret ?? '')
   const keep = ({ name: role, permissions, members, description }: Record<string, string>) => got(gateway.PUT('/v1/roles/{name}', { params: { path: { name: role! } }, body: { description, permissions: listed(permissions!).map(meant), members: listed(members!) } }))
   const fields = (role?: Schemas['Role']) => [
-    { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One a line, such as run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(said).join('\n') },
-    { name: 'members', lines: 3, hint: 'Such as user:carol', value: (role?.members ?? []).join('\n') },
+    { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One per line, for example run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(said).join('\n') },
+    { name: 'members', lines: 3, hint: 'For example, user:carol', value: (role?.members ?? []).join('\n') },
   ]
   return (
-    <Page title="Who may do what">
-      {secret && <Board title="The new key" lead="It is shown this once, and kept nowhere."><p><code>{secret}</code></p></Board>}
-      <Board title="Roles" actions={<FormDialog button="New role …" title="New role" act="Keep it" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
-        <Table label="Roles" rows={roles.rows} of={({ name: role }) => role!} more={roles.more} empty={roles.ready ? 'There is none yet; who holds the admin key may do everything.' : '…'} columns={[
+    <Page title="Roles and API keys">
+      {secret && <Board title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p></Board>}
+      <Board title="Roles" actions={<FormDialog button="New role …" title="New role" act="Save" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
+        <Table label="Roles" rows={roles.rows} of={({ name: role }) => role!} more={roles.more} empty={roles.ready ? 'No roles yet. The admin key has all permissions. Select “New role” to create one.' : '…'} columns={[
           { name: 'Role', show: ({ name: role, description }) => <>{role}{description && <p className="quiet">{description}</p>}</> },
-          { name: 'May', show: ({ grants, permissions }) => (grants ?? permissions ?? []).map(said).join(', ') },
-          { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">who brings it along</span>) },
-          { name: 'Acts', acts: true, show: (role) => <>
-            <FormDialog button="Change …" title={`Change ${role.name}`} act="Keep it" fields={fields(role)} send={(filled) => keep({ ...filled, name: role.name! })} />
-            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete it" stop fields={[]} send={() => got(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! } } }))} />
+          { name: 'Permissions', show: ({ grants, permissions }) => (grants ?? permissions ?? []).map(said).join(', ') },
+          { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">Assigned by API key or SSO</span>) },
+          { name: 'Actions', acts: true, show: (role) => <>
+            <FormDialog button="Edit …" title={`Edit ${role.name}`} act="Save" fields={fields(role)} send={(filled) => keep({ ...filled, name: role.name! })} />
+            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! } } }))} />
           </> },
         ]} />
       </Board>
-      <Board title="Keys" actions={<FormDialog button="New key …" title="New key" act="Make it" look="plain" done={made} fields={[{ name: 'principal', label: 'For whom', needed: true, hint: 'Such as user:carol or service:billing' }, { name: 'roles', hint: 'With commas between them' }, { name: 'days', label: 'Ends after days' }]}
+      <Board title="API keys" actions={<FormDialog button="New key …" title="New API key" act="Create key" look="plain" done={made} fields={[{ name: 'principal', label: 'Principal', needed: true, hint: 'For example, user:carol or service:billing' }, { name: 'roles', hint: 'Separate the names with commas' }, { name: 'days', label: 'Expires after (days)' }]}
         send={({ principal, roles: given, days }) => got(gateway.POST('/v1/keys', { body: { principal: principal!, roles: listed(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
-        <Table label="Keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'There is none yet.' : '…'} columns={[
-          { name: 'For whom', show: ({ principal }) => principal },
+        <Table label="API keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'No API keys yet. Select “New key” to create one.' : '…'} columns={[
+          { name: 'Principal', show: ({ principal }) => principal },
           { name: 'Roles', show: ({ roles: given }) => given.join(', ') },
-          { name: 'Since', show: ({ createdAt }) => moment(createdAt) },
-          { name: 'Until', show: ({ expires }) => (expires ? moment(expires) : 'somebody revokes it') },
-          { name: 'Acts', acts: true, show: ({ id, principal }) => <>
-            <FormDialog button="Renew …" title={`Another secret for ${principal}?`} act="Make it" done={made} fields={[]} send={() => got(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old one ends after an hour.</p></FormDialog>
-            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke it" stop fields={[]} send={() => got(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
+          { name: 'Created', show: ({ createdAt }) => moment(createdAt) },
+          { name: 'Expires', show: ({ expires }) => (expires ? moment(expires) : 'Never') },
+          { name: 'Actions', acts: true, show: ({ id, principal }) => <>
+            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={made} fields={[]} send={() => got(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
+            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]} send={() => got(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
           </> },
         ]} />
       </Board>

@@ -15,19 +15,19 @@ export default function ClusterPage() {
   const well = members.filter(({ status, reachable }) => reachable && status.toLowerCase() === 'up').length
   const count = (node: string) => shards.filter((shard) => shard.node === node).reduce((sum, { entities }) => sum + entities, 0)
   return (
-    <Page title={well === members.length ? (well === 1 ? 'One node serves' : `All ${well} nodes serve`) : `${well} of ${members.length} nodes serve`}>
+    <Page title={well === members.length ? (well === 1 ? '1 node is up' : `All ${well} nodes are up`) : `${well} of ${members.length} nodes are up`}>
       <Board title="Nodes">
         <Table label="Nodes" rows={members} of={({ address }) => address} empty="" columns={[
-          { name: 'Node', show: ({ address }) => <>{short(address)}<p className="quiet">{[address === leader && 'leads', address === self && 'answers you'].filter(Boolean).join(', ')}</p></> },
-          { name: 'Now', show: ({ status, reachable }) => <Aspect small state={!reachable ? 'failed' : status.toLowerCase() === 'up' ? 'done' : 'caution'} word={reachable ? status : 'Cannot be reached'} /> },
+          { name: 'Node', show: ({ address }) => <>{short(address)}<p className="quiet">{[address === leader && 'leader', address === self && 'serving this page'].filter(Boolean).join(', ')}</p></> },
+          { name: 'Status', show: ({ status, reachable }) => <Aspect small state={!reachable ? 'failed' : status.toLowerCase() === 'up' ? 'done' : 'caution'} word={reachable ? status : 'Unreachable'} /> },
           { name: 'Version', show: ({ version }) => version },
-          { name: 'At work', figures: true, show: ({ address }) => count(address).toLocaleString('en') },
-          { name: 'Acts', acts: true, show: ({ address }) => members.length > 1 && <FormDialog button="Drain …" title={`Let ${short(address)} leave?`} act="Drain it" stop fields={[]} send={() => got(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs go on elsewhere at once, and then it ends.</p></FormDialog> },
+          { name: 'Active entities', figures: true, show: ({ address }) => count(address).toLocaleString('en') },
+          { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <FormDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop fields={[]} send={() => got(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></FormDialog> },
         ]} />
       </Board>
-      <Board title="Connectors" lead="They carry tools out inside private networks">
-        <Table label="Connectors" rows={connectors.rows} of={({ name, address, since }) => name + address + since} empty={connectors.ready ? 'None is connected.' : '…'} columns={[
-          { name: 'Name', show: ({ name }) => name }, { name: 'From', show: ({ address }) => address }, { name: 'Now', show: ({ status, underWay, places }) => `${status}, ${underWay} of ${places} at work` }, { name: 'Since', show: ({ since }) => moment(since) },
+      <Board title="Connectors" lead="Connectors execute tool calls inside private networks.">
+        <Table label="Connectors" rows={connectors.rows} of={({ name, address, since }) => name + address + since} empty={connectors.ready ? 'No connectors are connected.' : '…'} columns={[
+          { name: 'Name', show: ({ name }) => name }, { name: 'Address', show: ({ address }) => address }, { name: 'Status', show: ({ status, underWay, places }) => `${status}, ${underWay} of ${places} slots in use` }, { name: 'Connected since', show: ({ since }) => moment(since) },
         ]} />
       </Board>
     </Page>

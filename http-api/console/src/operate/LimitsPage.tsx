@@ -12,42 +12,44 @@ import { usePages } from './usePages'
 type Budget = Schemas['Budget']
 
 const scoped = (scope: Budget['scope']) => (!scope || scope === 'tenant' ? 'everything' : typeof scope === 'string' ? scope.replace(':', ' ') : Object.entries(scope).map(([kind, value]) => (value === '*' ? `each ${kind}` : `${kind} ${value}`)).join(', '))
-const PERIODS: Record<string, string | undefined> = { 'an hour': 'PT1H', 'a day': 'P1D', 'a week': 'P7D', '30 days': 'P30D', 'all time': undefined }
+const PERIODS: Record<string, string | undefined> = { '1 hour': 'PT1H', '1 day': 'P1D', '1 week': 'P7D', '30 days': 'P30D', 'all time': undefined }
 
 export default function LimitsPage() {
   const budgets = usePages(['/v1/budgets'], (cursor, signal) => got(gateway.GET('/v1/budgets', { params: { query: { cursor } }, signal })))
   const freezes = usePages(['/v1/freezes'], (cursor, signal) => got(gateway.GET('/v1/freezes', { params: { query: { cursor } }, signal })), 5_000)
   return (
-    <Page title={freezes.rows.length > 0 ? (freezes.rows.some(({ scope }) => scope === 'everything') ? 'Everything is frozen' : 'Some of it is frozen') : 'Limits'} lead="What may be spent, and what stands still."
-      actions={<FormDialog button="Freeze …" title="Freeze what?" act="Freeze it" look="plain" stop fields={[{ name: 'scope', label: 'What', needed: true, value: 'everything', hint: 'everything, agent:NAME, tool:NAME or namespace:NAME' }, { name: 'reason', needed: true }]}
-        send={({ scope, reason }) => got(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}><p>Within two seconds nothing that it covers begins a call. Nothing fails; it all waits.</p></FormDialog>}>
-      {freezes.rows.length > 0 && <Board title="Frozen">
-        <Table label="Frozen" rows={freezes.rows} of={({ id }) => id} more={freezes.more} empty="" columns={[
-          { name: 'What', show: ({ scope }) => scope.replace(':', ' ') }, { name: 'Why', show: ({ reason }) => reason }, { name: 'By', show: ({ by }) => name(by) }, { name: 'Since', show: ({ at }) => moment(at) },
-          { name: 'Acts', acts: true, show: ({ id, scope }) => <FormDialog button="Thaw …" title={`Let ${scope.replace(':', ' ')} go on?`} act="Thaw it" fields={[]} send={() => got(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} /> },
+    <Page title={freezes.rows.length > 0 ? (freezes.rows.some(({ scope }) => scope === 'everything') ? 'All calls are frozen' : 'Some calls are frozen') : 'Limits'} lead="Budgets limit spending and call rates. A freeze stops calls in an emergency."
+      actions={<FormDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop fields={[{ name: 'scope', label: 'Scope', needed: true, value: 'everything', hint: 'everything, agent:NAME, tool:NAME or namespace:NAME' }, { name: 'reason', needed: true }]}
+        send={({ scope, reason }) => got(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}><p>New calls in this scope stop within two seconds. They wait until you unfreeze the scope and do not fail.</p></FormDialog>}>
+      {freezes.rows.length > 0 && <Board title="Active freezes">
+        <Table label="Active freezes" rows={freezes.rows} of={({ id }) => id} more={freezes.more} empty="" columns={[
+          { name: 'Scope', show: ({ scope }) => scope.replace(':', ' ') }, { name: 'Reason', show: ({ reason }) => reason }, { name: 'Frozen by', show: ({ by }) => name(by) }, { name: 'Since', show: ({ at }) => moment(at) },
+          { name: 'Actions', acts: true, show: ({ id, scope }) => <FormDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze" fields={[]} send={() => got(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} /> },
         ]} />
       </Board>}
-      <Board title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Set it" look="plain" send={put}
-        fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'For what', value: 'tenant', hint: 'tenant, agent:NAME, tool:NAME, model:NAME or namespace:NAME' }, { name: 'money', label: 'Dollars' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'In', options: Object.keys(PERIODS), value: 'a day' }, { name: 'onLimit', label: 'Beyond it, a run', options: ['fail', 'wait'], value: 'fail' }]} />}>
-        <Table label="Budgets" rows={budgets.rows} of={({ name: budget }) => budget!} more={budgets.more} empty={budgets.ready ? 'There is none: nothing bounds what may be spent.' : '…'} columns={[
-          { name: 'Name', show: ({ name: budget }) => budget }, { name: 'For', show: ({ scope }) => scoped(scope) }, { name: 'At most', show: limits },
+      <Board title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={put}
+        fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'Scope', value: 'tenant', hint: 'tenant, agent:NAME, tool:NAME, model:NAME or namespace:NAME' }, { name: 'money', label: 'Cost (USD)' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'Period', options: Object.keys(PERIODS), value: '1 day' }, { name: 'onLimit', label: 'When the limit is reached', options: ['fail', 'wait'], value: 'fail' }]} />}>
+        <Table label="Budgets" rows={budgets.rows} of={({ name: budget }) => budget!} more={budgets.more} empty={budgets.ready ? 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.' : '…'} columns={[
+          { name: 'Name', show: ({ name: budget }) => budget }, { name: 'Scope', show: ({ scope }) => scoped(scope) }, { name: 'Limit', show: limits },
           { name: 'Used', show: ({ name: budget }) => <Used name={budget!} /> },
-          { name: 'Beyond it', show: ({ onLimit }) => (onLimit === 'wait' ? 'runs wait' : 'calls fail') },
-          { name: 'Acts', acts: true, show: ({ name: budget }) => <FormDialog button="Delete …" title={`Take ${budget} away?`} act="Take it away" stop fields={[]} send={() => got(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget! } } }))} /> },
+          { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
+          { name: 'Actions', acts: true, show: ({ name: budget }) => <FormDialog button="Delete …" title={`Delete ${budget}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget! } } }))} /> },
         ]} />
       </Board>
     </Page>
   )
 }
 
+const interval = (iso: string) => duration(iso).replace(/^1 (\w+)$/, '$1')
+
 function limits({ limits: most = {}, period, rate, concurrency }: Budget): string {
   const said = [most.money !== undefined && dollars(most.money), most.calls !== undefined && `${most.calls.toLocaleString('en')} calls`, most.tokens !== undefined && `${most.tokens.toLocaleString('en')} tokens`, most.time && duration(most.time)].filter(Boolean).join(', ')
-  return [said && `${said}${period ? ` in ${duration(period)}` : ' in all'}`, rate && `${rate.calls} calls ${rate.per ? `in ${duration(rate.per)}` : 'a second'}`, concurrency && `${concurrency} at the same time`].filter(Boolean).join('; ')
+  return [said && `${said}${period ? ` per ${interval(period)}` : ' in total'}`, rate && `${rate.calls} calls ${rate.per ? `per ${interval(rate.per)}` : 'per second'}`, concurrency && `${concurrency} concurrent`].filter(Boolean).join('; ')
 }
 
 function Used({ name: budget }: { name: string }) {
   const usage = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data?.usage ?? []
-  if (usage.length === 0) return <span className="quiet">nothing</span>
+  if (usage.length === 0) return <span className="quiet">None</span>
   return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {used.calls.toLocaleString('en')} calls</li>)}</ul>
 }
 

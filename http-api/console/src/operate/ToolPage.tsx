@@ -19,21 +19,21 @@ export default function ToolPage() {
   return (
     <Page title={name} lead={tool.description} actions={<>
       {tool.kind !== 'builtin' && <>
-        <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete it" stop fields={[]} send={() => got(gateway.DELETE('/v1/tools/{name}', { params: path }))} done={() => void go({ to: '/tools' })} />
-        <FormDialog button="Change …" title={`Change ${name}`} act="Keep it" look="plain" fields={[{ name: 'definition', needed: true, lines: 16, value: editable(tool) }]}
+        <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/tools/{name}', { params: path }))} done={() => void go({ to: '/tools' })} />
+        <FormDialog button="Edit …" title={`Edit ${name}`} act="Save" look="plain" fields={[{ name: 'definition', needed: true, lines: 16, value: editable(tool) }]}
           send={async ({ definition }) => got(gateway.PUT('/v1/tools/{name}', { params: path, body: json(definition!) as Schemas['ToolDefinition'] }))} />
       </>}
-      <FormDialog button="Use it …" title={`Use ${name} now?`} act="Use it" look="main" fields={[{ name: 'arguments', lines: 8, value: example }]} done={setAnswer}
+      <FormDialog button="Call tool …" title={`Call ${name} now?`} act="Call tool" look="main" fields={[{ name: 'arguments', lines: 8, value: example }]} done={setAnswer}
         send={async (filled) => got(gateway.POST('/v1/tools/{name}/call', { params: path, body: { arguments: json(filled.arguments!) as Record<string, never> } }))}>
-        <p>This is a real call: it {tool.risk === 'read' ? 'only reads' : RISKS[tool.risk]}.</p>
+        <p>This is a real call. Risk level: {RISKS[tool.risk]}.</p>
       </FormDialog>
     </>}>
-      {answer !== undefined && <Board title="It answered"><Value value={answer} /></Board>}
-      <Board title="How it is used">
-        <Fields value={{ risk: RISKS[tool.risk], whoAgrees: tool.approvers.length ? several(tool.approvers.map(person), 'or') : 'as the policies say', ifTheAnswerIsLost: { idempotent: 'it is sent again', probe: 'the gateway looks whether it happened', ask: 'a person is asked', fail: 'the call fails' }[tool.onUnknownOutcome], timeLimit: tool.timeout, version: tool.version }} />
+      {answer !== undefined && <Board title="Result"><Value value={answer} /></Board>}
+      <Board title="Overview">
+        <Fields value={{ risk: RISKS[tool.risk], approvers: tool.approvers.length ? several(tool.approvers.map(person), 'or') : 'Set by policies', onUnknownOutcome: { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }[tool.onUnknownOutcome], timeout: tool.timeout, version: tool.version }} />
       </Board>
-      <Board title="Arguments"><Raw value={tool.parameters} /></Board>
-      <Board title="Settings"><Raw value={tool.config} /></Board>
+      <Board title="Parameters"><Raw value={tool.parameters} /></Board>
+      <Board title="Configuration"><Raw value={tool.config} /></Board>
     </Page>
   )
 }

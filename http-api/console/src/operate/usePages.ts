@@ -2,7 +2,7 @@ import { useInfiniteQuery } from '@tanstack/react-query'
 
 interface Found<T> { items: T[]; nextCursor?: string }
 
-/** A list that is long: a page of it at a time, and `more` while there is more. */
+/** Loads a list page by page. `more` is defined while there is another page. */
 export function usePages<T>(key: readonly unknown[], load: (cursor: string | undefined, signal: AbortSignal) => Promise<Found<T>>, refetchInterval?: number) {
   const pages = useInfiniteQuery({
     queryKey: [...key, 'pages'], queryFn: ({ pageParam, signal }) => load(pageParam, signal), refetchInterval,

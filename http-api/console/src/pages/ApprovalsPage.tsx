@@ -17,7 +17,7 @@ import css from './ApprovalsPage.module.css'
 import { agentOf, changes, doubt, name, next, reasons, story, typed, votes, written, type Approval, type Arguments } from './decision'
 import { HandOn, StandingGrant } from './DecisionAsides'
 
-/** Lists are a moment behind what was decided. */
+/** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
 const LISTS = 1_500
 
 export default function ApprovalsPage() {
@@ -27,15 +27,15 @@ export default function ApprovalsPage() {
   return (
     <Page>
       <div className={css.pair}>
-        <nav aria-label="Waiting for you">
+        <nav aria-label="Pending approvals">
           <h1>Approvals</h1>
-          {questions.length === 0 && <p className={css.none}>Nothing waits for you.</p>}
+          {questions.length === 0 && <p className={css.none}>No pending approvals.</p>}
           <ul className={css.list}>
             {questions.map(({ id: each, title, expires }) => (
               <li key={each}>
                 <Link to="/approvals/$id" params={{ id: each }} activeOptions={{ includeSearch: false }} data-status={each === id ? 'active' : undefined}>
                   <b>{title}</b>
-                  <span>{expires ? `${span(Date.parse(expires) - now)} left` : 'open until somebody decides'}</span>
+                  <span>{expires ? `${span(Date.parse(expires) - now)} left` : 'No expiry'}</span>
                 </Link>
               </li>
             ))}
@@ -48,7 +48,7 @@ export default function ApprovalsPage() {
   )
 }
 
-/** The last decisions, whoever took them. */
+/** Lists the most recent decisions of all approvers. */
 function Decided() {
   const approved = useQuery(read('/v1/approvals', { query: { status: 'approved', limit: 5 } })).data?.items ?? []
   const rejected = useQuery(read('/v1/approvals', { query: { status: 'rejected', limit: 5 } })).data?.items ?? []
@@ -57,7 +57,7 @@ function Decided() {
   if (last.length === 0) return null
   return (
     <>
-      <h2 className={css.past}>Decided</h2>
+      <h2 className={css.past}>Recently decided</h2>
       <ul className={css.was}>
         {last.map((approval) => (
           <li key={approval.id}>
@@ -79,7 +79,7 @@ function Question({ id }: { id: string }) {
   const question = read('/v1/approvals/{id}', { path: { id } })
   const approval = useSuspenseQuery({ ...question, refetchInterval: 10_000 }).data
   const cache = useQueryClient()
-  /** What was looked at: a decision is about these values and no others. */
+  /** The request as the user reviewed it. The decision applies only to these arguments. */
   const [seen, look] = useState(approval)
   const [draft, write] = useState<Record<string, string> | null>(null)
   const [reason, setReason] = useState('')
@@ -99,7 +99,7 @@ function Question({ id }: { id: string }) {
       decision, ...(reason.trim() && { reason: reason.trim() }), ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }), ...(decision === 'approve' && edited.length > 0 && { arguments: values as never }),
     } })),
     onSuccess: (after) => { cache.setQueryData(question.queryKey, after); look(after); write(null) },
-    // Whatever it was, the question is no longer as it was seen.
+    // The request may have changed whether or not the decision was accepted.
     onSettled: () => { setTimeout(() => void cache.invalidateQueries(), LISTS); return cache.invalidateQueries() },
   })
   function send(decision: 'approve' | 'reject') {
@@ -111,10 +111,10 @@ function Question({ id }: { id: string }) {
 
   const open = approval.status === 'open'
   const voted = decide.isSuccess
-  // A member of a crew is asked for words, not for a yes.
+  // A person in a crew is asked for a text answer instead of an approval.
   const words = approval.requestedBy.startsWith('run:') && !!approval.terms?.reasonRequired
   const steps = next(workflow, approval.task)
-  const after = steps.length > 0 ? steps : ['The run goes on']
+  const after = steps.length > 0 ? steps : ['The run continues']
   return (
     <article className={css.question}>
       <header>
@@ -122,7 +122,7 @@ function Question({ id }: { id: string }) {
         <p>{story(approval)}</p>
       </header>
 
-      {approval.tool && <section aria-label="What exactly">
+      {approval.tool && <section aria-label="Arguments">
         {draft ? (
           <div className={css.values}>
             {Object.entries(given).map(([key, value]) => (
@@ -143,21 +143,21 @@ function Question({ id }: { id: string }) {
             ))}
           </dl>
         )}
-        {open && !voted && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Leave it as it was' : 'Change a value'}</Button>}
-        {faulty.length > 0 && <p role="alert" className={css.changed}>{several(faulty.map(heading))}: that is not the kind of value that belongs here.</p>}
-        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have changed what goes out. {votes(approval).length > 0 && `${several(votes(approval).map(({ by }) => name(by)))} will be asked again, because that yes was to the former values.`}</p>}
+        {open && !voted && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
+        {faulty.length > 0 && <p role="alert" className={css.changed}>{several(faulty.map(heading))}: the value has the wrong type.</p>}
+        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${several(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
-          <h3><Warning size={16} aria-hidden />It has changed while you looked</h3>
+          <h3><Warning size={16} aria-hidden />The arguments changed while you were reviewing them</h3>
           <dl>{moved.map(({ name: key, was, is }) => <div key={key}><dt>{heading(key)}</dt><dd><del><Value value={was} /></del> <ins><Value value={is} /></ins></dd></div>)}</dl>
-          <Button onPress={() => { look(approval); write(null); decide.reset() }}>I have seen it</Button>
+          <Button onPress={() => { look(approval); write(null); decide.reset() }}>Review new arguments</Button>
         </section>
       )}
       {more(approval) && <section aria-label="Details"><Fields value={more(approval)!} /></section>}
 
       {reasons(approval).length > 0 && <section>
-        <h3>Why you are asked</h3>
+        <h3>Why approval is required</h3>
         <ul className={css.why}>{reasons(approval).map((rule) => <li key={rule}>{rule}</li>)}</ul>
       </section>}
 
@@ -166,21 +166,21 @@ function Question({ id }: { id: string }) {
           <>
             {!words && <h3>What happens next</h3>}
             {!words && <Junction routes={[
-              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The others are asked again'] : []), ...(approval.tool ? [`${approval.tool} is used`] : ['The answer is yes']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['Nothing is sent', `${agentOf(approval) ? 'The agent' : 'The run'} is told why`] : ['The answer is no', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [`${approval.tool} is called`] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['The tool is not called', `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
-              <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'say why, so that they can do better' : approval.terms?.reasonRequired ? 'needed' : 'needed to reject'}</span></Label><Input ref={field} />
+              <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />
             </TextField>
-            {words && <p><Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>Send the answer</Button></p>}
-            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Nothing was decided: it is about other values now.' : decide.error instanceof Refusal ? decide.error.message : 'The gateway did not answer. Nothing was decided; try again.'}</p>}
+            {words && <p><Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>Send answer</Button></p>}
+            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof Refusal ? decide.error.message : 'The gateway did not respond. Try again.'}</p>}
           </>
         )}
       </section>
 
       <footer>
-        <p className="quiet">{open ? until(approval) : 'The decision is in the run\'s story, with the values it was about.'}</p>
-        <ButtonLink look="quiet" href={`/runs/${approval.run}`}>See the run</ButtonLink>
+        <p className="quiet">{open ? until(approval) : 'The decision and its arguments are recorded in the run history.'}</p>
+        <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>
         {open && !voted && <>
           {approval.terms?.delegable !== false && <HandOn approval={approval} />}
           {approval.tool && <StandingGrant approval={approval} />}
@@ -190,7 +190,7 @@ function Question({ id }: { id: string }) {
   )
 }
 
-/** What the question brings along; about a call the gateway's own reasons are said elsewhere. */
+/** Returns the details of a request. For a tool call, it omits the fields that the page shows elsewhere. */
 function more({ details, tool }: Approval): object | null {
   if (typeof details !== 'object' || details === null) return null
   const rest = Object.entries(details).filter(([key]) => !tool || !['reasons', 'description', 'agent'].includes(key))
@@ -200,16 +200,16 @@ function more({ details, tool }: Approval): object | null {
 function outcome(approval: Approval): string {
   const missing = approval.quorum - votes(approval).filter(({ decision }) => decision === 'approve').length
   switch (approval.status) {
-    case 'open': return missing > 0 ? `Your yes is noted. ${missing === 1 ? 'One more has' : `${missing} more have`} to agree.` : 'Your answer is noted.'
-    case 'approved': return 'Approved. The run goes on.'
+    case 'open': return missing > 0 ? `Your approval is recorded. ${missing === 1 ? 'One more approval is' : `${missing} more approvals are`} required.` : 'Your decision is recorded.'
+    case 'approved': return 'Approved. The run continues.'
     case 'rejected': return `Rejected${approval.decisions.at(-1)?.reason ? `: “${approval.decisions.at(-1)!.reason}”` : '.'}`
-    case 'expired': return 'Nobody decided in time, which counts as a no.'
-    case 'withdrawn': return 'The question was withdrawn.'
+    case 'expired': return 'The request expired, which counts as a rejection.'
+    case 'withdrawn': return 'The request was withdrawn.'
   }
 }
 
 function until({ expires, escalate, escalated }: Approval): string {
-  const open = expires ? `Open until ${moment(expires)}.` : 'The question stays open until somebody decides.'
+  const open = expires ? `Open until ${moment(expires)}.` : 'The request does not expire.'
   const later = escalate[escalated]
-  return later?.at ? `${open} From ${moment(later.at)} ${several((later.to ?? []).map(person), 'or')} may decide as well.` : open
+  return later?.at ? `${open} From ${moment(later.at)}, ${several((later.to ?? []).map(person), 'or')} can also decide.` : open
 }

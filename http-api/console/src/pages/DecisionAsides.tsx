@@ -8,7 +8,7 @@ import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
 import { agentOf, type Approval, type Arguments } from './decision'
 
-/** Somebody else decides instead; both together have one voice. */
+/** Delegates the decision to another user. The two users share one vote. */
 export function HandOn({ approval }: { approval: Approval }) {
   const cache = useQueryClient()
   const [to, setTo] = useState('')
@@ -18,14 +18,14 @@ export function HandOn({ approval }: { approval: Approval }) {
     onSettled: () => cache.invalidateQueries(),
   })
   return (
-    <Ask button="Hand it on …" title="Who shall decide instead?" act="Hand it on" run={hand} ready={to.trim() !== ''}>
+    <Ask button="Delegate …" title="Delegate this approval" act="Delegate" run={hand} ready={to.trim() !== ''}>
       <TextField value={to} onChange={setTo}><Label>User</Label><Input placeholder="carol" /></TextField>
-      <TextField value={reason} onChange={setReason}><Label>Why <span>if you like</span></Label><Input /></TextField>
+      <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
     </Ask>
   )
 }
 
-/** The same question is answered in advance, for a while. */
+/** Creates a standing grant, which approves matching calls in advance for a limited time. */
 export function StandingGrant({ approval }: { approval: Approval }) {
   const given = (approval.arguments ?? {}) as Arguments
   const [free, setFree] = useState<string[]>([])
@@ -39,19 +39,19 @@ export function StandingGrant({ approval }: { approval: Approval }) {
     } })),
   })
   return (
-    <Ask button="Allow from now on …" title={`Use ${approval.tool} without asking?`} act="Allow it" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
-      <p className="quiet">Calls like this one{agentOf(approval) && ` by ${agentOf(approval)}`} are not asked about until then. This question itself stays open.</p>
+    <Ask button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
+      <p className="quiet">Matching calls{agentOf(approval) && ` by ${agentOf(approval)}`} will not require approval until the grant expires. This request stays open.</p>
       <fieldset>
-        <legend>Only with these values</legend>
+        <legend>Only with these arguments</legend>
         {Object.entries(given).map(([key, value]) => (
           <label key={key} className={dialog.check}>
             <input type="checkbox" checked={!free.includes(key)} onChange={() => setFree(free.includes(key) ? free.filter((other) => other !== key) : [...free, key])} />
-            <span>{heading(key)}: {free.includes(key) ? <i>anything</i> : <Value value={value} depth={3} />}</span>
+            <span>{heading(key)}: {free.includes(key) ? <i>any value</i> : <Value value={value} depth={3} />}</span>
           </label>
         ))}
       </fieldset>
-      <TextField value={days} onChange={setDays}><Label>For how many days</Label><Input inputMode="numeric" /></TextField>
-      <TextField value={reason} onChange={setReason}><Label>Why <span>if you like</span></Label><Input /></TextField>
+      <TextField value={days} onChange={setDays}><Label>Valid for (days)</Label><Input inputMode="numeric" /></TextField>
+      <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
     </Ask>
   )
 }

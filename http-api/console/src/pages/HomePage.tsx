@@ -25,15 +25,15 @@ export default function HomePage() {
   const now = useNow()
   const questions = approvals.data.items
   const doubts = (counts?.unknownOutcomes ?? 0) > 0
-  // A single call of a tool is a run that lists leave out, but its outcome has to be settled all the same.
+  // Lists hide standalone tool calls by default, but their unknown outcomes must also be resolved.
   const lost = useQuery({ ...read('/v1/runs', { query: { waitingFor: 'outcome', hidden: true, limit: 3 } }), enabled: doubts }).data?.items ?? []
   const order = ['unknown', 'running', 'asks', 'waits']
   const lines = [...running.data.items, ...waiting.data.items].sort((a, b) => order.indexOf(stateOf(a)) - order.indexOf(stateOf(b))).slice(0, 7)
   const way = counts ? counts.running + counts.waiting : 0
   return (
-    <Page title={questions.length === 0 ? 'Nothing needs you' : questions.length === 1 ? 'One decision is yours' : `${number(questions.length)} decisions are yours`} lead={counts && <Lead counts={counts} />}>
+    <Page title={questions.length === 0 ? 'No approvals are waiting for you' : questions.length === 1 ? 'One approval is waiting for you' : `${number(questions.length)} approvals are waiting for you`} lead={counts && <Lead counts={counts} />}>
       {questions.length > 0 && (
-        <section className={css.mine} aria-label="Waits for you">
+        <section className={css.mine} aria-label="Pending approvals">
           {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (
             <Link key={id} to="/approvals/$id" params={{ id }} className={css.question}>
               <Aspect state="asks" word={false} />
@@ -49,15 +49,15 @@ export default function HomePage() {
           <Aspect state="unknown" word={false} />
           <div>
             <h2>Did “{heading(line.waitingFor.find((hold) => hold.startsWith('outcome'))?.split('/').at(-1) ?? '')}” take effect?</h2>
-            <p>Its answer was lost. It belongs to “{heading(line.workflow.name)}”, which began {span(now - Date.parse(line.startedAt))} ago. Nothing is sent again until somebody has looked.</p>
+            <p>The response was lost. The call belongs to “{heading(line.workflow.name)}”, which started {span(now - Date.parse(line.startedAt))} ago. It is not retried until you resolve it.</p>
           </div>
-          <ButtonLink href={`/runs/${line.id}`}>Settle it</ButtonLink>
+          <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>
         </section>
       ))}
       <div className={css.pair}>
         <section className={css.board} data-theme="dark">
-          <h2>Under way {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
-          {lines.length === 0 ? <p className={css.calm}>Nothing runs. <Link to="/workflows">Start something</Link></p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
+          <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
+          {lines.length === 0 ? <p className={css.calm}>No active runs. <Link to="/workflows">Start a workflow</Link></p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
         </section>
         {counts && <Spent spent={counts.spentToday} />}
       </div>
@@ -67,9 +67,9 @@ export default function HomePage() {
 
 function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Summary }) {
   const last = useQuery({ ...read('/v1/approvals', { query: { status: 'approved', limit: 1 } }), enabled: approvals === 0 }).data?.items[0]?.decisions.at(-1)
-  const lost = unknownOutcomes > 0 && <>{number(unknownOutcomes)} {unknownOutcomes === 1 ? 'call' : 'calls'} may or may not have taken effect. </>
+  const lost = unknownOutcomes > 0 && <>{number(unknownOutcomes)} {unknownOutcomes === 1 ? 'call' : 'calls'} {unknownOutcomes === 1 ? 'has' : 'have'} an unknown outcome. </>
   const failed = faulted > 0 && <><Link to="/runs" search={{ status: 'faulted' } as never}>{number(faulted)} {faulted === 1 ? 'run has' : 'runs have'} failed</Link> since yesterday. </>
-  return <>{lost}{failed}{last && !lost && <>The last decision was {name(last.by)}'s, {moment(last.at)}. </>}Everything {lost || failed ? 'else ' : ''}runs by itself.</>
+  return <>{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!lost && !failed && 'No runs need attention.'}</>
 }
 
 function Spent({ spent }: { spent: Summary['spentToday'] }) {
@@ -81,10 +81,10 @@ function Spent({ spent }: { spent: Summary['spentToday'] }) {
       <h2>Spent today</h2>
       <p className={css.sum}>{dollars(sum)}</p>
       {budget && <>
-        <p className="quiet">{dollars(budget.used.money)} of the {dollars(budget.limits.money!)} of “{budget.name}”</p>
-        <div className={css.bar} role="img" aria-label={`${Math.round(part * 100)} % of the budget ${budget.name}`}><i style={{ width: `${part * 100}%` }} /></div>
+        <p className="quiet">{dollars(budget.used.money)} of {dollars(budget.limits.money!)} in budget “{budget.name}”</p>
+        <div className={css.bar} role="img" aria-label={`${Math.round(part * 100)}% of the budget ${budget.name}`}><i style={{ width: `${part * 100}%` }} /></div>
       </>}
-      {spent.length === 0 ? <p className="quiet">No agent has asked a model today.</p> : <dl>{spent.slice(0, 6).map(({ agent, money }) => <div key={agent}><dt>{agent}</dt><dd className="figures">{dollars(money)}</dd></div>)}</dl>}
+      {spent.length === 0 ? <p className="quiet">No agent has called a model today.</p> : <dl>{spent.slice(0, 6).map(({ agent, money }) => <div key={agent}><dt>{agent}</dt><dd className="figures">{dollars(money)}</dd></div>)}</dl>}
     </section>
   )
 }

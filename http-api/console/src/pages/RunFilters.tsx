@@ -11,14 +11,14 @@ export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: 
 
 const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden'] as const
 
-/** What an address says of runs, as texts in one order: the router makes numbers of what looks like them. */
+/** Normalizes the filters in the URL to strings in a fixed order, because the router parses numeric values. */
 export const searched = (given: Search): Search => Object.fromEntries(KEYS.filter((key) => given[key] !== undefined && given[key] !== '').map((key) => [key, String(given[key])]))
 
-/** Days are those of the reader's clock. */
+/** Dates use the browser's time zone. */
 const day = (at?: string) => (at ? new Date(at).toLocaleDateString('sv') : '')
 const on = (date: string, time: string) => (/^[1-9]\d{3}-/.test(date) ? new Date(`${date}T${time}`).toISOString() : undefined)
 
-/** What narrows the list beyond words and state, and the searches that the reader keeps. */
+/** The workflow and date filters, and the user's saved searches. */
 export function RunFilters({ search, narrow, replace, children }: { children: ReactNode; search: Search; narrow: (more: Search) => void; replace: (search: Search) => void }) {
   const cache = useQueryClient()
   const all = useQuery(workflows).data ?? []
@@ -31,27 +31,27 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
       {children}
       <div><label htmlFor="workflow">Workflow</label>
         <select id="workflow" value={search.workflow ? `${search.namespace}/${search.workflow}` : ''} onChange={({ target }) => { const [namespace, workflow] = target.value.split('/'); narrow({ namespace, workflow }) }}>
-          <option value="">any</option>{all.map(({ namespace, name }) => <option key={`${namespace}/${name}`} value={`${namespace}/${name}`}>{heading(name)} ({namespace})</option>)}
+          <option value="">Any</option>{all.map(({ namespace, name }) => <option key={`${namespace}/${name}`} value={`${namespace}/${name}`}>{heading(name)} ({namespace})</option>)}
         </select>
       </div>
       <div><label htmlFor="from">Started from</label><Day id="from" value={day(search.from)} change={(date) => narrow({ from: on(date, '00:00') })} /></div>
-      <div><label htmlFor="to">Until</label><Day id="to" value={day(search.to)} change={(date) => narrow({ to: on(date, '23:59:59.999') })} /></div>
+      <div><label htmlFor="to">Started until</label><Day id="to" value={day(search.to)} change={(date) => narrow({ to: on(date, '23:59:59.999') })} /></div>
       {saved.length > 0 && <div><label htmlFor="saved">Saved searches</label>
         <select id="saved" value={now?.id ?? ''} onChange={({ target }) => replace(saved.find(({ id }) => id === target.value)?.query ?? {})}>
-          <option value="">none</option>{saved.map(({ id, title }) => <option key={id} value={id}>{title}</option>)}
+          <option value="">None</option>{saved.map(({ id, title }) => <option key={id} value={id}>{title}</option>)}
         </select>
       </div>}
-      {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Forget this search</Button> : narrowed && (
-        <FormDialog button="Save this search …" title="Save this search" act="Save it" fields={[{ name: 'title', needed: true, hint: 'Only you see it, wherever you sign in' }]}
+      {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Delete saved search</Button> : narrowed && (
+        <FormDialog button="Save search …" title="Save search" act="Save" fields={[{ name: 'title', needed: true, hint: 'Saved searches are private and available on all your devices' }]}
           send={({ title }) => got(gateway.PUT('/v1/searches/{name}', { params: { path: { name: fresh() } }, body: { title: title!.trim(), query: { ...search } } }))} />
       )}
-      {narrowed && <Button look="quiet" onPress={() => replace({})}>Show all</Button>}
+      {narrowed && <Button look="quiet" onPress={() => replace({})}>Clear filters</Button>}
       {forget.error && <p role="alert">{forget.error.message}</p>}
     </Bar>
   )
 }
 
-/** A date that is half typed is none yet, and must not be wiped for that. */
+/** A partly typed date has no value yet, so the field is not overwritten while it has the focus. */
 function Day({ id, value, change }: { id: string; value: string; change: (date: string) => void }) {
   return <input id={id} type="date" max="9999-12-31" ref={(field) => { if (field && field !== document.activeElement) field.value = value }} onChange={({ target }) => change(target.value)} />
 }

@@ -14,10 +14,10 @@ import css from './RunsPage.module.css'
 type Status = Schemas['RunStatus']
 
 const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; name: string; count?: 'running' | 'waiting' | 'suspended' | 'faulted' | 'unknownOutcomes' }[] = [
-  { status: 'waiting', waitingFor: 'approval', state: 'asks', name: 'Wait for a person' }, { status: 'waiting', waitingFor: 'outcome', state: 'unknown', name: 'Outcome unknown', count: 'unknownOutcomes' },
-  { status: 'waiting', state: 'waits', name: 'Wait', count: 'waiting' }, { status: 'running', state: 'running', name: 'Running', count: 'running' },
+  { status: 'waiting', waitingFor: 'approval', state: 'asks', name: 'Awaiting approval' }, { status: 'waiting', waitingFor: 'outcome', state: 'unknown', name: 'Outcome unknown', count: 'unknownOutcomes' },
+  { status: 'waiting', state: 'waits', name: 'Waiting', count: 'waiting' }, { status: 'running', state: 'running', name: 'Running', count: 'running' },
   { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
-  { status: 'completed', state: 'done', name: 'Done' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
+  { status: 'completed', state: 'done', name: 'Completed' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
 ]
 const PAUSE = 250
 
@@ -30,7 +30,7 @@ export default function RunsPage() {
   const chosen = search.waitingFor ?? search.status
   const choose = (id: unknown) => {
     const { status, waitingFor } = KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}
-    // Single calls of tools need people too, and a run may wait for one while another branch works.
+    // Include standalone tool calls, and runs that wait in one branch while another branch is running.
     wanted({ status: waitingFor ? undefined : status, waitingFor, hidden: waitingFor && 'true' })
   }
   const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
@@ -43,7 +43,7 @@ export default function RunsPage() {
   const list = useRef<HTMLUListElement>(null)
   const [top, setTop] = useState(0)
   useLayoutEffect(() => setTop(list.current?.offsetTop ?? 0), [])
-  // Its functions stay within this component.
+  // The virtualizer's functions are not passed outside this component.
   // oxlint-disable-next-line react/incompatible-library
   const rows = useWindowVirtualizer({ count: lines.length, estimateSize: () => (innerWidth > 760 ? 61 : 90), overscan: 6, scrollMargin: top, initialRect: { width: innerWidth, height: innerHeight } })
   const seen = rows.getVirtualItems().at(-1)?.index ?? 0
@@ -52,17 +52,17 @@ export default function RunsPage() {
 
   const way = counts && counts.running + counts.waiting + counts.suspended
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No run is under way' : way === 1 ? 'One run is under way' : `${way.toLocaleString('en')} runs are under way`} lead={counts && troubles(counts)}>
+    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && troubles(counts)}>
       <div className={css.filter}>
-        <ToggleButtonGroup aria-label="Show only" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
+        <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
           {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><Aspect state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
-        {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>only {label} <span aria-hidden>×</span><span className="hidden">, show all</span></button>}
+        {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
       <RunFilters search={search} narrow={wanted} replace={replace}><Words words={q} find={(words) => wanted({ q: words })} /></RunFilters>
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
-        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No run is like that.' : 'Nothing has run yet.'}</p>}
+        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No runs match these filters.' : 'No runs yet. Start a workflow to create one.'}</p>}
         <ul ref={list} style={{ height: rows.getTotalSize() }}>
           {rows.getVirtualItems().map(({ index, start, key }) => (
             <li key={key} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1} style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
@@ -73,20 +73,20 @@ export default function RunsPage() {
   )
 }
 
-/** Looks while one types, but not for every letter. */
+/** A search field that waits for a typing pause before it searches. */
 function Words({ words, find }: { words: string; find: (words: string) => void }) {
   const [typed, type] = useState<string>()
   const due = useRef(0)
   useEffect(() => () => clearTimeout(due.current), [])
   const later = (next: string) => { type(next); clearTimeout(due.current); due.current = window.setTimeout(() => find(next.trim()), PAUSE) }
-  return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Find a run</Label><Input placeholder="Name, label or number" /></SearchField>
+  return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Search runs</Label><Input placeholder="Name, label or ID" /></SearchField>
 }
 
 function troubles({ faulted, unknownOutcomes, approvals }: Summary): string {
   const said = [
-    faulted > 0 && `${faulted === 1 ? 'One has' : `${faulted.toLocaleString('en')} have`} failed since yesterday`,
-    unknownOutcomes > 0 && `of ${unknownOutcomes === 1 ? 'one' : unknownOutcomes.toLocaleString('en')} nobody knows whether a call took effect`,
-    approvals > 0 && `${approvals === 1 ? 'one waits' : `${approvals} wait`} for you`,
+    faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
+    unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
+    approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,
   ].filter(Boolean).join(', ')
-  return said ? `${said.charAt(0).toUpperCase()}${said.slice(1)}.` : 'Nothing is wrong.'
+  return said ? `${said.charAt(0).toUpperCase()}${said.slice(1)}.` : 'No runs need attention.'
 }

@@ -7,7 +7,7 @@ import css from './SignInPage.module.css'
 
 interface Ways { key: boolean; oidc: { name: string; label: string; start: string }[] }
 
-/** Where the person wanted to go: a page of this console, never another site. */
+/** Returns the page to open after sign-in. Other origins are ignored to prevent an open redirect. */
 const target = () => {
   const to = new URLSearchParams(location.search).get('to') ?? '/'
   const url = new URL(to, location.origin)
@@ -22,12 +22,12 @@ export default function SignInPage() {
     event.preventDefault()
     const answer = await fetch('/v1/session', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ key: key.trim() }) }).catch(() => null)
     if (answer?.ok) return location.replace(target())
-    setFault(!answer ? 'The gateway does not answer.' : answer.status === 401 ? 'The gateway does not know this key.' : `The gateway says no (${answer.status}).`)
+    setFault(!answer ? 'The gateway is not responding. Try again.' : answer.status === 401 ? 'This API key is not valid.' : `Sign-in failed with HTTP status ${answer.status}.`)
   }
   const others = ways?.oidc ?? []
   const form = (
     <form onSubmit={(event) => void enter(event)}>
-      <TextField type="password" value={key} onChange={(next) => { setKey(next); setFault('') }} isInvalid={fault !== ''} validationBehavior="aria"><Label>Key</Label><Input autoComplete="current-password" /></TextField>
+      <TextField type="password" value={key} onChange={(next) => { setKey(next); setFault('') }} isInvalid={fault !== ''} validationBehavior="aria"><Label>API key</Label><Input autoComplete="current-password" /></TextField>
       {fault && <p role="alert" className={css.fault}>{fault}</p>}
       <Button type="submit" look={others.length === 0 ? 'main' : 'plain'}>Sign in</Button>
     </form>
@@ -45,7 +45,7 @@ export default function SignInPage() {
   )
 }
 
-/** The diagram above the levers: of all the ways through the station, one is set, and it leads to the door. */
+/** The decorative track diagram behind the sign-in form. */
 function Diagram() {
   return (
     <svg className={css.diagram} viewBox="-720 -450 1440 900" preserveAspectRatio="xMidYMid slice" aria-hidden>

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { changes, next, typed } from './decision'
 
-describe('a changed value', () => {
-  it('stays what it was: a number a number, a list a list, a text a text', () => {
+describe('an edited argument', () => {
+  it('keeps its type', () => {
     expect(typed(12, '13.5')).toBe(13.5)
     expect(typed(12, 'twelve')).toBeUndefined()
     expect(typed('12', '13')).toBe('13')
@@ -11,14 +11,14 @@ describe('a changed value', () => {
     expect(typed(true, 'No')).toBe(false)
   })
 
-  it('is named when it changed, came or went', () => {
+  it('is reported when it is changed, added or removed', () => {
     expect(changes({ to: 'a', amount: 1 }, { to: 'b', note: 'x' }).map(({ name }) => name)).toEqual(['to', 'amount', 'note'])
   })
 })
 
-describe('what follows a decision', () => {
+describe('the steps after a decision', () => {
   const steps = { do: [{ ask: { call: 'approval' } }, { pay: { try: [{ transfer: {} }, { book: {} }] } }, { which: { switch: [] } }, { later: {} }] } as never
-  it('is what the workflow does next, up to where it could go several ways', () => {
+  it('are listed up to the next switch', () => {
     expect(next(steps, '/do/0/ask')).toEqual(['Pay', 'Which'])
     expect(next(steps, '/do/1/pay/try/0/transfer')).toEqual(['Book', 'Which'])
   })

@@ -5,9 +5,9 @@ import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
 import { last, spoken } from './words'
 
-const TITLES = { failed: 'Why it failed', stuck: 'Why it does not go on', waiting: 'What it waits for', well: '' }
+const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', well: '' }
 
-/** The first cause, not the last error; what led from it to here, and what to do. */
+/** Shows the root cause of a failed or stalled run, the chain of events, and a suggested action. */
 export function Diagnosis({ id, status, find }: { id: string; status: string; find: (task: string) => void }) {
   const wanted = ['faulted', 'waiting', 'suspended'].includes(status)
   const found = useQuery({ ...read('/v1/runs/{id}/diagnosis', { path: { id } }), enabled: wanted, retry: false }).data
@@ -18,10 +18,10 @@ export function Diagnosis({ id, status, find }: { id: string; status: string; fi
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>
       <p className={css.cause}>{place(first.task)} {spoken(first.why)}</p>
-      {found.next && <p><b>What to do:</b> {spoken(found.next)}</p>}
-      {others.length > 0 && <details><summary>Other things that may have led to it</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ul></details>}
-      {found.chain.length > 1 && <details><summary>How it came from there to here</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ol></details>}
-      {found.differs.length > 0 && <details><summary>What was different when it last went well</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> then, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
+      {found.next && <p><b>Suggested action:</b> {spoken(found.next)}</p>}
+      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ul></details>}
+      {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ol></details>}
+      {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
       {found.alike.count > 0 && <p className="quiet">{found.alike.count === 1 ? 'One other run' : `${found.alike.count} other runs`} ended the same way{found.alike.runs[0] && <>, such as <Link to="/runs/$id" params={{ id: found.alike.runs[0] }}>{found.alike.runs[0]}</Link></>}.</p>}
     </section>
   )

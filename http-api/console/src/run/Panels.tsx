@@ -13,13 +13,13 @@ import { last, pointer, sentence, type Run } from './words'
 
 const MOST = 60
 
-/** What the run did in other systems. */
+/** Lists the calls that the run made to external systems. */
 export function Outside({ calls }: { calls: Call[] }) {
   const tools = calls.filter(({ agent }) => !agent)
   if (tools.length === 0) return null
   return (
     <section className={css.panel}>
-      <h2>Done outside</h2>
+      <h2>External calls</h2>
       <ul className={css.outside}>
         {tools.slice(-MOST).map((call) => (
           <li key={call.key}>
@@ -27,19 +27,19 @@ export function Outside({ calls }: { calls: Call[] }) {
             <details>
               <summary><b>{last(call.task)}</b><span>{call.target}, {clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
               {call.fault && <p className={css.fault}>{sentence(call.fault)}</p>}
-              <p className="quiet">Sent</p><Value value={call.what} />
-              {call.answer !== undefined && <><p className="quiet">Answered</p><Value value={call.answer} /></>}
+              <p className="quiet">Arguments</p><Value value={call.what} />
+              {call.answer !== undefined && <><p className="quiet">Result</p><Value value={call.answer} /></>}
             </details>
-            <code title="The key that keeps this from happening twice">{call.key.slice(-6)}</code>
+            <code title="Idempotency key">{call.key.slice(-6)}</code>
           </li>
         ))}
       </ul>
-      {tools.length > MOST && <p className="quiet">The last {MOST} of {tools.length.toLocaleString('en')}.</p>}
+      {tools.length > MOST && <p className="quiet">Showing the last {MOST} of {tools.length.toLocaleString('en')} calls.</p>}
     </section>
   )
 }
 
-/** Who said what to whom, in its order. */
+/** Shows the messages between agents as a sequence diagram. */
 export function Between({ calls, workflow }: { calls: Call[]; workflow: string }) {
   const talks = calls.filter(({ agent }) => agent)
   if (talks.length === 0) return null
@@ -55,7 +55,7 @@ export function Between({ calls, workflow }: { calls: Call[]; workflow: string }
   const names = [workflow, ...agents]
   return (
     <section className={css.panel}>
-      <h2>Between the agents</h2>
+      <h2>Agent messages</h2>
       <div className={css.crew} style={{ '--lines': names.length } as CSSProperties}>
         {names.map((name) => <b key={name}>{heading(name)}</b>)}
         <ol>
@@ -70,17 +70,17 @@ export function Between({ calls, workflow }: { calls: Call[]; workflow: string }
   )
 }
 
-/** What was said; of an answer that is data its longest text, which tells people most. */
+/** Returns the text of a message. For a JSON object, it returns the longest string value. */
 const words = (value: unknown): string => {
   try {
     const data: unknown = typeof value === 'string' && value.startsWith('{') ? JSON.parse(value) : value
     if (typeof data === 'object' && data !== null) return Object.values(data).filter((part) => typeof part === 'string').sort((a, b) => b.length - a.length)[0] ?? JSON.stringify(data)
-  } catch { /* It only looked like data. */ }
+  } catch { /* The text is not valid JSON, so it is shown unchanged. */ }
   return String(value ?? '')
 }
 const short = (value: unknown) => { const text = words(value); return text.length > 110 ? `${text.slice(0, 110)} …` : text }
 
-/** Where the time and the money went. */
+/** Shows the duration of each step and the model cost. */
 export function Times({ blocks, history, run, state }: { blocks: Block[]; history: ReturnType<typeof useHistory>; run: Run; state: (block: Block) => State }) {
   const now = useNow()
   const start = Date.parse(run.startedAt)
@@ -92,7 +92,7 @@ export function Times({ blocks, history, run, state }: { blocks: Block[]; histor
   const { inputTokens = 0, outputTokens = 0, costMicros = 0 } = run.usage
   return (
     <section className={css.panel}>
-      <h2>Where the time went</h2>
+      <h2>Timeline</h2>
       <ul className={css.times}>
         {blocks.flatMap((block) => {
           const step = history.steps.get(pointer(block))
@@ -101,8 +101,8 @@ export function Times({ blocks, history, run, state }: { blocks: Block[]; histor
           return <li key={block.name}><span>{heading(block.name)}</span><i data-state={state(block)} style={{ marginLeft: `min(${((step.from - start) / whole) * 100}%, 100% - 3px)`, width: `max(3px, ${((to - step.from) / whole) * 100}%)` }} /><span className="figures">{span(to - step.from)}</span></li>
         })}
       </ul>
-      {asked && <p className="quiet">{people > 0 ? `Work took ${span(Math.max(0, whole - people))}, people ${span(people)}.` : `Work took ${span(whole)}.`}</p>}
-      {inputTokens + outputTokens > 0 && <p className="quiet">{(inputTokens + outputTokens).toLocaleString('en')} tokens of models, for {dollars(costMicros / 1e6)}.</p>}
+      {asked && <p className="quiet">{people > 0 ? `Execution took ${span(Math.max(0, whole - people))}, and approvals took ${span(people)}.` : `Execution took ${span(whole)}.`}</p>}
+      {inputTokens + outputTokens > 0 && <p className="quiet">Model calls used {(inputTokens + outputTokens).toLocaleString('en')} tokens and cost {dollars(costMicros / 1e6)}.</p>}
     </section>
   )
 }

@@ -32,7 +32,7 @@ export default function RunPage() {
   return <Follow key={id} id={id} />
 }
 
-/** Reads without suspending: React would hold the page back for 300 ms, and the history would not even be asked for meanwhile. */
+/** Loads the run without Suspense, which would delay both the page and the history request by 300 ms. */
 function Follow({ id }: { id: string }) {
   const cache = useQueryClient()
   const query = read('/v1/runs/{id}', { path: { id } })
@@ -53,7 +53,7 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
   const blocks = useMemo(() => [...every(workflow.main)], [workflow])
   const stateOf = useMemo(() => states(workflow, history.steps), [workflow, history.steps])
   const [chosen, select] = useState<string | null>(null)
-  // Without a choice the step that the sentence is about.
+  // By default, select the step that the page title refers to.
   const here = run.error?.instance ?? run.waitingFor[0]?.task ?? run.currentTasks.at(-1) ?? ''
   const selected = blocks.find(({ path }) => key(path) === chosen) ?? blocks.filter((block) => here.startsWith(pointer(block))).at(-1) ?? blocks.at(-1)
   const { title, lead } = standing(run, approval, now)
@@ -66,12 +66,12 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
   }
   return (
     <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<Steer run={run} approval={asks?.id} />}>
-      {!history.up && <p role="status" className={css.cut}>The gateway does not answer. What you see is the last that is known; it goes on by itself.</p>}
+      {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
       {lost.map((hold) => <Settle key={hold.id ?? hold.task} run={run} hold={hold} />)}
       {conversations.map((name) => <Conversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} />)}
-      <div className={css.desk}>
+      <div className={css.layout}>
         <section className={css.board} aria-label="Steps" data-theme="dark">
-          {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? `, by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'The end'}
+          {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
             selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
         </section>
         <div className={css.side}>
@@ -87,7 +87,7 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
   )
 }
 
-/** What can be done with the run as it stands. */
+/** The actions that are available in the run's current state. */
 function Steer({ run, approval }: { run: Run; approval?: string }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
@@ -104,15 +104,15 @@ function Steer({ run, approval }: { run: Run; approval?: string }) {
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
       <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
-      {run.status === 'suspended' ? <Button look="main" onPress={() => resume.mutate()}>Let it go on</Button> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
+      {run.status === 'suspended' ? <Button look="main" onPress={() => resume.mutate()}>Resume</Button> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
-        <Ask button="Cancel …" title="Cancel this run?" act="Cancel the run" stop run={cancel}>
-          <p>What it has done stays done, unless its workflow says how to undo it. It cannot be taken up again.</p>
-          <TextField value={reason} onChange={setReason}><Label>Why <span>if you like</span></Label><Input /></TextField>
+        <Ask button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
+          <p>Completed steps are not undone unless the workflow defines compensation. A cancelled run cannot be resumed.</p>
+          <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
         </Ask>
       )}
-      {run.status === 'faulted' && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Try again from there</Button>}
-      {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Decide</ButtonLink>}
+      {run.status === 'faulted' && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
+      {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>
   )
 }
@@ -121,12 +121,12 @@ function About({ run }: { run: Run }) {
   const row = (name: string, value: ReactNode) => <div><dt>{name}</dt><dd>{value}</dd></div>
   return (
     <section className={css.panel}>
-      <h2>This run</h2>
+      <h2>Run details</h2>
       <dl className={css.values}>
-        {row('Number', <code>{run.id}</code>)}
+        {row('ID', <code>{run.id}</code>)}
         {row('Workflow', <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
         {Object.entries(run.labels).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
-        {run.parent && row('Began in', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
+        {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
         {run.forkedFrom && row('Forked from', <Link to="/runs/$id" params={{ id: run.forkedFrom.run }}>{run.forkedFrom.run}</Link>)}
       </dl>
     </section>

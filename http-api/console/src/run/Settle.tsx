@@ -9,7 +9,7 @@ import { last, type Run } from './words'
 
 type Outcome = Schemas['Resolution']['outcome']
 
-/** A call of which nobody knows whether it took effect: only somebody who has looked can tell. */
+/** Lets a user resolve a call with an unknown outcome after checking the target system. */
 export function Settle({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
@@ -24,12 +24,12 @@ export function Settle({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] })
       <Aspect state="unknown" word={false} />
       <div>
         <h2>Did “{last(hold.task)}” take effect?</h2>
-        <p>Look there first{hold.id && <>; the call bears the key <code>{hold.id}</code></>}.</p>
-        <TextField value={reason} onChange={setReason}><Label>How do you know? {asked && reason.trim() === '' && <span>say it, so that others can follow</span>}</Label><Input /></TextField>
+        <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.id}</code></>}.</p>
+        <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
         <div className={css.acts}>
-          <Button onPress={() => say('succeeded')}>Yes, it did</Button>
-          <Button onPress={() => say('failed')}>No, and let it fail</Button>
-          <Button onPress={() => say('retry')}>No, send it again</Button>
+          <Button onPress={() => say('succeeded')}>Mark as succeeded</Button>
+          <Button onPress={() => say('failed')}>Mark as failed</Button>
+          <Button onPress={() => say('retry')}>Retry the call</Button>
         </div>
         {settle.error && <p role="alert" className={css.fault}>{settle.error.message}</p>}
       </div>

@@ -16,7 +16,7 @@ import { fault, line, pointer, type Run } from './words'
 
 const MOST = 200
 
-/** One step: what happened in it, what came in and went out, and the events themselves. */
+/** Shows the history, input, output and raw events of one step. */
 export function StepPanel({ run, block, state, history }: { run: Run; block: Block; state: State; history: ReturnType<typeof useHistory> }) {
   const at = pointer(block)
   const step = history.steps.get(at)
@@ -26,19 +26,19 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
     <section className={css.panel}>
       <header><h2>{heading(block.name)}</h2><Aspect state={state} small /></header>
       <Tabs>
-        <TabList aria-label="About this step" className={css.tabs!}><Tab id="story">Story</Tab><Tab id="values">Values</Tab><Tab id="raw">Raw</Tab></TabList>
+        <TabList aria-label="Step details" className={css.tabs!}><Tab id="story">History</Tab><Tab id="values">Input and output</Tab><Tab id="raw">Raw events</Tab></TabList>
         <TabPanel id="story" className={css.tab!}>
-          {story.length === 0 ? <p className="quiet">The run has not come here.</p> : (
+          {story.length === 0 ? <p className="quiet">The run has not reached this step.</p> : (
             <ol className={css.story}>
               {story.slice(-MOST).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
             </ol>
           )}
-          {(story.length > MOST || events.length > MOST * 3) && <p className="quiet">The last of {events.length.toLocaleString('en')} events.</p>}
+          {(story.length > MOST || events.length > MOST * 3) && <p className="quiet">Showing the most recent of {events.length.toLocaleString('en')} events.</p>}
         </TabPanel>
         <TabPanel id="values" className={css.tab!}>
           {step?.error && <p className={css.fault}>{fault(step.error)}</p>}
-          <h3>Came in</h3><Value value={step?.input} />
-          <h3>Went out</h3><Value value={step?.output} />
+          <h3>Input</h3><Value value={step?.input} />
+          <h3>Output</h3><Value value={step?.output} />
         </TabPanel>
         <TabPanel id="raw" className={css.tab!}><Raw value={events.slice(-MOST)} /></TabPanel>
       </Tabs>
@@ -47,7 +47,7 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
   )
 }
 
-/** Another run that shares this one's past up to the step, and goes its own way from there. */
+/** Starts a new run that shares this run's history up to the step. */
 function Fork({ run, before }: { run: Run; before?: Happening }) {
   const go = useNavigate()
   const [version, setVersion] = useState('')
@@ -57,9 +57,9 @@ function Fork({ run, before }: { run: Run; before?: Happening }) {
   })
   if (!before) return null
   return (
-    <Ask button="Fork from here …" title="Begin a new run from this step?" act="Begin it" run={fork}>
-      <p>It shares everything that came before. What is done outside from here on is done again, and questions are asked again.</p>
-      <TextField value={version} onChange={setVersion}><Label>Version of the workflow <span>this run's, if left empty</span></Label><Input placeholder={run.workflow.version} /></TextField>
+    <Ask button="Fork from here …" title="Fork a new run from this step?" act="Fork run" run={fork}>
+      <p>The new run shares the history before this step. Later calls are executed again, and later approvals are requested again.</p>
+      <TextField value={version} onChange={setVersion}><Label>Workflow version <span>optional</span></Label><Input placeholder={run.workflow.version} /></TextField>
     </Ask>
   )
 }

@@ -5,17 +5,17 @@ import type { Step } from './history'
 
 const steps = (...tasks: string[]) => new Map(tasks.map((task): [string, Step] => [task, { state: 'done', from: 0, times: 1 }]))
 
-it('names the places where values differ, whatever the order of their fields', () => {
+it('reports the paths at which values differ, regardless of field order', () => {
   expect([...differences({ a: 1, b: [1, { c: null }] }, { b: [1, {}], a: 1 })]).toEqual([{ at: '.b[1].c', one: null, other: undefined }])
   expect([...differences([], {})]).toHaveLength(1)
 })
 
-it('knows a step again after another was put before it', () => {
+it('matches a step after another step was inserted before it', () => {
   expect(paired(steps('/do/0/a', '/do/1/c'), steps('/do/0/a', '/do/1/b', '/do/2/c')).map(({ task, one, other }) => [task, !!one, !!other]))
     .toEqual([['/do/a', true, true], ['/do/b', false, true], ['/do/c', true, true]])
 })
 
-it('hands what a call answered to the next step, and to every branch of it', () => {
+it('passes the result of a call to the next step and to each of its branches', () => {
   const flow = new Flow()
   const start = (id: number, parent: number, shape = 'LEAF') => { flow.take({ type: 'task.created', data: { id, parent, shape } }); return flow.take({ type: 'task.started', data: { id } }) }
   flow.take({ type: 'workflow.started', data: { input: 'given' } })

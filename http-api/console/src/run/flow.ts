@@ -1,13 +1,13 @@
-interface Work { parent: number; shape: string; input: unknown; /** What its next step gets. */ next: unknown; result?: unknown; items: unknown[] }
+interface Work { parent: number; shape: string; input: unknown; /** The input of the next child step. */ next: unknown; result?: unknown; items: unknown[] }
 
 const ROOT = 1
 const SIDE_BY_SIDE = ['fork', 'map', 'collect']
 
-/** Follows values from step to step: a history leaves out what a step got from the one before, and what it hands on as it was answered. */
+/** Reconstructs step inputs and outputs. The history omits values that pass unchanged from one step to the next. */
 export class Flow {
   private readonly works = new Map<number, Work>()
 
-  /** For the start of a step what came in, for its end what went out. */
+  /** Returns the input for an event that starts a step, and the output for an event that completes it. */
   take({ type, data }: { type: string; data: Record<string, unknown> }): unknown {
     const id = Number(data.id)
     if (type === 'workflow.started') this.begin(ROOT, 0, '', 'value' in data ? data.value : data.input)

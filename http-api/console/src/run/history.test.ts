@@ -5,8 +5,8 @@ import { line } from './words'
 const at = (second: number) => new Date(Date.UTC(2026, 11, 22, 9, 0, second)).toISOString()
 const events = (...given: [string, string, Record<string, unknown>?][]): Happening[] => given.map(([type, task, data = {}], i) => ({ seq: i + 1, time: at(i), type, task, data }))
 
-describe('a history told as steps', () => {
-  it('says that a step asks a person until enough of them have agreed', () => {
+describe('a history summarized as steps', () => {
+  it('shows a step as awaiting approval until the quorum is reached', () => {
     const asked = events(['task.started', '/do/0/ask'], ['approval.requested', '/do/0/ask', { approvalId: 'a' }], ['approval.decided', '/do/0/ask', { approvalId: 'a', settled: false }])
     expect(tell(asked).steps.get('/do/0/ask')?.state).toBe('asks')
     const agreed = [...asked, { ...events(['approval.decided', '/do/0/ask', { approvalId: 'a', settled: true }])[0]!, time: at(9) }]
@@ -14,12 +14,12 @@ describe('a history told as steps', () => {
     expect(tell(agreed).people).toBe(8_000)
   })
 
-  it('does not wake a step that ended by an answer that comes late', () => {
+  it('ignores a late result for a step that has ended', () => {
     const { steps } = tell(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }]))
     expect(steps.get('/do/0/pay')?.state).toBe('skipped')
   })
 
-  it('keeps one line for a call that was sent twice under one key, and says how it ended', () => {
+  it('shows a retried call once, with its outcome', () => {
     const { calls } = tell(events(
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 1 }], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'no answer' }],
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 2 }], ['tool.returned', '/do/0/pay', { key: 'k', outcome: { outcome: 'succeeded', result: { id: 7 } } }],
@@ -27,13 +27,13 @@ describe('a history told as steps', () => {
     expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'done', answer: { id: 7 }, at: at(0) }])
   })
 
-  it('is over when the run ended, and not when it was tried again since', () => {
+  it('is over when the run has ended, unless the run was retried', () => {
     const failed = events(['workflow.started', ''], ['workflow.faulted', ''])
     expect(isOver(failed)).toBe(true)
     expect(isOver([...failed, ...events(['workflow.retried', ''])])).toBe(false)
   })
 
-  it('tells who decided, where, and why', () => {
+  it('reports the approver, the channel and the reason', () => {
     expect(line(events(['approval.decided', '/do/0/ask', { vote: { by: 'user:jana', decision: 'approve', via: 'slack:finance', reason: 'Matches the order.' } }])[0]!)).toEqual({ who: 'jana', what: 'approved, through slack: “Matches the order.”' })
   })
 })

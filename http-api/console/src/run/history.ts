@@ -4,11 +4,11 @@ import { Flow } from './flow'
 
 export type Happening = Omit<Schemas['HistoryEvent'], 'data'> & { data: Record<string, unknown> }
 
-/** How it stands with a step, by its JSON pointer. */
+/** The state of a step. Steps are keyed by JSON pointer. */
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
 export interface Fault { title?: string; detail?: string; status?: number }
 
-/** Something that was done outside, under the key that keeps it from happening twice. */
+/** An external call, identified by its idempotency key. */
 export interface Call { key: string; task: string; target: string; agent: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
 export interface Told { steps: Map<string, Step>; calls: Call[]; people: number; started?: Happening; ended?: Happening }
@@ -22,7 +22,7 @@ const STATES: Record<string, State> = {
   'approval.requested': 'asks', 'approval.expired': 'running',
 }
 
-/** Puts a run's history together: each step as it stands now, and what was done outside. */
+/** Reduces a run's history to the current state of each step and the list of external calls. */
 export function tell(events: Happening[]): Told {
   const told: Told = { steps: new Map(), calls: [], people: 0 }
   const calls = new Map<string, Call>()
@@ -46,7 +46,7 @@ export function tell(events: Happening[]): Told {
       told.steps.set(task, { state, from: step?.from ?? at, times: (step?.times ?? 0) + 1, input: type === 'task.started' ? value : undefined })
       continue
     }
-    // A call that ended does not end its step, and a step that ended is not woken by a call that comes late.
+    // A late result of a call must not reopen a step that has ended.
     if (step.to !== undefined && !type.startsWith('task.')) continue
     step.state = state
     if (state === 'done' || state === 'failed' || state === 'skipped') step.to = at

@@ -4,7 +4,7 @@ import { retried, type Block, type List, type Workflow } from '../workflow/tree'
 import type { Step } from './history'
 import { pointer } from './words'
 
-/** The state of every block: what the history says, and what follows from it about those that it does not name. */
+/** Returns the state of each block. The state of a block without events is inferred from its position. */
 export function states(workflow: Workflow, steps: Map<string, Step>): (block: Block) => State {
   const found = new Map<string, State>()
   const walk = (list: List | null) => {
@@ -14,7 +14,7 @@ export function states(workflow: Workflow, steps: Map<string, Step>): (block: Bl
       const own = steps.get(pointer(block))?.state
       const inner = retried(block)
       const within = inner && own === 'running' ? steps.get(pointer(inner))?.state : undefined
-      // The run went past: this was on another way.
+      // A step without events before the last reached step was on a branch that the run did not take.
       found.set(key(block.path), (within === 'done' ? own : within) ?? own ?? (i < reached && list.role !== 'branches' ? 'skipped' : 'ahead'))
       block.lists.forEach(walk)
     })

@@ -4,7 +4,7 @@ import { isOver, tell, type Happening } from './history'
 
 const SHORT = 150
 
-/** A run's history from its beginning, and then live. `live` says that more may come; `changed` is called when something has. */
+/** Streams a run's history from the start. `live` means that more events may arrive, and `changed` is called when they do. */
 export function useHistory(id: string, live: boolean, changed?: () => void) {
   const [events, setEvents] = useState<Happening[]>([])
   const [up, setUp] = useState(true)
@@ -14,7 +14,7 @@ export function useHistory(id: string, live: boolean, changed?: () => void) {
   useEffect(() => {
     const stop = new AbortController()
     let due = 0
-    // A long history comes in hundreds of pieces: the longer it is, the more rarely the page is drawn anew, but its end at once.
+    // A long history arrives in hundreds of chunks, so it is rendered less often. The final event is rendered immediately.
     const draw = () => { due = 0; setEvents([...heard.current]); tellOthers.current?.() }
     void follow(`/v1/runs/${encodeURIComponent(id)}/history`, {
       last: String(heard.current.at(-1)?.seq ?? ''), signal: stop.signal, line: setUp, done: () => isOver(heard.current),

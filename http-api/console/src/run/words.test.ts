@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { spoken } from './words'
 
-it('says moments and people as one does, and leaves other texts alone', () => {
+it('formats timestamps and principals and leaves other text unchanged', () => {
   const soon = new Date()
   soon.setHours(23, 59, 0, 0)
   expect(spoken(`waits for role:compliance-officer until ${soon.toISOString()}`)).toBe('Waits for a compliance officer until 23:59.')

@@ -5,12 +5,12 @@ import dialog from './Dialog.module.css'
 
 interface Act { mutate: (_: void, then: { onSuccess: () => void }) => void; isPending: boolean; error: Error | null; reset: () => void }
 
-/** A small form over the page, for what needs more than one word. */
+/** A button that opens a dialog with a small form and a confirmation. */
 export function Ask({ button, title, act, run, ready = true, look = 'quiet', stop, children }: { button: string; title: string; act: string; run: Act; ready?: boolean; look?: 'quiet' | 'plain' | 'main' | 'stop'; stop?: boolean; children?: ReactNode }) {
   return (
     <DialogTrigger onOpenChange={() => run.reset()}>
       <Button look={look}>{button}</Button>
-      <ModalOverlay className={dialog.veil!} isDismissable>
+      <ModalOverlay className={dialog.overlay!} isDismissable>
         <Modal>
           <Dialog className={dialog.dialog!}>
             {({ close }) => (
@@ -19,7 +19,7 @@ export function Ask({ button, title, act, run, ready = true, look = 'quiet', sto
                 {children}
                 {run.error && <p role="alert" className={dialog.fault}>{run.error.message}</p>}
                 <div className={dialog.acts}>
-                  <Button look="quiet" onPress={close}>Leave it</Button>
+                  <Button look="quiet" onPress={close}>Cancel</Button>
                   <Button type="submit" look={stop ? 'stop' : 'main'} isDisabled={!ready || run.isPending}>{act}</Button>
                 </div>
               </form>

@@ -3,7 +3,7 @@ import { Refusal } from '../api/gateway'
 import { Button, ButtonLink } from './Button'
 import { Page } from './Shell'
 
-/** Instead of a page that could not be shown: what the gateway said, and a way on. */
+/** Replaces a page that failed to load with the error and a retry button. */
 export function Failed({ error, reset }: { error: unknown; reset: () => void }) {
   const { reset: forget } = useQueryErrorResetBoundary()
   const { title, lead } = told(error)
@@ -16,18 +16,18 @@ export function Failed({ error, reset }: { error: unknown; reset: () => void }) 
 
 function told(error: unknown): { title: string; lead: string } {
   if (!(error instanceof Refusal)) return error instanceof TypeError && /fetch|network|load/i.test(error.message)
-    ? { title: 'The gateway does not answer', lead: 'It may be starting again.' }
-    : { title: 'This page has a fault', lead: error instanceof Error ? error.message : String(error) }
+    ? { title: 'The gateway is not responding', lead: 'It may be restarting. Try again in a moment.' }
+    : { title: 'This page failed to load', lead: error instanceof Error ? error.message : String(error) }
   const { status, title, detail } = error.problem
-  if (status === 403) return { title: 'You may not see this', lead: detail }
-  if (status === 404) return { title: 'There is no such thing here', lead: detail || 'It may have been deleted, or belong to somebody else.' }
+  if (status === 403) return { title: 'Access denied', lead: detail }
+  if (status === 404) return { title: 'Not found', lead: detail || 'The resource may have been deleted, or you may not have access to it.' }
   return { title: title, lead: detail }
 }
 
 export function Lost() {
-  return <Page title="There is no such page" actions={<ButtonLink look="main" href="/">Home</ButtonLink>}>{null}</Page>
+  return <Page title="Page not found" actions={<ButtonLink look="main" href="/">Home</ButtonLink>}>{null}</Page>
 }
 
 export function Pending() {
-  return <Page><p className="quiet" role="status">One moment …</p></Page>
+  return <Page><p className="quiet" role="status">Loading …</p></Page>
 }

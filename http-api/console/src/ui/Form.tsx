@@ -6,10 +6,10 @@ import { heading } from '../workflow/names'
 import { Ask } from './Ask'
 import css from './Dialog.module.css'
 
-export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Its lines are words, not code. */ prose?: boolean; options?: string[] }
+export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Marks a multi-line field as prose instead of code. */ prose?: boolean; options?: string[] }
 export type Filled = Record<string, string>
 
-/** One form for everything that is kept by name: its fields in a dialog, and what the gateway finds wrong beside them. */
+/** A dialog that edits a resource. The gateway's validation errors appear beside the fields. */
 export function FormDialog({ button, title, act, fields, send, look, stop, children, done }: { button: string; title: string; act: string; fields: Field[]; send: (filled: Filled) => Promise<unknown>; look?: 'quiet' | 'plain' | 'main'; stop?: boolean; children?: ReactNode; done?: (answer: unknown) => void }) {
   const cache = useQueryClient()
   const [filled, fill] = useState<Filled>({})
@@ -25,7 +25,7 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
         <div key={name}><label htmlFor={`field-${name}`}>{label}</label><select id={`field-${name}`} value={values[name]} onChange={(event) => fill({ ...filled, [name]: event.target.value })}>{options.map((option) => <option key={option}>{option}</option>)}</select></div>
       ) : (
         <TextField key={name} value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} isRequired={!!needed} validationBehavior="aria" isInvalid={about(name) !== ''}>
-          <Label>{label} {!needed && <span>if you like</span>}</Label>
+          <Label>{label} {!needed && <span>optional</span>}</Label>
           {lines ? <TextArea rows={lines} className={prose ? '' : css.code!} spellCheck={!!prose} /> : <Input />}
           {hint && <Text slot="description" className="quiet">{hint}</Text>}
           {about(name) && <p className={css.fault}>{about(name)}</p>}
@@ -36,13 +36,13 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
   )
 }
 
-/** What somebody typed as JSON; a fault in it is said in words. */
+/** Parses user input as JSON and throws a readable error if it is invalid. */
 export function json(text: string): unknown {
   if (text.trim() === '') return undefined
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw new Error(`This is no JSON: ${(error as Error).message}`)
+    throw new Error(`Invalid JSON: ${(error as Error).message}`)
   }
 }
 
@@ -50,5 +50,5 @@ export const listed = (text: string) => text.split(/[\n,]/).map((part) => part.t
 
 const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
 
-/** What is kept, as a form can put it back: all but what the gateway adds. */
+/** Formats a resource as editable JSON, without the fields that the gateway adds. */
 export const editable = (kept: object) => JSON.stringify(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), null, 2)

@@ -8,12 +8,12 @@ import { about, sections, stateOf, titled, type Line } from './runs'
 import { span } from './time'
 import { Track } from './Track'
 
-/** One run in a list: what it does, for whom, where it stands, and since when. */
+/** One row in a list of runs, with the workflow, labels, progress and duration. */
 export function RunLine({ line }: { line: Line }) {
   const workflow = useQuery(definition(line.workflow)).data?.definition
   const now = useNow()
   const state = stateOf(line)
-  // The line itself does not say where a run is that waits for nothing.
+  // A list entry does not include the current step of a run that is not waiting.
   const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: state === 'running' || state === 'failed' }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
   return (

@@ -18,14 +18,14 @@ const PLACES = [
   { to: '/crews', label: 'Crews', icon: Crew },
 ]
 
-/** For those who run the place. */
+/** The administration pages. */
 export const ROOMS = [
   { to: '/memory', label: 'Memory', icon: Memory },
   { to: '/tools', label: 'Tools', icon: Tool },
   { to: '/policies', label: 'Policies', icon: Policies },
   { to: '/access', label: 'Roles and keys', icon: Key },
   { to: '/limits', label: 'Limits', icon: Limits },
-  { to: '/audit', label: 'Audit', icon: Seal },
+  { to: '/audit', label: 'Audit log', icon: Seal },
   { to: '/cluster', label: 'Cluster', icon: Cluster },
   { to: '/dead-letters', label: 'Dead letters', icon: Letter },
 ]
@@ -36,7 +36,7 @@ export function Shell() {
   const up = useLive()
   return (
     <div className={css.shell}>
-      <a href="#content" className={css.skip}>To the content</a>
+      <a href="#content" className={css.skip}>Skip to content</a>
       <header className={css.bar}>
         <Link to="/" className={css.name}><Logo />Signalbox</Link>
         <nav aria-label="Main">
@@ -44,22 +44,22 @@ export function Shell() {
             <Link key={to} to={to} activeOptions={{ exact: to === '/', includeSearch: false }} className={css.place}>
               <Icon size={18} strokeWidth={1.9} aria-hidden />
               <span>{label}</span>
-              {to === '/approvals' && waiting > 0 && <b><span className="hidden">waiting for you: </span>{waiting}</b>}
+              {to === '/approvals' && waiting > 0 && <b><span className="hidden">pending: </span>{waiting}</b>}
             </Link>
           ))}
         </nav>
-        <nav aria-label="Operation" className={css.rooms}>
+        <nav aria-label="Administration" className={css.admin}>
           {ROOMS.map(({ to, label, icon: Icon }) => <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place}><Icon size={16} strokeWidth={1.9} aria-hidden /><span>{label}</span></Link>)}
         </nav>
         <div className={css.me}>
-          {who && <span className={css.who}><b>{who.name}</b><span className="quiet">{who.roles.map(said).join(', ') || (who.localAdmin ? 'may do everything' : who.principal)}</span></span>}
+          {who && <span className={css.who}><b>{who.name}</b><span className="quiet">{who.roles.map(said).join(', ') || (who.localAdmin ? 'administrator' : who.principal)}</span></span>}
           <Link to="/more" className={css.more} aria-label="More"><More size={18} /></Link>
           <Theme />
           <Button look="quiet" icon aria-label="Sign out" onPress={() => void leave()}><SignOut size={17} /></Button>
         </div>
       </header>
       <main id="content" className={css.content} tabIndex={-1}>
-        {!up && <p role="status" className={css.cut}>The gateway does not answer. What you see is the last that is known; it goes on by itself.</p>}
+        {!up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
         <Outlet />
       </main>
     </div>
@@ -77,10 +77,10 @@ export function Theme() {
     document.documentElement.dataset.theme = dark ? 'dark' : 'light'
     localStorage.setItem('theme', dark ? 'dark' : 'light')
   }, [dark])
-  return <Button look="quiet" icon aria-label={dark ? 'Light' : 'Dark'} onPress={() => setDark(!dark)}>{dark ? <Sun size={18} /> : <Moon size={18} />}</Button>
+  return <Button look="quiet" icon aria-label={dark ? 'Switch to light theme' : 'Switch to dark theme'} onPress={() => setDark(!dark)}>{dark ? <Sun size={18} /> : <Moon size={18} />}</Button>
 }
 
-/** Without a title the page has its own `h1`. */
+/** The layout of a page. A page that passes no title must render its own `h1`. */
 export function Page({ title, lead, actions, children, wide }: { title?: ReactNode; lead?: ReactNode; actions?: ReactNode; children: ReactNode; wide?: boolean }) {
   return (
     <div className={css.page} data-wide={wide || undefined}>

@@ -2,9 +2,9 @@ import type { Key, ReactNode } from 'react'
 import { Button } from './Button'
 import css from './Table.module.css'
 
-export interface Column<T> { name: string; show: (row: T) => ReactNode; /** Figures stand below each other. */ figures?: boolean; /** What can be done with the row. */ acts?: boolean }
+export interface Column<T> { name: string; show: (row: T) => ReactNode; /** Aligns the column as numbers. */ figures?: boolean; /** Marks the column that holds the row's actions. */ acts?: boolean }
 
-/** Rows under headings; on a narrow page each row is a small board of its own. */
+/** A table that shows each row as a card on narrow screens. */
 export function Table<T>({ label, columns, rows, of, empty, more }: { label: string; columns: Column<T>[]; rows: T[]; of: (row: T) => Key; empty: ReactNode; more?: (() => void) | undefined }) {
   if (rows.length === 0) return <p className={css.empty}>{empty}</p>
   return (
@@ -25,7 +25,7 @@ export function Table<T>({ label, columns, rows, of, empty, more }: { label: str
   )
 }
 
-/** A part of a page, on paper. */
+/** A titled section of a page. */
 export function Board({ title, lead, actions, children }: { title: ReactNode; lead?: ReactNode; actions?: ReactNode; children: ReactNode }) {
   return (
     <section className={css.board}>
@@ -35,7 +35,7 @@ export function Board({ title, lead, actions, children }: { title: ReactNode; le
   )
 }
 
-/** Filters and questions above a table. */
+/** A row of filters or inputs above a table. */
 export function Bar({ children }: { children: ReactNode }) {
   return <div className={css.bar}>{children}</div>
 }

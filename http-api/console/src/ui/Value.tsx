@@ -3,9 +3,9 @@ import css from './Value.module.css'
 
 const LONG = 280
 
-/** Any value as people read it: fields with names, lists as lists, text as text, whoever wrote it. */
+/** Renders any JSON value as fields, lists and plain text. Text is never interpreted as markup. */
 export function Value({ value, depth = 0 }: { value: unknown; depth?: number }) {
-  if (value === null || value === undefined || value === '') return <span className="quiet">nothing</span>
+  if (value === null || value === undefined || value === '') return <span className="quiet">empty</span>
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
   if (typeof value === 'number') return <>{value.toLocaleString('en', { maximumFractionDigits: 20 })}</>
   if (typeof value === 'string') return value.length <= LONG ? <span className={css.text}>{value}</span> : (
@@ -20,13 +20,13 @@ export function Value({ value, depth = 0 }: { value: unknown; depth?: number }) 
 
 export function Fields({ value, depth = 0 }: { value: object; depth?: number }) {
   const entries = Object.entries(value)
-  if (entries.length === 0) return <span className="quiet">nothing</span>
+  if (entries.length === 0) return <span className="quiet">empty</span>
   return <dl className={css.fields} data-inner={depth > 0 || undefined}>{entries.map(([name, inner]) => <div key={name}><dt>{heading(name)}</dt><dd><Value value={inner} depth={depth} /></dd></div>)}</dl>
 }
 
-/** The value itself, for those who read JSON. */
+/** Renders a value as formatted JSON. */
 export function Raw({ value }: { value: unknown }) {
-  // It scrolls, so it must be reached by keyboard.
+  // The element scrolls, so it must be reachable by keyboard.
   // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
   return <pre className={css.raw} tabIndex={0}>{typeof value === 'string' ? value : JSON.stringify(value, null, 2)}</pre>
 }

@@ -3,7 +3,7 @@ import { useSyncExternalStore } from 'react'
 const TICK = 5_000
 const current = () => Math.floor(Date.now() / TICK) * TICK
 
-/** The time in steps of five seconds, so that what is said about it stays true while the page is open. */
+/** Returns the current time, updated every five seconds so that relative times stay correct. */
 export function useNow(): number {
   return useSyncExternalStore((changed) => {
     const timer = setInterval(changed, TICK)

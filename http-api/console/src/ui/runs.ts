@@ -6,10 +6,10 @@ import type { Section } from './Track'
 export type Line = Schemas['RunLine']
 export type Definition = { document?: { title?: string; name?: string }; do?: Record<string, unknown>[] }
 
-/** What holds a run back, as its line says it: the kind and the task's pointer. */
+/** Parses the kind and step pointer of everything that a run is waiting for. */
 const holds = (line: Line) => line.waitingFor.map((hold) => ({ kind: hold.split(' ')[0]!, task: hold.slice(hold.indexOf(' ') + 1) }))
 
-/** How it stands with a run; what only a person can settle comes before all else. */
+/** Returns the display state of a run. States that require a person take priority. */
 export function stateOf(line: Line): State {
   if (line.status === 'completed') return 'done'
   if (line.status === 'faulted') return 'failed'
@@ -20,7 +20,7 @@ export function stateOf(line: Line): State {
   return line.status === 'waiting' || line.status === 'suspended' ? 'waits' : 'running'
 }
 
-/** Which of a run's steps is under way, and how it stands; without `at` the line itself tells as much as it can. */
+/** Returns the state of each top-level step. Without `at`, the current step is taken from the list entry. */
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
   const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
   const state = stateOf(line)
@@ -32,7 +32,7 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
 
 export const titled = (line: Pick<Line, 'workflow'>, definition?: Definition) => definition?.document?.title ?? heading(line.workflow.name)
 
-/** Whom or what a run is about: what its labels say to a person, else the end of its number. */
-export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `No. ${id.slice(-8)}`
+/** Identifies a run by its readable labels, or else by the end of its ID. */
+export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `Run …${id.slice(-8)}`
 
 export const dollars = (amount: number) => `$${amount > 0 && amount < 0.01 ? amount.toFixed(4) : amount.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`

@@ -2,7 +2,7 @@ const MINUTE = 60_000
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR
 
-/** How long something takes or took, as it is said: "41 s", "3 h 04 min", "2 days". */
+/** Formats a duration, for example "41 s", "3 h 04 min" or "2 days". */
 export function span(ms: number): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`
   if (ms < 10_000) return `${(Math.floor(ms / 100) / 10).toLocaleString('en')} s`
@@ -15,7 +15,7 @@ export function span(ms: number): string {
 
 export const clock = (at: string) => new Date(at).toLocaleTimeString('en-GB')
 
-/** A moment as one would say it today: "16:00", "tomorrow at 9:30", "24 December". */
+/** Formats a timestamp relative to today, for example "16:00", "tomorrow at 9:30" or "24 December". */
 export function moment(at: string, now = new Date()): string {
   const then = new Date(at)
   const midnight = (date: Date) => new Date(date.getFullYear(), date.getMonth(), date.getDate()).getTime()

@@ -4,7 +4,7 @@ import { write } from './scalar'
 import type { Changes } from './text'
 import { blockAt, listOf, type Path, type Workflow } from './tree'
 
-/** Another way for a switch, before the one that is taken when nothing else holds. */
+/** Adds a case to a switch, before its default case. */
 export function addCase(workflow: Workflow, path: Path, name: string, when: string, then: string): Changes {
   const list = switchOf(workflow, path)
   const cases = need(blockAt(workflow, path)).task!.get('switch', true) as unknown as YAMLSeq
@@ -16,15 +16,15 @@ export function addCase(workflow: Workflow, path: Path, name: string, when: stri
 
 export function removeCase(workflow: Workflow, path: Path, index: number): Changes {
   const list = switchOf(workflow, path)
-  if (list.blocks.length < 2) throw new Refused('One way has to stay; delete the step instead.')
+  if (list.blocks.length < 2) throw new Refused('A switch needs at least one branch. Delete the step instead.')
   return outOf(workflow.text, list, index).changes
 }
 
 export function renameCase(workflow: Workflow, path: Path, index: number, name: string): Changes {
   const list = switchOf(workflow, path)
   const { nameAt, nameStyle } = need(list.blocks[index])
-  if (name.trim() === '') throw new Refused('A way needs a name.')
-  if (list.blocks.some((other, i) => i !== index && other.name === name)) throw new Refused(`There is a way named ${name} already.`)
+  if (name.trim() === '') throw new Refused('Enter a name for the branch.')
+  if (list.blocks.some((other, i) => i !== index && other.name === name)) throw new Refused(`A branch named ${name} already exists.`)
   return [{ from: nameAt.from, to: nameAt.to, insert: write(name, true, nameStyle) }]
 }
 

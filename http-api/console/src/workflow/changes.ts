@@ -1,7 +1,7 @@
 import { heading } from './names'
 import { every, read, type Block } from './tree'
 
-/** What somebody did to a workflow, in words: which steps came, went, moved or changed. */
+/** Describes which steps were added, deleted, moved, renamed or changed between two versions. */
 export function changes(before: string, after: string): string[] {
   const [old, now] = [read(before), read(after)]
   const [was, is] = [[...every(old.main)], [...every(now.main)]]
@@ -25,11 +25,11 @@ export function changes(before: string, after: string): string[] {
     const all = document.toJS() as { document?: object } | null
     return JSON.stringify({ ...all, do: null, document: { ...all?.document, version: null } })
   }
-  if (rest(old) !== rest(now)) said.push('Changed the workflow itself')
+  if (rest(old) !== rest(now)) said.push('Changed the workflow settings')
   return said
 }
 
-/** A step without the steps inside it, which speak for themselves. */
+/** Returns a step without its nested steps, which are compared separately. */
 function bare({ task, lists, path }: Block): unknown {
   const copy = (task?.toJSON() ?? null) as Record<string, unknown> | null
   for (const list of lists) {
@@ -40,7 +40,7 @@ function bare({ task, lists, path }: Block): unknown {
   return copy
 }
 
-/** The list a step stands in and the step above it, of those that both texts have. */
+/** Identifies a step's position by its list and its predecessor among the steps that both versions have. */
 function around(block: Block, all: Block[], others: Block[]): string {
   const list = block.path.slice(0, -2).filter((part) => typeof part === 'string').join('/')
   const names = new Set(others.map(({ name }) => name))

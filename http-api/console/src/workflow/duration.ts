@@ -1,9 +1,9 @@
-/** Amounts of time as a form has them: one number and its unit. */
+/** The duration units that the form offers. */
 export const UNITS = { days: 'D', hours: 'H', minutes: 'M', seconds: 'S' } as const
 export type Unit = keyof typeof UNITS
 export interface Time { amount: number; unit: Unit }
 
-/** `PT48H` and `{ hours: 48 }`; null for what has several units, or is a formula. */
+/** Parses `PT48H` or `{ hours: 48 }`. Returns null for an expression or a duration with several units. */
 export function time(given: unknown): Time | null {
   if (typeof given === 'string') {
     const found = /^P(?:(\d+)(D)|T(\d+)([HMS]))$/.exec(given)

@@ -25,7 +25,7 @@ it('shows every value of a step in its form', () => {
   }
 })
 
-it('writes what is made of parts, and only that', () => {
+it('rewrites a structured field and nothing else', () => {
   const { path } = named('askTreasurer')
   const changed = edit((now) => rewrite(now, path, ['with', 'details'], 'invoice: ${ $context.invoice }\nlines: [1, 2]'))
   expect(task(changed, 'askTreasurer').with).toMatchObject({ details: { invoice: '${ $context.invoice }', lines: [1, 2] } })
@@ -35,7 +35,7 @@ it('writes what is made of parts, and only that', () => {
   expect(() => edit((now) => rewrite(now, path, ['with', 'details'], 'a: [1'))).toThrow('cannot be read')
 })
 
-it('gives back the same bytes for parts that are written as they were', () => {
+it('preserves the bytes of an unchanged structured field', () => {
   for (const block of every(workflow.main)) for (const { keys } of fieldsOf(block)) {
     const node = nodeAt(block, keys)
     if (!node || isScalar(node)) continue
@@ -46,14 +46,14 @@ it('gives back the same bytes for parts that are written as they were', () => {
   }
 })
 
-it('takes what would be empty away with the last field in it', () => {
+it('removes a parent together with its last field', () => {
   const { path } = named('pay')
   const longer = edit((now) => put(now, path, ['timeout', 'after'], 'PT5M'))
   expect(task(longer, 'pay').timeout).toEqual({ after: 'PT5M' })
   expect(edit((now) => clear(now, path, ['timeout', 'after']), longer)).toBe(text)
 })
 
-it('adds a way to a switch and takes it away', () => {
+it('adds and removes a switch case', () => {
   const { path } = named('howMuch')
   const wider = edit((now) => addCase(now, path, 'tiny', '${ .total < 5 }', 'pay'))
   expect(casesOf(named('howMuch', read(wider))).map(({ key }) => key)).toEqual(['small', 'usual', 'tiny', 'large'])
@@ -61,24 +61,24 @@ it('adds a way to a switch and takes it away', () => {
   expect(edit((now) => removeCase(now, path, 2), wider)).toBe(text)
 })
 
-it('changes what stands above the steps', () => {
+it('edits top-level fields', () => {
   const next = edit((now) => put(now, [], ['document', 'version'], '3.0.0'))
   expect((parse(next) as { document: { version: string } }).document.version).toBe('3.0.0')
   expect(blockAt(read(next), ['do', 0, 'readInvoice'])).not.toBeNull()
 })
 
-it('knows amounts of time in both ways of writing', () => {
+it('parses both duration formats', () => {
   expect([time('PT48H'), time({ days: 2 }), time('P2D')].map((one) => one && iso(one))).toEqual(['PT48H', 'P2D', 'P2D'])
   for (const other of ['PT1H30M', '${ .wait }', { hours: 1, minutes: 2 }, undefined]) expect(time(other)).toBeNull()
 })
 
-it('says what changed from one version to the next', () => {
+it('describes the changes between two versions', () => {
   expect(changes(text, text.replace('hours: 4', 'hours: 8').replace('- pay:', '- payNow:').replaceAll('then: pay', 'then: payNow'))).toEqual(
     ['Changed Note small', 'Changed Ask buyer', 'Changed Cool off', 'Renamed Pay to Pay now'])
   expect(changes(text, text)).toEqual([])
 })
 
-it('merges what two people did in different places, and asks where they met', () => {
+it('merges separate edits and reports conflicts', () => {
   const mine = text.replace('hours: 4', 'hours: 8')
   const theirs = text.replace('bank.transfer\n', 'bank.pay\n')
   expect(merged(merge(text, mine, theirs), [])).toBe(mine.replace('bank.transfer\n', 'bank.pay\n'))

@@ -21,17 +21,17 @@ function columns(of: string): Record<string, string[]> | null {
   return found && Object.fromEntries(found.lanes.map(({ key, from, to }) => [key, list.blocks.slice(from, to).map(({ name }) => name)]))
 }
 
-it('sees columns where the cases meet again', () => {
+it('finds branches when the cases rejoin', () => {
   expect(columns(text)).toEqual({ small: ['noteSmall'], usual: ['askBuyer'], large: ['askTreasurer', 'coolOff'] })
   expect(main.blocks[lanesOf(main, at)!.meet]!.name).toBe('pay')
 })
 
-it('sees none where a case leads elsewhere', () => {
+it('finds no branches when a case jumps elsewhere', () => {
   expect(columns(text.replace('then: pay', 'then: bookLines'))).toBeNull()
   expect(columns(text.replace('then: pay', 'then: end'))).toBeNull()
 })
 
-it('keeps columns whole when steps come, go and change places', () => {
+it('keeps branches intact when steps are added, deleted and moved', () => {
   const lane = (key: string, index: number) => ({ list: ['do'], index, lane: { at, key } })
   const pause = '- pause:\n    wait: { hours: 1 }'
   const added = apply(text, addStep(workflow, lane('small', at + 2), pause, 'pause'))
@@ -52,7 +52,7 @@ it('keeps columns whole when steps come, go and change places', () => {
   for (const changed of [added, first, emptied, filled, moved]) expect(check(changed)).toEqual([])
 })
 
-it('reads conditions as rows, and leaves the rest as formulas', () => {
+it('parses simple conditions and leaves others as expressions', () => {
   const given = '${ $context.invoice.total < 10000 and $context.order.matches == true }'
   expect(condition(given)).toBe('invoice total is less than 10,000 and order matches')
   expect(expression(rows(given)!, given)).toBe(given)
@@ -60,7 +60,7 @@ it('reads conditions as rows, and leaves the rest as formulas', () => {
   for (const formula of ['.a | length > 3', '.a == 1 and .b == 2 or .c == 3', '(.rows[0].x // "unknown") != "public"']) expect(rows(formula)).toBeNull()
 })
 
-it('says in words what a step does', () => {
+it('describes a step in words', () => {
   expect(main.blocks.map(deed)).toEqual([
     'Ask the agent bookkeeper', 'At the same time', 'Which way?', 'Note decided by and reason', 'Ask a buyer', 'Ask a treasurer',
     'Wait 4 hours', 'Use bank.transfer', 'For each line in invoice lines', 'Wait until bank.transfer.settled arrives'])
@@ -68,12 +68,12 @@ it('says in words what a step does', () => {
   expect(duration('PT24H')).toBe('24 hours')
 })
 
-it('names what leads nowhere', () => {
+it('reports a missing target', () => {
   expect(check(text)).toEqual([])
   expect(check(text.replaceAll('then: pay', 'then: pai'))[0]!.message).toBe('Note small leads to pai, which is not in this list.')
 })
 
-it('shows what changed, and little else', () => {
+it('shows changed lines with a little context', () => {
   const lines = hunks(diff(text, text.replace('hours: 4', 'hours: 8')))
   expect(lines.filter((line) => line && line.sign !== ' ').map((line) => line!.sign + line!.text.trim())).toEqual(['-wait: { hours: 4 }   # time to think twice', '+wait: { hours: 8 }   # time to think twice'])
   expect(lines.length).toBeLessThan(10)

@@ -1,11 +1,11 @@
 import { diff } from './diff'
 
-/** Lines that both agree on, or where each has changed the same lines in another way. */
+/** A run of merged lines, or a conflict between two edits of the same lines. */
 export type Piece = { same: string[] } | { mine: string[]; theirs: string[] }
 
 interface Edit { from: number; to: number; lines: string[] }
 
-/** Brings together what two people made of one text, line by line. */
+/** Performs a three-way merge, line by line. */
 export function merge(base: string, mine: string, theirs: string): Piece[] {
   const lines = base.split('\n')
   const [a, b] = [edits(base, mine), edits(base, theirs)]
@@ -19,7 +19,7 @@ export function merge(base: string, mine: string, theirs: string): Piece[] {
   while (a.length > 0 || b.length > 0) {
     const from = Math.min(a[0]?.from ?? Infinity, b[0]?.from ?? Infinity)
     agree(lines.slice(at, from))
-    // All edits that touch one another are one question.
+    // Overlapping and adjacent edits form one conflict.
     const [ours, others]: [Edit[], Edit[]] = [[], []]
     let to = from
     for (;;) {
@@ -39,7 +39,7 @@ export function merge(base: string, mine: string, theirs: string): Piece[] {
   return pieces
 }
 
-/** The text that comes out, with a choice for each piece on which the two differ. */
+/** Returns the merged text, given a choice for each conflict. */
 export function merged(pieces: Piece[], choices: readonly ('mine' | 'theirs')[]): string {
   let question = 0
   return pieces.flatMap((piece) => ('same' in piece ? piece.same : piece[choices[question++] ?? 'mine'])).join('\n')

@@ -19,7 +19,7 @@ const TEXTS = {
   'columns without any steps': 'do:\n  - a: { set: { x: 1 } }\n  - way:\n      switch:\n        - much: { when: .x > 1, then: continue }\n        - other: { then: continue }\n  - b: { set: { x: 2 } }\n',
 }
 
-/** Names as they are drawn, `*` for a place: lists in lists, columns by their cases. */
+/** Describes the diagram as text, with `*` for an insertion point, nested lists, and branches by case. */
 type Drawn = (string | [string, Record<string, Drawn>])[]
 
 function draw(list: List, mark?: Spot, from = 0, to = list.blocks.length, lane?: Spot['lane'], found: Spot[] = []): Drawn {
@@ -35,7 +35,7 @@ function draw(list: List, mark?: Spot, from = 0, to = list.blocks.length, lane?:
     const lanes = block.kind === 'switch' ? lanesOf(list, i) : null
     const inner = lanes ? lanes.lanes.map(({ key, from, to }) => [key, draw(list, mark, from, to, { at: i, key }, found)] as const)
       : block.lists.map((one) => [one.role, draw(one, mark, 0, one.blocks.length, undefined, found)] as const)
-    // A jump is part of the drawing; the `then` that closes a column is only its line.
+    // A jump is shown in the diagram. The `then` that ends a branch is only drawn as a line.
     const jump = lane && i === to - 1 ? null : thenOf(block)
     const name = jump ? `${block.name} ${jump}` : block.name
     drawn.push(inner.length > 0 ? [name, Object.fromEntries(inner)] : name)
@@ -80,7 +80,7 @@ for (const [what, text] of Object.entries(TEXTS)) {
   const main = workflow.main!
   const blocks: Block[] = [...every(main)]
 
-  it(`adds a step at every place: ${what}`, () => {
+  it(`adds a step at every position: ${what}`, () => {
     expect(check(text)).toEqual([])
     for (const spot of places(main)) {
       const longer = read(apply(text, addStep(workflow, spot, '- fresh:\n    wait: { hours: 1 }', 'fresh')))
@@ -91,20 +91,20 @@ for (const [what, text] of Object.entries(TEXTS)) {
     }
   })
 
-  it(`moves every step to every place: ${what}`, () => {
+  it(`moves every step to every position: ${what}`, () => {
     let moves = 0
     for (const { name, path } of blocks) for (const spot of places(main)) {
       const moved = tried(workflow, () => moveStep(workflow, path, spot))
       if (!moved) continue
       expect(draw(moved.main!), `${name} to ${JSON.stringify(spot)}\n${moved.text}`).toEqual(filled(without(draw(main, spot), name), pick(draw(main), name)!))
-      // A jump that its author wrote and whose target has gone is named, not bent.
+      // A jump whose target has moved away is reported and not redirected.
       expect(check(moved.text).filter(({ path }) => path?.at(-1) !== 'again')).toEqual([])
       moves++
     }
     expect(moves).toBeGreaterThan(blocks.length * places(main).length / 2)
   })
 
-  it(`goes up and down past whole columns: ${what}`, () => {
+  it(`moves up and down past whole branches: ${what}`, () => {
     for (const { name, path } of blocks) for (const by of [-1, 1] as const) {
       const spot = beside(listAt(workflow, path.slice(0, -2))!, path.at(-2) as number, by)
       const moved = spot && tried(workflow, () => moveStep(workflow, path, spot))
@@ -117,7 +117,7 @@ for (const [what, text] of Object.entries(TEXTS)) {
   })
 }
 
-it('does not delete a switch over the heads of its ways', () => {
+it('refuses to delete a switch whose branches contain steps', () => {
   const workflow = read(text)
   expect(() => deleteStep(workflow, [...every(workflow.main)].find(({ name }) => name === 'howMuch')!.path)).toThrow(Refused)
 })

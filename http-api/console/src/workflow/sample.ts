@@ -1,6 +1,6 @@
 import type { Path } from './tree'
 
-/** What a step saw in a run: the value of `.`, and what was kept for it. */
+/** The values that a step saw in a run: its input, the context and the input of the run. */
 export interface Sample { input: unknown; context: unknown; begin: unknown }
 export interface Known { path: string; value: unknown }
 interface Event { type: string; task: string; data?: unknown }
@@ -8,7 +8,7 @@ interface Event { type: string; task: string; data?: unknown }
 const names = (path: Path) => path.filter((part) => typeof part === 'string').join('/')
 const named = (pointer: string) => pointer.split('/').slice(1).filter((part) => !/^\d+$/.test(part)).map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~')).join('/')
 
-/** Reads a history as far as a step. One that the run did not come to is given what the step above it handed on. */
+/** Reads a history up to a step. A step that the run did not reach gets the output of the previous step. */
 export function sampleAt(events: readonly Event[], path: Path, above: Path | null): Sample | null {
   const now: Sample = { input: null, context: null, begin: null }
   let settled: unknown
@@ -31,7 +31,7 @@ export function sampleAt(events: readonly Event[], path: Path, above: Path | nul
   return handed ?? (events.length > 0 && !above ? { ...now, input: now.begin, context: null } : null)
 }
 
-/** Everything in a sample that an expression can name, with what it was. */
+/** Lists the paths in a sample that an expression can refer to, with their values. */
 export function known({ input, context }: Sample, most = 80): Known[] {
   const found: Known[] = []
   const walk = (path: string, value: unknown, depth: number) => {
@@ -45,7 +45,7 @@ export function known({ input, context }: Sample, most = 80): Known[] {
   return found
 }
 
-/** A value in few words. */
+/** Formats a value and truncates it for display. */
 export function brief(value: unknown, most = 40): string {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing')
   return text.length > most ? `${text.slice(0, most - 1)}…` : text

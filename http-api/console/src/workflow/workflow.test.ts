@@ -8,7 +8,7 @@ import { source } from './scalar'
 import { apply, invert, type Changes } from './text'
 import { blockAt, every, listAt, read, type Block, type List, type Workflow } from './tree'
 
-/** Folders with workflows, and with conformance features that hold some, separated by colons. */
+/** Colon-separated folders that contain workflows or conformance features. */
 const FOLDERS = (process.env.WORKFLOWS ?? '../../examples').split(':')
 
 const corpus = FOLDERS.flatMap(files).flatMap(documents)
@@ -37,7 +37,7 @@ describe.each(corpus)('%s', (_, text) => {
   const blocks = [...every(workflow.main)]
   const lists = [workflow.main!, ...blocks.flatMap((block) => block.lists)]
 
-  it('is read whole', () => {
+  it('is parsed completely', () => {
     expect(workflow.faults).toEqual([])
     expect(blocks.length).toBeGreaterThan(0)
     for (const { body, nameAt, name } of blocks) {
@@ -46,7 +46,7 @@ describe.each(corpus)('%s', (_, text) => {
     }
   })
 
-  it('takes a step in and lets it go', () => {
+  it('inserts a step and removes it again', () => {
     for (const list of lists) for (let index = 0; index <= list.blocks.length; index++) {
       const longer = back(workflow, insert(workflow, { list: list.path, index }, STEP))
       expect(stepsAt(longer.text, list)).toEqual(stepsAt(text, list).toSpliced(index, 0, { freshStep: { wait: { hours: 1 } } }))
@@ -61,10 +61,10 @@ describe.each(corpus)('%s', (_, text) => {
     }
   })
 
-  it('moves every step to every place and back', () => {
+  it('moves every step to every position and back', () => {
     let moves = 0
     for (const list of lists) for (const [i, block] of list.blocks.entries()) for (const target of lists) {
-      // In a long workflow the ends and one place between stand for all.
+      // In a long workflow, only the two ends and one position between them are tested.
       const places = lists.length > 20 ? [0, 1, target.blocks.length] : [...target.blocks.keys(), target.blocks.length]
       for (const index of new Set(places)) {
         const changes = tried(() => move(workflow, block.path, { list: target.path, index }))
@@ -79,7 +79,7 @@ describe.each(corpus)('%s', (_, text) => {
     expect(moves).toBeGreaterThan(0)
   }, 60_000)
 
-  it('renames a step wherever `then` leads to it', () => {
+  it('renames a step and every `then` that refers to it', () => {
     for (const list of lists) for (const { name, path } of list.blocks) {
       const led = (steps: Block[]) => steps.flatMap(thens).map(({ value }) => value)
       const renamed = back(workflow, rename(workflow, path, 'anotherName'))
@@ -106,7 +106,7 @@ describe.each(corpus)('%s', (_, text) => {
   })
 })
 
-it('keeps one past for typing and for blocks', () => {
+it('keeps one undo history for text and diagram edits', () => {
   let history = begin('do:\n  - a:\n      set: 1\n')
   history = record(history, [{ from: 19, to: 20, insert: '2' }], TYPING, 0)
   history = record(history, [{ from: 20, to: 20, insert: '3' }], TYPING, 100)
@@ -117,7 +117,7 @@ it('keeps one past for typing and for blocks', () => {
   expect(redo(redo(before)).text).toBe(history.text)
 })
 
-/** The changed workflow, after a look at whether the inverse gives the same bytes. */
+/** Applies the changes and checks that their inverse restores the same bytes. */
 function back(workflow: Workflow, changes: Changes): Workflow {
   const text = apply(workflow.text, changes)
   expect(apply(text, invert(workflow.text, changes))).toBe(workflow.text)
@@ -137,13 +137,13 @@ function tried(edit: () => Changes): Changes | null {
   }
 }
 
-/** Where a moved step came from, in the words of the lists as they are after the move. */
+/** Returns the original position of a moved step, expressed in the indexes after the move. */
 function homeAfter(list: List, i: number, target: List, index: number) {
   if (list === target) {
     const now = index > i ? index - 1 : index
     return { list: list.path, index: now < i ? i + 1 : i }
   }
-  // The step that was taken in may have pushed the old home one place down, or up where one above it left.
+  // The move may have shifted the original list by one position in either direction.
   const path = [...list.path]
   const depth = target.path.length
   if (path.length > depth && target.path.every((part, k) => part === path[k]) && (path[depth] as number) >= index) path[depth] = (path[depth] as number) + 1

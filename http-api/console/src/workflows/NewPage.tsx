@@ -8,7 +8,7 @@ import { Page } from '../ui/Shell'
 import css from './Lists.module.css'
 import { begun, named, TEMPLATES } from './templates'
 
-/** A name and something to begin with; nothing is published by it. */
+/** Creates a draft from a name and a template. Nothing is published. */
 export default function NewPage() {
   const [title, setTitle] = useState('')
   const [namespace, setNamespace] = useState('default')
@@ -18,10 +18,10 @@ export default function NewPage() {
   const navigate = useNavigate()
   const name = named(title)
   async function begin() {
-    if (name === '') return setFault('It needs a name with letters or figures.')
+    if (name === '') return setFault('The name must contain letters or digits.')
     try {
       const taken = draftOf(namespace, name) !== null || (await queries.fetchQuery(versions(namespace, name))).length > 0
-      if (taken) return setFault(`There is a workflow ${namespace}/${name} already.`)
+      if (taken) return setFault(`The workflow ${namespace}/${name} already exists. Choose another name.`)
     } catch (error) {
       return setFault((error as Error).message)
     }
@@ -29,20 +29,20 @@ export default function NewPage() {
     await navigate({ to: `/workflows/${namespace}/${name}` })
   }
   return (
-    <Page title="What should be done?" lead="Give it a name, and choose what it begins with. You publish it when it is ready.">
+    <Page title="New workflow" lead="Enter a name and choose a template. The workflow stays a draft until you publish it.">
       <form className={css.begin} onSubmit={(event) => { event.preventDefault(); void begin() }}>
         <div className={css.form}>
           <label className={css.field}><span>Name</span><input required maxLength={120} placeholder="Pay a supplier's invoice" value={title} onChange={({ target }) => { setTitle(target.value); setFault('') }} />{name && <small>{namespace}/{name}</small>}</label>
-          <label className={css.field}><span>Namespace</span><input data-code required pattern="[a-z0-9]([\-a-z0-9]*[a-z0-9])?" title="Small letters, figures and -" value={namespace} onChange={({ target }) => setNamespace(target.value)} /></label>
+          <label className={css.field}><span>Namespace</span><input data-code required pattern="[a-z0-9]([\-a-z0-9]*[a-z0-9])?" title="Lowercase letters, digits and hyphens" value={namespace} onChange={({ target }) => setNamespace(target.value)} /></label>
           {fault && <p role="alert" className={css.refusal}>{fault}</p>}
         </div>
         <fieldset className={css.templates}>
-          <legend>Begin with</legend>
+          <legend>Template</legend>
           {TEMPLATES.map(({ title, summary }, i) => (
             <label key={title} className={css.template}><input type="radio" name="template" checked={chosen === i} onChange={() => choose(i)} /><b>{title}</b><span>{summary}</span></label>
           ))}
         </fieldset>
-        <div className={css.tools}><Button type="submit" look="main">Begin</Button></div>
+        <div className={css.tools}><Button type="submit" look="main">Create draft</Button></div>
       </form>
     </Page>
   )

@@ -8,13 +8,13 @@ import css from './Lists.module.css'
 import { schedules } from './list'
 import { rhythm } from './schedule'
 
-/** What starts by itself, the next one first. */
+/** Lists the scheduled workflows, ordered by their next start. */
 export default function SchedulesPage() {
   const { items } = useSuspenseQuery({ ...schedules, refetchInterval: 10_000 }).data
   const due = items.toSorted((a, b) => (a.nextAt ?? '~').localeCompare(b.nextAt ?? '~'))
   const next = due[0]
   return (
-    <Page title={next ? `${heading(next.workflow.name)} starts next` : 'Nothing starts by the clock'} lead={next?.nextAt ? `It is due ${/^\d\d:/.test(moment(next.nextAt)) ? 'at ' : /^\d/.test(moment(next.nextAt)) ? 'on ' : ''}${moment(next.nextAt)}.` : 'A workflow starts by the clock when it has a schedule.'}
+    <Page title={next ? `${heading(next.workflow.name)} starts next` : 'No scheduled workflows'} lead={next?.nextAt ? `The next run is due ${/^\d\d:/.test(moment(next.nextAt)) ? 'at ' : /^\d/.test(moment(next.nextAt)) ? 'on ' : ''}${moment(next.nextAt)}.` : 'Add a schedule to a workflow to start it automatically.'}
       actions={<ButtonLink href="/workflows">All workflows</ButtonLink>}>
       {due.length > 0 && (
         <div className={css.board}>
@@ -24,8 +24,8 @@ export default function SchedulesPage() {
               <div key={`${namespace}/${name}/${one.kind}`} className={css.line}>
                 <Link to="/workflows/$namespace/$name" params={{ namespace, name }} className={css.name}><b>{heading(name)}</b><span>{namespace}, version {version}</span></Link>
                 <span>{rhythm(one)}</span>
-                <span className={css.when}>{one.nextAt ? `next ${moment(one.nextAt)}` : 'when the one before has ended'}</span>
-                {one.lastRun ? <Link to="/runs/$id" params={{ id: one.lastRun }}>last {one.lastAt ? moment(one.lastAt) : 'run'}</Link> : <span className={css.when}>has not run yet</span>}
+                <span className={css.when}>{one.nextAt ? `next ${moment(one.nextAt)}` : 'after the previous run ends'}</span>
+                {one.lastRun ? <Link to="/runs/$id" params={{ id: one.lastRun }}>last {one.lastAt ? moment(one.lastAt) : 'run'}</Link> : <span className={css.when}>no runs yet</span>}
               </div>
             )
           })}

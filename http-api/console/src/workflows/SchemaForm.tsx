@@ -7,12 +7,12 @@ interface Props { schema: Schema; root: Schema; label: string; value: unknown; n
 
 const TYPES: Record<string, string> = { date: 'date', email: 'email', uri: 'url', password: 'password', time: 'time' }
 
-/** A field for each value that a schema asks for. Nothing filled in is nothing given. */
+/** Renders a form field for each value in a schema. Empty fields are omitted from the result. */
 export function SchemaField({ schema: given, root, label, value, needed, change }: Props) {
   const schema = resolved(given, root)
   const kind = shape(schema)
   const title = schema.title ?? label
-  const caption = <span>{title} {!needed && <i>if you like</i>}</span>
+  const caption = <span>{title} {!needed && <i>optional</i>}</span>
   const hint = schema.description && <small>{schema.description}</small>
   const text = value === undefined || value === null ? '' : String(value)
   if (kind === 'group') {
@@ -32,7 +32,7 @@ export function SchemaField({ schema: given, root, label, value, needed, change 
       {caption}
       {kind === 'choice' ? (
         <select value={value === undefined ? '' : JSON.stringify(value)} required={needed} onChange={({ target }) => change(target.value === '' ? undefined : JSON.parse(target.value))}>
-          <option value="">{needed ? 'Choose …' : 'nothing'}</option>
+          <option value="">{needed ? 'Select …' : 'None'}</option>
           {schema.enum!.map((one) => <option key={JSON.stringify(one)} value={JSON.stringify(one)}>{String(one)}</option>)}
         </select>
       ) : kind === 'texts' ? (
@@ -44,19 +44,19 @@ export function SchemaField({ schema: given, root, label, value, needed, change 
       ) : (
         <input type="number" step={kind === 'whole' ? 1 : 'any'} required={needed} min={schema.minimum} max={schema.maximum} value={text} onChange={({ target }) => change(target.value === '' ? undefined : Number(target.value))} />
       )}
-      {kind === 'texts' && <small>One in each line</small>}
+      {kind === 'texts' && <small>One item per line</small>}
       {hint}
     </label>
   )
 }
 
-/** Anything at all, as JSON. */
+/** A field for any JSON value. */
 export function Json({ label, hint, value, needed, change }: { label: string; hint?: string; value: unknown; needed?: boolean; change: (value: unknown) => void }) {
   const [text, setText] = useState(value === undefined ? '' : JSON.stringify(value, null, 2))
   const [fault, setFault] = useState('')
   return (
     <label className={css.field}>
-      <span>{label} {!needed && <i>if you like</i>}</span>
+      <span>{label} {!needed && <i>optional</i>}</span>
       <textarea data-code rows={Math.min(14, Math.max(4, text.split('\n').length))} required={needed} spellCheck={false} value={text} aria-invalid={fault !== '' || undefined} onChange={({ target }) => {
         setText(target.value)
         try {
@@ -65,10 +65,10 @@ export function Json({ label, hint, value, needed, change }: { label: string; hi
           target.setCustomValidity('')
         } catch (error) {
           setFault((error as Error).message)
-          target.setCustomValidity('This is no JSON yet.')
+          target.setCustomValidity('Enter valid JSON.')
         }
       }} />
-      {fault ? <small role="alert">This is no JSON yet: {fault}</small> : <small>{hint ?? 'As JSON'}</small>}
+      {fault ? <small role="alert">Invalid JSON: {fault}</small> : <small>{hint ?? 'JSON'}</small>}
     </label>
   )
 }

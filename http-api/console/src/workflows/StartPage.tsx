@@ -14,11 +14,11 @@ import { Json, SchemaField } from './SchemaForm'
 export default function StartPage() {
   const { namespace, name } = useParams({ strict: false }) as { namespace: string; name: string }
   const newest = useSuspenseQuery(versions(namespace, name)).data[0]
-  if (!newest) return <Page title={`${heading(name)} cannot start yet`} lead="It has to be published first." actions={<ButtonLink look="main" href={`/workflows/${namespace}/${name}`}>Open it</ButtonLink>}>{null}</Page>
+  if (!newest) return <Page title={`${heading(name)} cannot start yet`} lead="Publish the workflow first." actions={<ButtonLink look="main" href={`/workflows/${namespace}/${name}`}>Open in the editor</ButtonLink>}>{null}</Page>
   return <Start namespace={namespace} name={name} version={newest.version} />
 }
 
-/** Asks for what the workflow says that it needs, starts a run and goes to it. */
+/** Asks for the workflow's input, starts a run and opens it. */
 function Start({ namespace, name, version }: { namespace: string; name: string; version: string }) {
   const found = useSuspenseQuery(definition({ namespace, name, version })).data.definition as { document?: { title?: string; summary?: string }; input?: { schema?: { document?: Schema } }; schedule?: { on?: unknown } }
   const schema = found.input?.schema?.document
@@ -30,11 +30,11 @@ function Start({ namespace, name, version }: { namespace: string; name: string; 
   })
   const title = found.document?.title ?? heading(name)
   return (
-    <Page title={`Start “${title}”`} lead={found.document?.summary ?? (schema ? 'This is what it needs to know.' : found.schedule?.on ? 'It starts by itself when its event arrives. By hand it is given a list of events.' : 'It does not say what it needs; it may be nothing.')}>
+    <Page title={`Start “${title}”`} lead={found.document?.summary ?? (schema ? 'Enter the input for the run.' : found.schedule?.on ? 'This workflow normally starts when an event arrives. To start it manually, enter a list of events.' : 'This workflow has no input schema. You can leave the input empty.')}>
       <form className={css.form} onSubmit={(event) => { event.preventDefault(); mutate() }}>
         {schema ? <SchemaField schema={schema} root={schema} label="" value={input} needed change={setInput} /> : <Json label="Input" value={input} change={setInput} />}
         {error && <p role="alert" className={css.refusal}>{error instanceof Refusal ? [error.message, ...(error.problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
-        <div className={css.tools}><Button type="submit" look="main" isDisabled={isPending}>Start version {version}</Button><ButtonLink look="quiet" href={`/workflows/${namespace}/${name}`}>Not now</ButtonLink></div>
+        <div className={css.tools}><Button type="submit" look="main" isDisabled={isPending}>Start version {version}</Button><ButtonLink look="quiet" href={`/workflows/${namespace}/${name}`}>Cancel</ButtonLink></div>
       </form>
     </Page>
   )

@@ -11,7 +11,7 @@ import { changes } from '../workflow/changes'
 import { heading } from '../workflow/names'
 import css from './Lists.module.css'
 
-/** What changed from one version to the next. */
+/** Shows the changes between consecutive versions of a workflow. */
 export default function VersionsPage() {
   const { namespace, name } = useParams({ strict: false }) as { namespace: string; name: string }
   const { data: all } = useSuspenseQuery(versions(namespace, name))
@@ -26,15 +26,15 @@ export default function VersionsPage() {
     void navigate({ to: `/workflows/${namespace}/${name}` })
   }
   return (
-    <Page title={heading(name)} lead={all.length === 0 ? 'It was never published.' : `${all.length} ${all.length === 1 ? 'version' : 'versions'}; new runs follow ${all[0]!.version}.`} actions={<ButtonLink href={`/workflows/${namespace}/${name}`}>Open in the editor</ButtonLink>}>
+    <Page title={heading(name)} lead={all.length === 0 ? 'This workflow has not been published.' : `${all.length} ${all.length === 1 ? 'version' : 'versions'}. New runs use ${all[0]!.version}.`} actions={<ButtonLink href={`/workflows/${namespace}/${name}`}>Open in the editor</ButtonLink>}>
       {all.length > 0 && (
         <div className={css.compare}>
           <nav aria-label="Versions" className={css.versions}>
             {all.map(({ version, createdAt }) => <a key={version} href={`#${version}`} aria-current={version === chosen || undefined} onClick={(event) => { event.preventDefault(); choose(version) }}>{version}<span>{createdAt && moment(createdAt)}</span></a>)}
           </nav>
           <section className={css.detail} aria-label={`Version ${chosen}`}>
-            <header><h2>{before ? `From ${before} to ${chosen}` : `Version ${chosen}, the first`}</h2>{at > 0 && now !== undefined && <Button onPress={back}>Go back to this one …</Button>}</header>
-            {now === undefined || old === undefined ? <p className="quiet">One moment …</p> : <>{before && <Words changes={changes(old, now)} />}<Diff before={old} after={now} /></>}
+            <header><h2>{before ? `From ${before} to ${chosen}` : `Version ${chosen} (first version)`}</h2>{at > 0 && now !== undefined && <Button onPress={back}>Restore as draft …</Button>}</header>
+            {now === undefined || old === undefined ? <p className="quiet">Loading …</p> : <>{before && <Words changes={changes(old, now)} />}<Diff before={old} after={now} /></>}
           </section>
         </div>
       )}

@@ -12,7 +12,7 @@ import css from './Lists.module.css'
 import { recent, schedules, workflows } from './list'
 import { rhythm } from './schedule'
 
-/** Which workflows there are, what starts them, and how it went last. */
+/** Lists the workflows with their schedules and recent runs. */
 export default function WorkflowsPage() {
   const { data: all } = useSuspenseQuery(workflows)
   const runs = useQuery(recent).data?.items ?? []
@@ -24,8 +24,8 @@ export default function WorkflowsPage() {
   const shown = all.filter(fits)
   const of = (one: { namespace: string; name: string }) => ({ workflow }: { workflow: { namespace: string; name: string } }) => workflow.name === one.name && workflow.namespace === one.namespace
   return (
-    <Page title={all.length === 0 ? 'No workflow yet' : `${all.length.toLocaleString('en')} ${all.length === 1 ? 'workflow' : 'workflows'}`}
-      lead={timed.length > 0 ? <><Link to="/schedules">{timed.length} of them</Link> {timed.length === 1 ? 'starts' : 'start'} by the clock.</> : 'A workflow says what is done, by whom, and who is asked.'}
+    <Page title={all.length === 0 ? 'No workflows yet' : `${all.length.toLocaleString('en')} ${all.length === 1 ? 'workflow' : 'workflows'}`}
+      lead={timed.length > 0 ? <><Link to="/schedules">{timed.length} of them</Link> {timed.length === 1 ? 'starts' : 'start'} on a schedule.</> : 'A workflow defines a sequence of tool calls, agent calls and approvals.'}
       actions={<ButtonLink look="main" href="/workflows/new">New workflow</ButtonLink>}>
       <div className={css.tools}><input type="search" aria-label="Search" placeholder="Name" value={sought} onChange={({ target }) => setSought(target.value)} /></div>
       <div className={css.board}>
@@ -51,7 +51,7 @@ export default function WorkflowsPage() {
             </div>
           )
         })}
-        {fresh.length + shown.length === 0 && <p>{sought ? 'None has this name.' : 'Begin with a template, or with nothing.'}</p>}
+        {fresh.length + shown.length === 0 && <p>{sought ? 'No workflows match this name.' : 'Select “New workflow” to create one from a template.'}</p>}
       </div>
     </Page>
   )

@@ -3,7 +3,7 @@ import { gateway, got, read, type Schemas } from '../api/gateway'
 
 export interface Listed { namespace: string; name: string; version: string; versions: number; createdAt: string }
 
-/** At most so many pages of 500 versions are read; more workflows than that are found by their name in the address. */
+/** The maximum number of pages of 500 versions to load. Further workflows are reachable only by URL. */
 const PAGES = 10
 
 /** Every workflow with its newest version, sorted by name. */

@@ -1,4 +1,4 @@
-/** As much of JSON Schema as a form can ask for. */
+/** The subset of JSON Schema that forms support. */
 export interface Schema {
   $ref?: string
   type?: string | string[]
@@ -27,7 +27,7 @@ export function resolved(schema: Schema, root: Schema): Schema {
   return typeof found === 'object' && found !== null ? (found as Schema) : {}
 }
 
-/** How a value is asked for; what has no field of its own is written as JSON. */
+/** Chooses the control for a schema. Values without a dedicated control are edited as JSON. */
 export function shape(schema: Schema): Shape {
   const type = Array.isArray(schema.type) ? schema.type.filter((one) => one !== 'null')[0] : schema.type
   if (schema.enum) return 'choice'
@@ -40,7 +40,7 @@ export function shape(schema: Schema): Shape {
   return schema.properties && (type === 'object' || type === undefined) ? 'group' : 'json'
 }
 
-/** What a form begins with: what the schema says, and nothing else. */
+/** Returns the initial value of a form, using only the defaults and constants in the schema. */
 export function beginning(given: Schema, root = given, depth = 0): unknown {
   const schema = resolved(given, root)
   if (schema.default !== undefined) return schema.default

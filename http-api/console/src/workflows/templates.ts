@@ -9,16 +9,16 @@ import watchAnAddress from './templates/watch-an-address.yaml?raw'
 
 export interface Template { title: string; summary: string; text: string }
 
-/** What a new workflow may begin with; each runs as it is. */
+/** The templates for new workflows. Each runs without changes. */
 export const TEMPLATES: Template[] = [empty, askFirst, agentAnswers, watchAnAddress, eachOfAList].map((text) => {
   const { document } = read(text)
   return { text, title: String(document.getIn(['document', 'title'])), summary: String(document.getIn(['document', 'summary'])) }
 })
 
-/** `Pay an invoice` is `pay-an-invoice`. */
+/** Derives a workflow name from a title: `Pay an invoice` becomes `pay-an-invoice`. */
 export const named = (title: string) => title.normalize('NFKD').toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 60).replace(/-+$/, '')
 
-/** A template under a name of one's own. */
+/** Returns the text of a template with the given title, name and namespace. */
 export function begun(template: Template, given: { title: string; name: string; namespace: string }): string {
   let text = template.text.replace(/^ {2}summary: .*\n/m, '')
   for (const [key, word] of Object.entries(given)) text = apply(text, put(read(text), [], ['document', key], word))

@@ -3,8 +3,8 @@ document:
   namespace: default
   name: agent-answers
   version: '1.0.0'
-  title: An agent writes, a person sends
-  summary: An agent drafts the answer to a question; nothing goes out before somebody has read it.
+  title: Agent draft with approval
+  summary: An agent drafts an answer to a question. The answer is sent after a person approves it.
 
 input:
   schema:
@@ -14,7 +14,7 @@ input:
       required: [question]
       properties:
         question: { type: string, title: Question, maxLength: 4000 }
-        from: { type: string, title: Who asks }
+        from: { type: string, title: Sender }
 
 do:
   - writeAnswer:
@@ -24,7 +24,7 @@ do:
         message: '${ "Write a short and friendly answer to this question:\n\n\(.question)" }'
       export: { as: '${ { answer: .content } }' }
 
-  - readIt:
+  - reviewAnswer:
       call: approval
       with:
         title: Send this answer?
@@ -34,7 +34,7 @@ do:
         approvers: ['role:admin']
         expires: PT48H
 
-  - stopIfNot:
+  - stopIfRejected:
       if: ${ .decision != "approve" }
       raise:
         error:

@@ -3,8 +3,8 @@ document:
   namespace: default
   name: ask-first
   version: '1.0.0'
-  title: Ask before something happens
-  summary: A person sees what is planned and decides; a yes and a no go different ways.
+  title: Approval request
+  summary: A person approves or rejects a plan, and the workflow branches on the decision.
 
 input:
   schema:
@@ -13,14 +13,14 @@ input:
       type: object
       required: [plan]
       properties:
-        plan: { type: string, title: What is planned }
-        amount: { type: number, title: What it costs, minimum: 0 }
+        plan: { type: string, title: Plan }
+        amount: { type: number, title: Cost, minimum: 0 }
 
 do:
   - ask:
       call: approval
       with:
-        title: '${ "May this happen: \(.plan)?" }'
+        title: '${ "Approve this plan: \(.plan)?" }'
         details:
           plan: ${ .plan }
           amount: ${ .amount }
@@ -29,16 +29,16 @@ do:
 
   - decided:
       switch:
-        - approved: { when: '${ .decision == "approve" }', then: goAhead }
-        - otherwise: { then: leaveIt }
+        - approved: { when: '${ .decision == "approve" }', then: proceed }
+        - otherwise: { then: decline }
 
-  - goAhead:
+  - proceed:
       set:
-        happens: true
+        approved: true
         decidedBy: ${ .by }
       then: end
 
-  - leaveIt:
+  - decline:
       set:
-        happens: false
+        approved: false
         reason: ${ .reason }

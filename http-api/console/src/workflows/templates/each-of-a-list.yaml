@@ -3,8 +3,8 @@ document:
   namespace: default
   name: each-of-a-list
   version: '1.0.0'
-  title: Go through a list
-  summary: Does the same for every entry, several at once, and says how many went well.
+  title: Process a list
+  summary: Processes the entries of a list concurrently and counts the successes and failures.
 
 input:
   schema:

@@ -3,10 +3,10 @@ document:
   namespace: default
   name: empty
   version: '1.0.0'
-  title: Begin with nothing
-  summary: One step that notes a value. Everything else is yours.
+  title: Blank workflow
+  summary: Starts with a single step that sets a value.
 
 do:
   - note:
       set:
-        begun: true
+        started: true

@@ -3,16 +3,16 @@ document:
   namespace: default
   name: watch-an-address
   version: '1.0.0'
-  title: Watch a web address
-  summary: Looks every quarter of an hour, tries again before it worries, and announces when it does not answer.
+  title: Monitor a URL
+  summary: Checks a URL every 15 minutes, retries on failure, and emits an event if the URL stays unreachable.
 
 schedule:
   every: { minutes: 15 }
 
 do:
-  - look:
+  - check:
       try:
-        - ask:
+        - request:
             call: http
             with:
               method: get
@@ -24,11 +24,11 @@ do:
           delay: { seconds: 20 }
           limit: { attempt: { count: 3 } }
         do:
-          - tell:
+          - alert:
               emit:
                 event:
                   with:
                     source: https://example.com/signalbox
-                    type: address.silent
+                    type: url.unreachable
                     data:
-                      why: ${ $error.title }
+                      reason: ${ $error.title }

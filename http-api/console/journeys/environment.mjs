@@ -1,4 +1,4 @@
-// What the journeys happen in: a gateway with the compliance example, the sandbox beside it, and a browser.
+// The test environment: a gateway with the compliance example, the sandbox and a browser.
 import { spawn, spawnSync } from 'node:child_process'
 import { createHmac, randomUUID } from 'node:crypto'
 import { chmodSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
@@ -11,19 +11,19 @@ import { chromium } from 'playwright-core'
 const home = fileURLToPath(new URL('../../../', import.meta.url))
 const example = join(home, 'examples/compliance')
 const SECRET = 'it-is-no-secret-in-the-sandbox'
-const PATIENCE = 240_000
+const TIMEOUT = 240_000
 
-/** Chromium as it is installed here: the setting, or what is on the PATH; nothing where there is none. */
+/** The path of Chromium, from SIGNALBOX_CHROMIUM or the PATH. It is undefined if Chromium is not installed. */
 export const browserPath = process.env.SIGNALBOX_CHROMIUM
   || ['chromium', 'chromium-browser', 'google-chrome'].map((name) => spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()).find(Boolean)
 
-/** Looks until there is something to see. */
-export async function until(what, look, patience = PATIENCE) {
-  const end = Date.now() + patience
+/** Polls until the probe returns a truthy value. */
+export async function until(what, probe, timeout = TIMEOUT) {
+  const end = Date.now() + timeout
   for (;;) {
-    const seen = await look()
+    const seen = await probe()
     if (seen) return seen
-    if (Date.now() > end) throw new Error(`${what}: not within ${patience / 1000} s`)
+    if (Date.now() > end) throw new Error(`Timed out after ${timeout / 1000} s waiting until ${what}.`)
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
 }
@@ -35,33 +35,33 @@ const free = () => new Promise((resolve) => {
   })
 })
 
-export class World {
+export class Environment {
   static async open() {
-    const world = new World()
-    world.folder = mkdtempSync(join(tmpdir(), 'signalbox-journeys-'))
-    // the embedded database may run as another user, who must get through
-    chmodSync(world.folder, 0o711)
-    world.port = await free()
-    world.url = `http://127.0.0.1:${world.port}`
+    const env = new Environment()
+    env.folder = mkdtempSync(join(tmpdir(), 'signalbox-journeys-'))
+    // The embedded database may run as another user, which needs to traverse this folder.
+    chmodSync(env.folder, 0o711)
+    env.port = await free()
+    env.url = `http://127.0.0.1:${env.port}`
     try {
-      const sandbox = await world.launch('sandbox', 'sandbox ready ', {}, 'sandbox', '--port', '0', '--data', join(world.folder, 'sandbox'), '--seed', example)
-      world.sandbox = sandbox.child
-      world.environment = { SANDBOX_URL: sandbox.url, COMPLIANCE_EXAMPLE: example }
-      await world.start()
-      world.admin = readFileSync(join(world.folder, 'data/admin.key'), 'utf8').trim()
-      await world.ask('PUT', '/v1/tools/internal.repository-info', JSON.parse(readFileSync(join(example, 'internal.repository-info.json'), 'utf8')))
-      await world.ask('PUT', '/v1/agents/reviewer', JSON.parse(readFileSync(join(example, 'reviewer.json'), 'utf8')))
-      await world.deploy(readFileSync(join(example, 'review.yaml'), 'utf8'))
-      world.carol = (await world.ask('POST', '/v1/keys', { principal: 'user:carol', roles: ['compliance-officer', 'member'] })).secret
-      world.browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--force-color-profile=srgb'] })
-      return world
+      const sandbox = await env.launch('sandbox', 'sandbox ready ', {}, 'sandbox', '--port', '0', '--data', join(env.folder, 'sandbox'), '--seed', example)
+      env.sandbox = sandbox.child
+      env.environment = { SANDBOX_URL: sandbox.url, COMPLIANCE_EXAMPLE: example }
+      await env.start()
+      env.admin = readFileSync(join(env.folder, 'data/admin.key'), 'utf8').trim()
+      await env.request('PUT', '/v1/tools/internal.repository-info', JSON.parse(readFileSync(join(example, 'internal.repository-info.json'), 'utf8')))
+      await env.request('PUT', '/v1/agents/reviewer', JSON.parse(readFileSync(join(example, 'reviewer.json'), 'utf8')))
+      await env.deploy(readFileSync(join(example, 'review.yaml'), 'utf8'))
+      env.carol = (await env.request('POST', '/v1/keys', { principal: 'user:carol', roles: ['compliance-officer', 'member'] })).secret
+      env.browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--force-color-profile=srgb'] })
+      return env
     } catch (failure) {
-      await world.close()
+      await env.close()
       throw failure
     }
   }
 
-  /** Starts a program of the launcher and waits for the line that tells its address. */
+  /** Runs a launcher command and waits for the line that reports its address. */
   async launch(name, line, environment, ...words) {
     const file = join(this.folder, `${name}.out`)
     const out = openSync(file, 'w')
@@ -79,14 +79,14 @@ export class World {
     this.server = server.child
   }
 
-  /** SIGKILL, as from a machine that fails. */
+  /** Sends SIGKILL to simulate a machine failure. */
   async kill() {
     const ended = new Promise((resolve) => this.server.once('exit', resolve))
     this.server.kill('SIGKILL')
     await ended
   }
 
-  async ask(method, path, body, key = this.admin) {
+  async request(method, path, body, key = this.admin) {
     const yaml = typeof body === 'string'
     const answer = await fetch(this.url + path, {
       method,
@@ -99,7 +99,7 @@ export class World {
   }
 
   deploy(definition) {
-    return this.ask('POST', '/v1/workflows', definition)
+    return this.request('POST', '/v1/workflows', definition)
   }
 
   /** Deploys these steps as a workflow. */
@@ -107,12 +107,12 @@ export class World {
     return this.deploy(`document: { dsl: '1.0.3', namespace: default, name: ${name}, version: '${version}' }\ndo:\n${steps.map((step) => `  - ${step}\n`).join('')}`)
   }
 
-  /** A run of it, once it has ended or waits. */
+  /** Starts a run and returns when it has ended or is waiting. */
   run(name, input, labels) {
-    return this.ask('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'default', name }, input, labels })
+    return this.request('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'default', name }, input, labels })
   }
 
-  /** GitHub tells of a pull request; answers with the question that the review comes to. */
+  /** Delivers a GitHub pull request webhook and returns the approval that the review requests. */
   async review() {
     const body = readFileSync(join(example, 'pull_request.json'))
     const delivery = randomUUID()
@@ -121,38 +121,38 @@ export class World {
       headers: { 'Content-Type': 'application/json', 'X-GitHub-Event': 'pull_request', 'X-GitHub-Delivery': delivery, 'X-Hub-Signature-256': `sha256=${createHmac('sha256', SECRET).update(body).digest('hex')}` },
       body,
     })
-    if (answer.status !== 202) throw new Error(`the delivery was answered ${answer.status}`)
+    if (answer.status !== 202) throw new Error(`The webhook delivery returned HTTP ${answer.status}`)
     return until('the review asks', async () => {
-      const { items: [run] } = await this.ask('GET', `/v1/runs?label=event%3D${delivery}`)
-      const { items } = run ? await this.ask('GET', '/v1/approvals?status=open') : { items: [] }
+      const { items: [run] } = await this.request('GET', `/v1/runs?label=event%3D${delivery}`)
+      const { items } = run ? await this.request('GET', '/v1/approvals?status=open') : { items: [] }
       return items.find((it) => it.run === run.id)
     })
   }
 
   ended(run) {
     return until(`run ${run} ends`, async () => {
-      const now = await this.ask('GET', `/v1/runs/${run}`)
+      const now = await this.request('GET', `/v1/runs/${run}`)
       return ['completed', 'faulted', 'cancelled'].includes(now.status) && now
     })
   }
 
-  /** A page of a browser of its own; what the browser complains of is kept. */
+  /** Opens a page in a new browser context and collects its errors. */
   async page(options = {}) {
     const context = await this.browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce', ...options })
     const page = await context.newPage()
     page.setDefaultTimeout(30_000)
-    page.complaints = []
-    page.on('pageerror', (error) => page.complaints.push(error.message))
-    // one style of react-aria's is refused at every start, which the console's own style sheet has as well
-    page.on('console', (message) => /Content Security Policy/.test(message.text()) && !/inline style/.test(message.text()) && page.complaints.push(message.text()))
+    page.errors = []
+    page.on('pageerror', (error) => page.errors.push(error.message))
+    // The content security policy always blocks one inline style of react-aria. The console's style sheet repeats that style.
+    page.on('console', (message) => /Content Security Policy/.test(message.text()) && !/inline style/.test(message.text()) && page.errors.push(message.text()))
     return page
   }
 
-  /** The same, of somebody who is signed in. */
+  /** Opens a page that is signed in with the given key. */
   async signedIn(key = this.carol, options = {}) {
     const page = await this.page(options)
     const answer = await page.request.post(`${this.url}/v1/session`, { data: { key } })
-    if (answer.status() !== 204) throw new Error(`signing in: ${answer.status()}`)
+    if (answer.status() !== 204) throw new Error(`Sign-in returned HTTP ${answer.status()}`)
     return page
   }
 

@@ -1,6 +1,6 @@
-// Two ways to use a page: with the mouse, and with the keyboard alone.
+// Two input drivers with the same interface: one uses the mouse, and the other only the keyboard.
 
-/** What has the focus, as a screen reader would name it. */
+/** Returns the accessible name of the focused element. */
 const focused = (page) => page.evaluate(() => {
   const it = document.activeElement
   if (!it || it === document.body) return ''
@@ -8,7 +8,7 @@ const focused = (page) => page.evaluate(() => {
   return (it.getAttribute('aria-label') || labelled || it.labels?.[0]?.textContent || it.textContent || '').trim()
 })
 
-/** Opens a dialog, writes into its fields and sends it off. */
+/** Opens a dialog, fills in its fields and submits it. */
 async function fill(page, button, fields, act) {
   await this.press(page, 'button', button)
   await page.getByRole('dialog').waitFor()
@@ -53,7 +53,7 @@ export const keyboard = {
       if (fits(await focused(page))) return
       await page.keyboard.press('Tab')
     }
-    throw new Error(`the keyboard does not lead to ${name}`)
+    throw new Error(`The Tab key does not reach ${name}`)
   },
   async press(page, role, name) {
     await page.getByRole(role, { name }).first().waitFor()

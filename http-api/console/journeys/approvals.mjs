@@ -1,0 +1,71 @@
+// Journeys that sign in and decide approvals.
+import assert from 'node:assert/strict'
+
+/** Requests an agent's tool call that needs two approvals. The call is never executed. */
+async function payment(env, name) {
+  await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Pays', risk: 'write', approvers: ['role:compliance-officer'], approval: { quorum: 2 }, parameters: { type: 'object', properties: { amount: { type: 'number' } } }, config: { url: `${env.url}/health/live` } })
+  await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', tools: [name], script: [{ tool: name, arguments: { amount: 40 } }, { reply: 'Paid.' }] })
+  await env.workflow(name, [`pay: { call: agent, with: { agent: ${name}, message: Pay 40 } }`])
+  return (await env.run(name)).waitingFor[0].id
+}
+
+export const approvalJourneys = {
+  async 'a user signs in and out'({ env, user, open }) {
+    const page = await open('/', null)
+    await user.write(page, 'API key', env.carol)
+    await user.press(page, 'button', 'Sign in')
+    await page.getByRole('link', { name: 'Approvals' }).first().waitFor()
+    assert.equal(new URL(page.url()).pathname, '/')
+    await user.press(page, 'button', 'Sign out')
+    await page.getByLabel('API key').waitFor()
+    assert.equal((await page.request.get(`${env.url}/v1/me`)).status(), 401)
+  },
+
+  async 'the officer approves the review'({ env, user, open }) {
+    const { run, title } = await env.review()
+    const page = await open('/', env.carol)
+    await user.press(page, 'link', new RegExp(title.replace(/[^\w ]/g, '.')))
+    await user.write(page, /^Reason/, 'It is as it should be')
+    await user.press(page, 'button', 'Approve')
+    await page.getByText('Approved. The run continues.').waitFor()
+    assert.equal((await env.ended(run)).status, 'completed')
+  },
+
+  async 'a user sees that another approver has just decided the request'({ env, user, open }) {
+    const { id } = await env.review()
+    const page = await open(`/approvals/${id}`, env.carol)
+    await user.write(page, /^Reason/, 'fine')
+    assert.equal(await overtaken(page, user, () => env.request('POST', `/v1/approvals/${id}/decisions`, { decision: 'reject', reason: 'Not yet' }, env.carol)), 409)
+    await page.getByText(/Rejected: “Not yet”/).waitFor()
+  },
+
+  async 'an approval of arguments that have just changed is refused, and the change is shown'({ env, user, open, name }) {
+    const id = await payment(env, name)
+    const page = await open(`/approvals/${id}`, env.carol)
+    assert.equal(await overtaken(page, user, () => env.request('POST', `/v1/approvals/${id}/decisions`, { decision: 'approve', arguments: { amount: 400 } })), 409)
+    await page.getByText('Your decision was not recorded').waitFor()
+    assert.deepEqual(await page.locator('del, ins').allInnerTexts(), ['40', '400'])
+    await user.press(page, 'button', 'Review new arguments')
+    await user.press(page, 'button', 'Edit arguments')
+    await user.write(page, 'Amount', '41')
+    await user.press(page, 'button', 'Approve')
+    await page.getByText('Your approval is recorded. One more approval is required.').waitFor()
+    assert.deepEqual((await env.request('GET', `/v1/approvals/${id}`)).arguments, { amount: 41 })
+  },
+
+  async 'an approval is delegated, and a standing grant is created for its agent only'({ env, user, open, name }) {
+    const id = await payment(env, name)
+    const page = await open(`/approvals/${id}`)
+    await user.fill(page, 'Approve in advance …', [], 'Create grant')
+    await user.fill(page, 'Delegate …', [['User', 'dora']], /^Delegate$/)
+    assert.ok((await env.request('GET', '/v1/grants')).items.some(({ tool, agent }) => tool === name && agent === name))
+    assert.match(JSON.stringify(await env.request('GET', `/v1/approvals/${id}`)), /user:dora/)
+  },
+}
+
+/** Approves while another user's decision overtakes the request, and returns the HTTP status. */
+async function overtaken(page, user, faster) {
+  await page.route('**/decisions', async (route) => { await faster(); await route.continue() }, { times: 1 })
+  const [answer] = await Promise.all([page.waitForResponse('**/decisions'), user.press(page, 'button', 'Approve')])
+  return answer.status()
+}

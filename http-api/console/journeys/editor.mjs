@@ -1,0 +1,70 @@
+// Journeys that build, test and publish workflows.
+import assert from 'node:assert/strict'
+
+export const editorJourneys = {
+  async 'a workflow of six steps is built, published, started, paused and cancelled'({ user, open, name }) {
+    const page = await open('/workflows/new')
+    await user.write(page, /^Name(?!space)/, `Six steps ${name}`)
+    await user.press(page, 'button', 'Create draft')
+    const steps = [['Run in parallel', 'Parallel'], ['Group steps', 'Group'], ['Try and catch', 'Try and catch'], ['Branch on a condition', 'Choose branch'], ['Wait for a duration', 'Pause']]
+    let place = 'after Note' // The template's initial step.
+    for (const [kind, heading] of steps) {
+      await user.press(page, 'button', `Add a step ${place}`)
+      await user.pick(page, kind)
+      await page.getByRole('button', { name: `Move ${heading}`, exact: true }).waitFor()
+      place = `after ${heading}`
+    }
+    await page.getByText('No errors').waitFor()
+    await user.press(page, 'button', /^Publish …/)
+    await page.getByRole('dialog').waitFor()
+    await user.press(page, 'button', /^Publish$/)
+    await page.getByRole('dialog').waitFor({ state: 'hidden' })
+    await user.press(page, 'link', /^Start …/)
+    await user.press(page, 'button', /^Start version/)
+    await page.getByRole('heading', { level: 1, name: /^Waiting until/ }).waitFor()
+    await user.press(page, 'button', /^Pause$/)
+    await user.press(page, 'button', 'Resume')
+    await user.fill(page, 'Cancel run …', [], /^Cancel run$/)
+    await page.getByRole('heading', { level: 1, name: /cancelled/i }).waitFor()
+  },
+
+  async 'a step is moved, and the move is undone'({ env, user, open, name }) {
+    await env.workflow(name, ['first: { set: { a: 1 } }', 'second: { set: { b: 1 } }'])
+    const page = await open(`/workflows/default/${name}`)
+    await user.move(page, 'First', 'after Second')
+    await page.getByText('Moved First').waitFor()
+    assert.equal(await page.locator('[data-step]').first().getAttribute('data-step'), 'second')
+    await user.press(page, 'button', /^Undo/)
+    await page.getByText('No changes.').waitFor()
+  },
+
+  async 'a workflow is tested with mock results, one at a time'({ env, user, open, name }) {
+    await env.workflow(name, ['look: { call: tool, with: { tool: echo } }', `ask: { call: approval, with: { title: '\${ "Pay \\(.total)?" }', approvers: ['role:boss'] } }`, "tell: { set: { verdict: '${ .decision }' } }"])
+    const page = await open(`/workflows/default/${name}?side=try`)
+    await user.press(page, 'button', 'Run test')
+    await user.write(page, /^Result of “Look”/, '{"total": 40}')
+    await user.press(page, 'button', 'Run test again')
+    await page.getByText('Pay 40?').waitFor()
+    await user.choose(page, /^Decision at “Ask”/, 'Rejected')
+    await user.press(page, 'button', 'Run test again')
+    await page.getByRole('status').filter({ hasText: /Test completed.*reject/ }).waitFor()
+    assert.deepEqual((await env.request('GET', `/v1/runs?workflow=${name}`)).items, [])
+  },
+
+  async 'a draft is merged with a version that another user has published'({ env, user, open, name }) {
+    const steps = (first) => [`first: { set: { a: ${first} } }`, 'second: { set: { b: 1 } }', 'third: { set: { c: 1 } }']
+    await env.workflow(name, steps(1))
+    const page = await open(`/workflows/default/${name}`)
+    await user.press(page, 'button', 'Add a step after Third')
+    await user.pick(page, 'Wait for a duration')
+    await user.press(page, 'button', /^Publish …/)
+    await page.getByRole('dialog').waitFor()
+    await env.workflow(name, steps(2), '1.1.0')
+    await user.press(page, 'button', /^Publish$/)
+    await user.press(page, 'button', 'Merge …')
+    await user.press(page, 'button', /^Merge$/)
+    await user.fill(page, /^Publish …/, [], /^Publish$/)
+    const { definition } = await env.request('GET', `/v1/workflows/default/${name}/1.2.0`)
+    assert.deepEqual([definition.do[0].first.set.a, Object.keys(definition.do[3])], [2, ['pause']])
+  },
+}
