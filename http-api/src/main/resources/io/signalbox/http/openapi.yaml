@@ -2,140 +2,160 @@ openapi: 3.1.0
 info:
   title: Signalbox
   version: "1"
-  summary: An agent gateway - durable workflows, approvals, tools and agents.
-  description: |
-    Errors are RFC 9457 problem documents. The credential sets the tenant. Every POST that needs a key takes an
-    `Idempotency-Key`: the same key with the same request acts once and is answered the same for 24 hours
-    (`Idempotency-Replayed: true`); with another request it gives 422. Lists are newest first. Times are RFC 3339 UTC,
-    durations ISO 8601. Unknown fields in request bodies are refused. Where a tenant is at home in another cluster, requests
-    are answered from there, or with 421 and the address (`home`) to ask instead.
+  summary: An agent gateway with durable workflows, approvals, tools and agents.
+  description: >-
+    Errors are RFC 9457 problem documents with a stable `code`. The credential determines the tenant.
+
+
+    Every authenticated POST accepts an `Idempotency-Key` header. Repeating a request with the same key executes it once and
+    returns the same response for 24 hours, with `Idempotency-Replayed: true`. Reusing the key for a different request returns
+    422.
+
+
+    Lists are sorted newest first unless an operation says otherwise. Timestamps are RFC 3339 in UTC, and durations are ISO 8601.
+    Unknown fields in a request body are rejected.
+
+
+    If a tenant's home cluster is a different one, the request is either forwarded there or answered with 421 and that cluster's
+    address in `home`.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 jsonSchemaDialect: https://json-schema.org/draft/2020-12/schema
 security: [{bearer: []}]
 tags:
   - {name: health}
   - {name: operations}
-  - {name: session, description: Signing in at the console}
-  - {name: workflows, description: CNCF Serverless Workflow DSL 1.0}
+  - {name: session, description: Console sign-in and sign-out.}
+  - {name: workflows, description: Workflow definitions in the CNCF Serverless Workflow DSL 1.0.}
   - {name: runs}
   - {name: events}
   - {name: approvals}
   - {name: tools}
-  - {name: mcp, description: The Model Context Protocol}
+  - {name: mcp, description: The Model Context Protocol (MCP) endpoint and upstream MCP servers.}
   - {name: guardrails}
   - {name: agents}
   - {name: crews}
-  - {name: models, description: In the form of OpenAI's API}
-  - {name: jobs, description: For agents that run elsewhere}
-  - {name: a2a, description: Agent2Agent 1.0 and 0.3}
+  - {name: models, description: OpenAI-compatible model endpoints and model routes.}
+  - {name: jobs, description: Durable jobs for agents that run outside the gateway.}
+  - {name: a2a, description: "The Agent2Agent (A2A) protocol, versions 1.0 and 0.3."}
   - {name: memory}
-  - {name: keys, description: Needs the role admin}
-  - {name: audit, description: Needs the role admin}
+  - {name: keys, description: These operations require the `admin` role.}
+  - {name: audit, description: These operations require the `admin` role.}
 
 paths:
   /:
     get:
       operationId: frontPage
-      summary: The front page
+      summary: Get the front page
+      description: Returns an HTML page. No credential is required.
       tags: [operations]
       security: []
       responses:
-        "200": {description: HTML, content: {text/html: {schema: {type: string}}}}
+        "200": {description: An HTML page., content: {text/html: {schema: {type: string}}}}
   /openapi.json:
     get:
       operationId: openApi
-      summary: This document
+      summary: Get the OpenAPI document
+      description: Returns this document as JSON. No credential is required.
       tags: [operations]
       security: []
       responses:
-        "200": {description: OpenAPI 3.1, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The OpenAPI 3.1 document., content: {application/json: {schema: {type: object}}}}
   /metrics:
     get:
       operationId: metrics
-      summary: Metrics as Prometheus text
-      description: They count what all tenants do together, so a credential needs the role `gateway-operator`. Open where credentials are local.
+      summary: Get Prometheus metrics
+      description: >-
+        The metrics cover all tenants, so the credential needs the `gateway-operator` role. No credential is required in local
+        authentication mode.
       tags: [operations]
       security: [{}, {bearer: []}]
       responses:
-        "200": {description: Metrics, content: {text/plain: {schema: {type: string}}}}
+        "200": {description: The metrics in the Prometheus text format., content: {text/plain: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /health/live:
     get:
       operationId: live
-      summary: Whether the process is alive
+      summary: Check liveness
+      description: Reports whether the process is alive. Use it as a liveness probe.
       tags: [health]
       security: []
       responses: {"200": {$ref: "#/components/responses/Up"}, "503": {$ref: "#/components/responses/Down"}}
   /health/ready:
-    get: {operationId: ready, summary: Whether requests are served well now, tags: [health], security: [], responses: {"200": {$ref: "#/components/responses/Up"}, "503": {$ref: "#/components/responses/Down"}}}
+    get: {operationId: ready, summary: Check readiness, description: Reports whether this node can serve requests now., tags: [health], security: [], responses: {"200": {$ref: "#/components/responses/Up"}, "503": {$ref: "#/components/responses/Down"}}}
   /health/started:
-    get: {operationId: started, summary: Whether the gateway has ever been ready, tags: [health], security: [], responses: {"200": {$ref: "#/components/responses/Up"}, "503": {$ref: "#/components/responses/Down"}}}
+    get: {operationId: started, summary: Check startup, description: Reports whether this node has been ready at least once., tags: [health], security: [], responses: {"200": {$ref: "#/components/responses/Up"}, "503": {$ref: "#/components/responses/Down"}}}
   /v1/me:
     get:
       operationId: me
-      summary: Who the caller is and what they may do
-      description: |
-        Needs no permission. An act is allowed where one of `permissions` covers it: its `permission` has the form of the act's name
-        and its `namespace` that of where it is done; `*` in them stands for any text, and what begins with `admin:` is covered
-        only by what begins so.
+      summary: Get the caller's identity and permissions
+      description: >-
+        Requires no permission. An action is allowed if an entry in `permissions` matches both the action's name (`permission`)
+        and its namespace (`namespace`). `*` matches any text. An action that starts with `admin:` is matched only by a pattern
+        that also starts with `admin:`.
       tags: [keys]
       responses:
-        "200": {description: The caller, content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
+        "200": {description: The caller's identity and permissions., content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/session:
     post:
       operationId: signIn
-      summary: Sign a browser in at the console with a key
-      description: |
-        The answer sets a cookie that stands for the key wherever this API wants one, until it has not been used for a while,
-        `DELETE` ends it, or the key is revoked or replaced. What changes something is taken with it from the console's own pages only.
+      summary: Sign in to the console with an API key
+      description: >-
+        Sets a session cookie that this API accepts in place of the key. The session ends after a period of inactivity, on
+        sign-out, or when the key is revoked or rotated. Requests that change state may use the cookie only from the console's own
+        pages.
       tags: [session]
       security: []
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [key], properties: {key: {type: string}}}}}}
-      responses: {"204": {description: Signed in}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"204": {description: The browser is signed in.}, default: {$ref: "#/components/responses/Problem"}}
     delete:
       operationId: signOut
-      summary: End the session, on every node
+      summary: Sign out
+      description: Ends the console session on every node.
       tags: [session]
       security: []
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/start:
     get:
       operationId: signInAtIssuer
-      summary: Send a browser to an issuer to sign in there
+      summary: Start single sign-on (SSO)
+      description: Redirects the browser to an OpenID Connect issuer.
       tags: [session]
       security: []
-      parameters: [{name: issuer, in: query, required: true, description: One of the ways, schema: {type: string}}]
-      responses: {"303": {description: To the issuer}, default: {$ref: "#/components/responses/Problem"}}
+      parameters: [{name: issuer, in: query, required: true, description: The name of an issuer listed by `GET /v1/session/ways`., schema: {type: string}}]
+      responses: {"303": {description: A redirect to the issuer.}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/return:
     get:
       operationId: returnFromIssuer
-      summary: Where the issuer sends the browser back, which is then signed in
+      summary: Complete single sign-on (SSO)
+      description: The OpenID Connect redirect URI. It signs the browser in and redirects it to the console.
       tags: [session]
       security: []
       parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}]
-      responses: {"303": {description: To the console}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"303": {description: A redirect to the console.}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/ways:
     get:
       operationId: waysToSignIn
-      summary: How people may sign in at the console
+      summary: List sign-in methods
+      description: Reports whether the console accepts API keys and which OpenID Connect issuers it offers.
       tags: [session]
       security: []
-      responses: {"200": {description: The ways, content: {application/json: {schema: {$ref: "#/components/schemas/WaysToSignIn"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The sign-in methods., content: {application/json: {schema: {$ref: "#/components/schemas/WaysToSignIn"}}}}, default: {$ref: "#/components/responses/Problem"}}
 
   /v1/changes:
     get:
       operationId: changes
-      summary: What changes for the caller
-      description: |
-        With `Accept: text/event-stream` a stream of events `run`, `approval` and `agent`, each a `Change`, from now on or from after
-        `Last-Event-ID`; else what has changed since `after`. Needs no permission; what the caller may not see is left out. Something
-        may be told twice, and of several changes within a second only the last.
+      summary: Follow changes to runs, approvals and agents
+      description: >-
+        With `Accept: text/event-stream`, streams `run`, `approval` and `agent` events, each containing a `Change`. The stream
+        starts now, or after `Last-Event-ID`. Otherwise, returns the changes since `after`. Requires no permission and omits
+        resources that the caller may not see. A change may be reported twice. Of several changes to a resource within one second,
+        only the last is reported.
       tags: [operations]
-      parameters: [{name: after, in: query, description: A position told before; without it nothing but the position is told, schema: {type: string}}]
+      parameters: [{name: after, in: query, description: "A position from an earlier response. If omitted, only the current position is returned.", schema: {type: string}}]
       responses:
         "200":
-          description: Ids and how things are now
+          description: The IDs and current statuses of the changed resources.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Changes"}}
             text/event-stream: {schema: {type: string}}
@@ -143,17 +163,19 @@ paths:
   /v1/summary:
     get:
       operationId: summary
-      summary: What is under way, what needs somebody, and what was spent today
-      description: Needs no permission; what the caller may not see is not counted. Counts are a moment behind.
+      summary: Get a summary of runs, approvals and spending
+      description: Requires no permission and counts only resources that the caller may see. The counts are eventually consistent.
       tags: [operations]
       responses:
-        "200": {description: Counts and sums, content: {application/json: {schema: {$ref: "#/components/schemas/Summary"}}}}
+        "200": {description: The counts and totals., content: {application/json: {schema: {$ref: "#/components/schemas/Summary"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/expressions:
     post:
       operationId: tryExpression
-      summary: Evaluate an expression as a run would
-      description: Within the same bounds. `$input` is the input unless it is given; what an expression of a run sees besides comes as `variables`.
+      summary: Evaluate an expression
+      description: >-
+        Evaluates an expression with the same limits as in a run. `$input` defaults to `input`. Pass any other runtime variables
+        in `variables`.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -166,45 +188,50 @@ paths:
               required: [expression]
               properties:
                 expression: {type: string, examples: [".order.total > 50"]}
-                input: {description: The value of `.`; null without it}
-                variables: {type: object, description: "By name, without `$`"}
+                input: {description: The value of `.`. The default is null.}
+                variables: {type: object, description: "Variables by name, without the leading `$`."}
       responses:
-        "200": {description: Its value or what is wrong with it, content: {application/json: {schema: {$ref: "#/components/schemas/Tried"}}}}
+        "200": {description: "The value of the expression, or an error.", content: {application/json: {schema: {$ref: "#/components/schemas/Tried"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/cluster:
     get:
       operationId: cluster
-      summary: Members, leader and shards of the cluster
-      description: How many entities there are is told only to those who run the gateway (role `gateway-operator`).
+      summary: Get the cluster status
+      description: Returns the members, the leader and the shards. Entity counts require the `gateway-operator` role.
       tags: [operations]
       responses:
-        "200": {description: The cluster as this node sees it, content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}}
+        "200": {description: The cluster as this node sees it., content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/cluster/members/{address}/drain:
-    parameters: [{name: address, in: path, required: true, description: "As members are listed, or HOST:PORT", schema: {type: string}}]
+    parameters: [{name: address, in: path, required: true, description: "The address from the member list, or `HOST:PORT`.", schema: {type: string}}]
     post:
       operationId: drain
-      summary: Have a node leave in an orderly way and end
-      description: Its runs go on elsewhere at once. Only for who runs the gateway; 409 for the only node.
+      summary: Drain a node
+      description: >-
+        The node leaves the cluster gracefully and shuts down. Its runs continue on other nodes immediately. Only gateway
+        operators can drain a node. Returns 409 if it is the only node.
       tags: [operations]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
-        "202": {description: It leaves, content: {application/json: {schema: {type: object, properties: {address: {type: string}}}}}}
+        "202": {description: The node is leaving the cluster., content: {application/json: {schema: {type: object, properties: {address: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/connectors:
     get:
       operationId: listConnectors
-      summary: The connections of the tenant's connectors, on all nodes
+      summary: List connectors
+      description: Lists the connections of the tenant's connectors on all nodes.
       tags: [operations]
       responses:
-        "200": {description: One line for each connection, content: {application/json: {schema: {$ref: "#/components/schemas/ConnectorPage"}}}}
+        "200": {description: One item per connection., content: {application/json: {schema: {$ref: "#/components/schemas/ConnectorPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/workflows:
     post:
       operationId: deployWorkflow
-      summary: Deploy a definition
-      description: The very same again gives 200; the same version with other content 409; faults 422, each with its JSON pointer.
+      summary: Deploy a workflow
+      description: >-
+        Deploying an identical definition again returns 200. Deploying different content under an existing version returns 409. An
+        invalid definition returns 422, with a JSON pointer for each error.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -213,12 +240,13 @@ paths:
           application/yaml: {schema: {type: string}}
           application/json: {schema: {type: object}}
       responses:
-        "201": {description: Deployed, content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
-        "200": {description: Was there already, content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
+        "201": {description: The version was deployed., content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
+        "200": {description: An identical version already exists., content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listWorkflows
-      summary: All workflows
+      summary: List workflows
+      description: Lists the deployed workflow versions, optionally within one namespace.
       tags: [workflows]
       parameters:
         - {name: namespace, in: query, schema: {type: string}}
@@ -228,8 +256,11 @@ paths:
   /v1/workflows/try:
     post:
       operationId: tryWorkflow
-      summary: Play a definition through with stand-ins; nothing is deployed, called or kept
-      description: Decided by the interpreter and the policies of real runs, while time jumps. It stops where a stand-in is lacking, and after 5 000 events, 8 MiB or 5 s. Budgets and guardrails have no say.
+      summary: Test a workflow with mock results
+      description: >-
+        Runs a definition with the real interpreter and policies, but deploys, calls and stores nothing. Waits are skipped. The
+        test stops at the first missing mock (`standIns`), or after 5,000 events, 8 MiB or 5 s. Budgets and guardrails are not
+        applied.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -241,16 +272,17 @@ paths:
               additionalProperties: false
               required: [definition]
               properties:
-                definition: {type: string, description: YAML or JSON}
-                input: {description: An empty object without it}
+                definition: {type: string, description: The workflow definition as YAML or JSON.}
+                input: {description: The workflow input. The default is an empty object.}
                 standIns: {type: array, items: {$ref: "#/components/schemas/StandIn"}}
       responses:
-        "200": {description: How far it came, content: {application/json: {schema: {$ref: "#/components/schemas/Rehearsed"}}}}
+        "200": {description: The result of the test., content: {application/json: {schema: {$ref: "#/components/schemas/Rehearsed"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/workflows/check:
     post:
       operationId: checkWorkflow
-      summary: Check a definition without deploying it
+      summary: Validate a workflow
+      description: Runs the checks of a deployment without deploying the definition.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -259,13 +291,14 @@ paths:
           application/yaml: {schema: {type: string}}
           application/json: {schema: {type: object}}
       responses:
-        "200": {description: "What a deployment would be refused for; no faults if nothing", content: {application/json: {schema: {$ref: "#/components/schemas/Checked"}}}}
+        "200": {description: The validation errors. `faults` is empty if the definition is valid., content: {application/json: {schema: {$ref: "#/components/schemas/Checked"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/workflows/{namespace}/{name}:
     parameters: [{$ref: "#/components/parameters/Namespace"}, {$ref: "#/components/parameters/Name"}]
     get:
       operationId: listVersions
-      summary: All versions of a workflow
+      summary: List the versions of a workflow
+      description: Lists every deployed version of one workflow.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses: {"200": {$ref: "#/components/responses/Workflows"}, default: {$ref: "#/components/responses/Problem"}}
@@ -276,19 +309,21 @@ paths:
       - {name: version, in: path, required: true, schema: {type: string}}
     get:
       operationId: getWorkflow
-      summary: One version, with its definition
+      summary: Get a workflow version
+      description: Returns one version with its definition.
       tags: [workflows]
       parameters: [{name: format, in: query, schema: {enum: [json, yaml]}}]
       responses:
         "200":
-          description: The version; with format=yaml the definition alone
+          description: The version. With `format=yaml`, only the definition is returned.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Workflow"}}
             application/yaml: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteWorkflow
-      summary: Delete a version; 409 while a run of it is not ended
+      summary: Delete a workflow version
+      description: Returns 409 while a run of this version is still active.
       tags: [workflows]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
 
@@ -296,70 +331,73 @@ paths:
     post:
       operationId: startRun
       summary: Start a run
+      description: Starts a run of a deployed workflow. Use `wait` to receive the result in the same request.
       tags: [runs]
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
-        - {name: wait, in: query, description: "Answer when the run ends or waits on something outside, or after this time; at most PT60S", schema: {type: string, format: duration}}
+        - {name: wait, in: query, description: "Delays the response until the run ends, starts waiting for something external, or this duration passes. The maximum is PT60S.", schema: {type: string, format: duration}}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/StartRun"}}}}
       responses:
-        "201": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "201": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listRuns
-      summary: Find runs
+      summary: List runs
+      description: Lists the runs that match all given filters.
       tags: [runs]
       parameters:
         - {name: status, in: query, schema: {$ref: "#/components/schemas/RunStatus"}}
         - {name: namespace, in: query, schema: {type: string}}
         - {name: workflow, in: query, schema: {type: string}}
-        - {name: label, in: query, description: key=value, schema: {type: string, pattern: "^[^=]+=.*$"}}
-        - {name: q, in: query, description: Text to look for, schema: {type: string}}
+        - {name: label, in: query, description: A label filter in the form `key=value`., schema: {type: string, pattern: "^[^=]+=.*$"}}
+        - {name: q, in: query, description: The text to search for., schema: {type: string}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
-        - {name: waitingFor, in: query, description: Those that wait for a decision or for somebody to settle an unknown outcome, schema: {enum: [approval, outcome]}}
-        - {name: hidden, in: query, description: Also the runs of single tool calls and messages, schema: {type: boolean}}
+        - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or for an unknown outcome to be resolved., schema: {enum: [approval, outcome]}}
+        - {name: hidden, in: query, description: Includes the hidden runs of standalone tool calls and messages., schema: {type: boolean}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: Runs, content: {application/json: {schema: {$ref: "#/components/schemas/RunPage"}}}}
+        "200": {description: A page of runs., content: {application/json: {schema: {$ref: "#/components/schemas/RunPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
       operationId: getRun
-      summary: A run as it is now
+      summary: Get a run
+      description: Returns the current state of a run.
       tags: [runs]
       responses:
-        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteRun
-      summary: Delete a run that has ended
-      description: |
-        For administrators. The run's history, snapshots and places in lists go, and large values nobody else refers to. One row of its
-        journal stays and says when it was deleted, by whom and why, and carries on the hash chain; its id stays used. 409 while the run
-        has not ended.
+      summary: Delete a run
+      description: >-
+        Administrators only. Deletes the history, snapshots and list entries of a run that has ended, and large values that are
+        not referenced elsewhere. One journal row remains. It records who deleted the run, when and why, and continues the hash
+        chain. The run ID cannot be reused. Returns 409 if the run has not ended.
       tags: [runs]
       parameters: [{name: reason, in: query, schema: {type: string}}]
       responses:
-        "204": {description: Deleted}
+        "204": {description: The run was deleted.}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/history:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
       operationId: history
-      summary: A run's history, oldest first
-      description: >
-        With Accept text/event-stream from the beginning (or after Last-Event-ID) and then live, until the run ends;
-        each event has the number as its id and the type as its event name.
+      summary: Get the history of a run
+      description: >-
+        Returns the events oldest first. With `Accept: text/event-stream`, streams them from the start, or after `Last-Event-ID`,
+        until the run ends. Each server-sent event uses the sequence number as its ID and the event type as its name.
       tags: [runs]
       parameters:
-        - {name: after, in: query, description: Only events with greater numbers, schema: {type: integer, minimum: 0}}
+        - {name: after, in: query, description: Returns only events with a higher sequence number., schema: {type: integer, minimum: 0}}
         - {$ref: "#/components/parameters/Limit"}
         - {name: Last-Event-ID, in: header, schema: {type: integer}}
       responses:
         "200":
-          description: Events
+          description: The events.
           content:
             application/json: {schema: {$ref: "#/components/schemas/HistoryPage"}}
             text/event-stream: {schema: {type: string}}
@@ -367,74 +405,80 @@ paths:
   /v1/searches:
     get:
       operationId: listSearches
-      summary: The searches for runs that the caller has saved
+      summary: List saved searches
+      description: Lists the run searches that the caller has saved.
       tags: [runs]
       responses:
-        "200": {description: All of them by title, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Search"}}}}}}}
+        "200": {description: "All saved searches, sorted by title.", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Search"}}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/searches/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     put:
       operationId: saveSearch
-      summary: Save a search for oneself; one person keeps at most 50
+      summary: Save a search
+      description: Saves a run search for the caller. Each user can save up to 50.
       tags: [runs]
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, additionalProperties: false, required: [query], properties: {title: {type: string, minLength: 1, maxLength: 100}, query: {$ref: "#/components/schemas/SearchQuery"}}}}}
       responses:
-        "200": {description: It is saved, content: {application/json: {schema: {$ref: "#/components/schemas/Search"}}}}
+        "200": {description: The saved search., content: {application/json: {schema: {$ref: "#/components/schemas/Search"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: forgetSearch
-      summary: Forget a saved search
+      summary: Delete a saved search
+      description: Deletes one of the caller's saved searches.
       tags: [runs]
       responses:
-        "204": {description: It is not there any more}
+        "204": {description: The search was deleted.}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/diagnosis:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
       operationId: diagnoseRun
-      summary: Why a run failed or what it waits for, and what to do next
+      summary: Diagnose a run
+      description: Explains why a run failed or is waiting, and suggests the next action.
       tags: [runs]
       responses:
-        "200": {description: The diagnosis, content: {application/json: {schema: {$ref: "#/components/schemas/Diagnosis"}}}}
+        "200": {description: The diagnosis., content: {application/json: {schema: {$ref: "#/components/schemas/Diagnosis"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/trace:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
       operationId: trace
-      summary: A run's spans as one tree
+      summary: Get the trace of a run
+      description: Returns the spans of a run as one tree.
       tags: [runs]
       responses:
-        "200": {description: The root span, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The root span., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/blobs/{digest}:
     parameters: [{name: digest, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{64}$"}}]
     get:
       operationId: largeValue
-      summary: One large value
-      description: |
-        Answers show values in full up to a bound (16 MiB an answer by default). Beyond it a value is shown as
-        `{"$large": "/v1/blobs/DIGEST", "bytes": N}` and is had here.
+      summary: Get a large value
+      description: >-
+        Responses include values in full up to a limit, which is 16 MiB per response by default. Beyond the limit, a value is
+        replaced by `{"$large": "/v1/blobs/DIGEST", "bytes": N}` and can be fetched here.
       tags: [runs]
       responses:
-        "200": {description: The value, content: {application/json: {schema: true}}}
+        "200": {description: The value., content: {application/json: {schema: true}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/suspend:
     parameters: [{$ref: "#/components/parameters/RunId"}]
-    post: {operationId: suspendRun, summary: Suspend a run, tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {operationId: suspendRun, summary: Suspend a run, description: Pauses a run until it is resumed., tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/runs/{id}/resume:
     parameters: [{$ref: "#/components/parameters/RunId"}]
-    post: {operationId: resumeRun, summary: Resume a suspended run, tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {operationId: resumeRun, summary: Resume a run, description: Continues a suspended run., tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/runs/{id}/cancel:
     parameters: [{$ref: "#/components/parameters/RunId"}]
-    post: {operationId: cancelRun, summary: Cancel a run, tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {operationId: cancelRun, summary: Cancel a run, description: Ends a run. Completed steps are undone only if the workflow defines compensation., tags: [runs], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {$ref: "#/components/requestBodies/Reason"}, responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/runs/{id}/retry:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     post:
       operationId: retryRun
-      summary: Let a faulted run go on from the failed task
+      summary: Retry a failed run
+      description: Continues a faulted run from the task that failed.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}}}}}}
@@ -443,7 +487,8 @@ paths:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     post:
       operationId: resolveCall
-      summary: Settle a call whose outcome is unknown
+      summary: Resolve an unknown outcome
+      description: Marks a call with an unknown outcome as succeeded or failed, or sends it again.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Resolution"}}}}
@@ -452,10 +497,11 @@ paths:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     post:
       operationId: migrateRun
-      summary: Let a run that has not ended go on with another version of its workflow
-      description: >
-        First the run's journal is followed through that version; 409 with the first place where it would have gone another way,
-        in errors[] with the task's pointer. With dryRun only that is done.
+      summary: Migrate a run to another workflow version
+      description: >-
+        Replays the journal of an active run against the target version and then continues on that version. If the replay
+        diverges, returns 409 with the pointer of the first diverging task in `errors`. With `dryRun`, only the replay is
+        performed.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -468,17 +514,18 @@ paths:
               required: [workflowVersion]
               properties: {workflowVersion: {type: string, minLength: 1}, dryRun: {type: boolean, default: false}}
       responses:
-        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/fork:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     post:
       operationId: forkRun
-      summary: Begin a new run that shares this one's history up to a turn
-      description: >
-        The history is shared to the end of the turn with the number atSeq. Waits get ids of the new run; approvals are asked again;
-        calls in flight at that point have an unknown outcome for the new run, and their policy decides. input and context replace
-        those of the run from there on. 409 where the run had ended or was undoing what it did, or does not fit workflowVersion.
+      summary: Fork a run
+      description: >-
+        Starts a new run that shares this run's history up to the end of the event batch that contains `atSeq`. Pending waits get
+        IDs in the new run, and open approvals are requested again. Calls that were in flight have an unknown outcome in the new
+        run and follow their unknown-outcome policy. `input` and `context` replace the run's values from that point. Returns 409
+        if the run had ended or was compensating at that point, or if its history does not match `workflowVersion`.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -491,16 +538,17 @@ paths:
               required: [atSeq]
               properties: {atSeq: {type: integer, minimum: 1}, input: {}, context: {}, workflowVersion: {type: string}}
       responses:
-        "201": {description: The new run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "201": {description: The new run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/events:
     post:
       operationId: publishEvents
-      summary: Publish CloudEvents 1.0
-      description: >
-        Structured, batched (at most 1000) or binary, with ce- headers. The same source and id acts once, within 24 hours
-        unless configured otherwise. 503 with Retry-After when too many events are being published.
+      summary: Publish events
+      description: >-
+        Accepts CloudEvents 1.0 in structured mode, batch mode (up to 1,000 events) or binary mode with `ce-` headers. Events with
+        the same source and ID are deduplicated for 24 hours by default. Returns 503 with `Retry-After` if too many events are
+        being published.
       tags: [events]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -511,7 +559,7 @@ paths:
           "*/*": {schema: {}}
       responses:
         "202":
-          description: Kept, and on the way
+          description: Stored and queued for delivery.
           content:
             application/json:
               schema:
@@ -519,25 +567,26 @@ paths:
                 required: [accepted, fresh]
                 properties:
                   accepted: {type: integer}
-                  fresh: {type: integer, description: How many had not been seen before}
+                  fresh: {type: integer, description: The number of events that were not duplicates.}
         default: {$ref: "#/components/responses/Problem"}
   /v1/hooks/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
       operationId: deliverHook
-      summary: An inbound webhook, configured by name
-      description: >
-        Verifies X-Hub-Signature-256 (GitHub), X-Slack-Signature (Slack) or webhook-signature (Standard Webhooks) and
-        turns the delivery into a CloudEvent, such as com.github.pull_request.opened with source
-        https://github.com/OWNER/REPO and the delivery's id. The same delivery acts once. A button of the gateway's own messages
-        in Slack decides instead: 200, 403 for a user whom the channel maps to nobody or who is no approver, 409, 422.
+      summary: Receive a webhook
+      description: >-
+        Verifies `X-Hub-Signature-256` (GitHub), `X-Slack-Signature` (Slack) or `webhook-signature` (Standard Webhooks) for the
+        configured webhook and publishes the delivery as a CloudEvent. For example, a GitHub delivery becomes
+        `com.github.pull_request.opened` with the source `https://github.com/OWNER/REPO` and the delivery ID. Repeated deliveries
+        are deduplicated. A button click in a Slack approval message decides the approval instead. It returns 200, 409 or 422, or
+        403 if the Slack user is not mapped to a principal or is not an approver.
       tags: [events]
       security: []
       requestBody: {required: true, content: {application/json: {schema: {}}, application/x-www-form-urlencoded: {schema: {}}}}
       responses:
-        "200": {description: "Decided by a button, or the answer to Slack's url_verification", content: {application/json: {schema: {type: object}}}}
+        "200": {description: "An approval was decided by a button click, or Slack's `url_verification` was answered.", content: {application/json: {schema: {type: object}}}}
         "202":
-          description: Kept, and on the way
+          description: Stored and queued for delivery.
           content:
             application/json:
               schema:
@@ -549,38 +598,37 @@ paths:
   /v1/dead-letters:
     get:
       operationId: listDeadLetters
-      summary: What was given up on, newest first
-      description: >
-        Deliveries that a run did not take however often they were tried, and those that no further attempt can change.
+      summary: List dead letters
+      description: Lists deliveries that exhausted their retries or failed permanently, newest first.
       tags: [events]
       parameters:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: Dead letters, content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterPage"}}}}
+        "200": {description: A page of dead letters., content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/dead-letters/{id}/resend:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post:
       operationId: resendDeadLetter
-      summary: Try it again
-      description: It leaves the list; when all attempts fail once more it is back, under another id.
+      summary: Resend a dead letter
+      description: Removes the dead letter from the list and retries the delivery. If all attempts fail again, it reappears with a new ID.
       tags: [events]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
         "202":
-          description: On its way again
+          description: The delivery was queued again.
           content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/audit:
     get:
       operationId: searchAudit
-      summary: Who did what to what, newest first
-      description: >
-        Fed from the journals of runs and gates; entries of deleted runs go with them. `action` is a whole action
-        (`tool.call`) or its beginning up to a dot (`approval`). The gateway's own admin key also sees credentials that
-        were not known.
+      summary: Search the audit log
+      description: >-
+        Returns entries newest first. They are derived from the run journals and the audit journals, and the entries of a run are
+        deleted with that run. `action` is a full action name (`tool.call`) or a prefix up to a dot (`approval`). The gateway's
+        own admin key also sees requests with unknown credentials.
       tags: [audit]
       parameters:
         - {name: actor, in: query, schema: {type: string}}
@@ -593,23 +641,24 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: Entries, content: {application/json: {schema: {$ref: "#/components/schemas/AuditPage"}}}}
+        "200": {description: A page of audit entries., content: {application/json: {schema: {$ref: "#/components/schemas/AuditPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/verify:
     get:
       operationId: verifyAudit
-      summary: Whether the journal is what was written
-      description: >
-        Reads every row of the tenant: each must carry the hash of the one before, the last one of each entity must be the
-        one that the newest signed checkpoint knows, and the search view must show what the rows hold.
+      summary: Verify the audit log
+      description: >-
+        Reads every journal row of the tenant and checks three things. Each row must contain the hash of the previous row. The
+        last row of each entity must match the latest signed checkpoint. The search view must match the rows.
       tags: [audit]
       responses:
-        "200": {description: The verdict, content: {application/json: {schema: {$ref: "#/components/schemas/AuditVerdict"}}}}
+        "200": {description: The verification result., content: {application/json: {schema: {$ref: "#/components/schemas/AuditVerdict"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/export:
     get:
       operationId: exportAudit
-      summary: Entries as JSON Lines or CEF, oldest first
+      summary: Export the audit log
+      description: Exports matching entries as JSON Lines or CEF, oldest first.
       tags: [audit]
       parameters:
         - {name: format, in: query, schema: {enum: [jsonl, cef], default: jsonl}}
@@ -621,66 +670,69 @@ paths:
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
       responses:
-        "200": {description: One entry a line, content: {application/x-ndjson: {schema: {type: string}}, text/plain: {schema: {type: string}}}}
+        "200": {description: One entry per line., content: {application/x-ndjson: {schema: {type: string}}, text/plain: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/report:
     get:
       operationId: reportAudit
-      summary: What happened in a period, in numbers
-      description: The last 30 days unless told otherwise.
+      summary: Get an audit report
+      description: Returns activity counts for a period. The default period is the last 30 days.
       tags: [audit]
       parameters:
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
       responses:
-        "200": {description: The report, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The report., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/checkpoint:
     get:
       operationId: getCheckpoint
-      summary: The newest signed checkpoint
-      description: >
-        With `heads`, the last row of every entity that it stands for; with `rows`, the whole journal as well. That file is
-        what `./signalbox verify` takes. It stands for all tenants and is given to the gateway's own admin key alone.
+      summary: Get the latest signed checkpoint
+      description: >-
+        `with=heads` adds the last row of every entity that the checkpoint covers. `with=rows` also adds the whole journal, which
+        is the input for `./signalbox verify`. A checkpoint covers all tenants, so only the gateway's own admin key can read it.
       tags: [audit]
       parameters:
         - {name: with, in: query, schema: {enum: [heads, rows]}}
       responses:
-        "200": {description: The checkpoint, content: {application/json: {schema: {type: object}}, application/x-ndjson: {schema: {type: string}}}}
+        "200": {description: The checkpoint., content: {application/json: {schema: {type: object}}, application/x-ndjson: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/keys:
     get:
       operationId: listAuditKeys
-      summary: Public keys of checkpoints, newest first
+      summary: List checkpoint signing keys
+      description: Lists the public keys that verify checkpoints, newest first.
       tags: [audit]
       responses:
-        "200": {description: Keys, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The keys., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: rotateAuditKey
-      summary: A new signing key takes over
-      description: The key before it signs it. For the gateway's own admin key alone.
+      summary: Rotate the checkpoint signing key
+      description: Creates a new signing key and signs it with the previous key. Requires the gateway's own admin key.
       tags: [audit]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
-        "201": {description: The new key, content: {application/json: {schema: {type: object}}}}
+        "201": {description: The new key., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/holds:
     get:
       operationId: listHolds
-      summary: Legal holds
+      summary: List legal holds
+      description: Lists the holds that protect runs from deletion.
       tags: [audit]
       responses:
-        "200": {description: Holds, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The legal holds., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/erasures:
     post:
       operationId: eraseContent
-      summary: Erase content for good
+      summary: Erase content permanently
       description: >-
-        Of ended runs and idle sessions, given by id, by labels, or by a value that a guardrail found in them. What happened, when, by whom
-        and by which rule stays, and the audit trail verifies as before. At most 100 runs at a time; `more` says whether to ask again. Sessions
-        that a run's agents had to themselves go with it; those with a name of their own are listed. 409 where nothing could be erased.
+        Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that a guardrail detected in
+        them. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
+        request erases up to 100 runs. Repeat it while `more` is true. Sessions that belong only to an erased run are erased with
+        it. Named sessions are listed instead. Returns 409 if nothing could be erased.
       tags: [audit]
       requestBody:
         required: true
@@ -696,14 +748,14 @@ paths:
                 session: {type: object, required: [agent, name], properties: {agent: {type: string}, name: {type: string}}}
                 reason: {type: string}
       responses:
-        "200": {description: "What was erased, and what not and why", content: {application/json: {schema: {type: object}}}}
+        "200": {description: "The erased items, and the skipped items with the reason for each.", content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/holds/{name}:
     parameters: [{name: name, in: path, required: true, schema: {type: string}}]
     put:
       operationId: putHold
-      summary: Keep runs from being deleted
-      description: By hand or by retention; all runs, those of a namespace, or one.
+      summary: Place a legal hold
+      description: Prevents both manual deletion and deletion by retention. A hold covers all runs, the runs of one namespace, or one run.
       tags: [audit]
       requestBody:
         required: true
@@ -714,140 +766,156 @@ paths:
               required: [reason]
               properties: {namespace: {type: string}, run: {type: string}, reason: {type: string}}
       responses:
-        "200": {description: The hold, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The legal hold., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteHold, summary: Release a hold, tags: [audit], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteHold, summary: Release a legal hold, description: The runs can be deleted again unless another hold covers them., tags: [audit], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/schedules:
     get:
       operationId: listSchedules
-      summary: Workflows started by time, and when they are due
-      description: Of each workflow the newest version. A moment that passed while no node was there is made up for once, however many passed.
+      summary: List schedules
+      description: >-
+        Lists the latest version of each scheduled workflow and its next start time. If start times pass while no node is running,
+        one catch-up run is started, however many were missed.
       tags: [events]
       parameters:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: Schedules, content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}}
+        "200": {description: A page of schedules., content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/approvals:
     get:
       operationId: listApprovals
-      summary: What people are asked
+      summary: List approvals
+      description: Lists approval requests, optionally filtered by status.
       tags: [approvals]
       parameters:
         - {name: status, in: query, schema: {$ref: "#/components/schemas/ApprovalStatus"}}
-        - {name: mine, in: query, description: "Only those that the caller can decide now, the first to end first", schema: {type: boolean, default: false}}
+        - {name: mine, in: query, description: "Returns only approvals that the caller can decide now, sorted by earliest expiry.", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: Approvals, content: {application/json: {schema: {$ref: "#/components/schemas/ApprovalPage"}}}}
+        "200": {description: A page of approvals., content: {application/json: {schema: {$ref: "#/components/schemas/ApprovalPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/approvals/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     get:
       operationId: getApproval
-      summary: One approval
+      summary: Get an approval
+      description: Returns an approval request with its arguments and the decisions so far.
       tags: [approvals]
       responses:
-        "200": {description: The approval, content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
+        "200": {description: The approval., content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/approvals/{id}/decisions:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post:
       operationId: decideApproval
-      summary: Approve or reject
-      description: >
-        403 for who is no approver, for the requester and for who has voted; 409 when it is decided or expired already, when
-        somebody else has claimed it, and when argumentsHash is not that of the arguments as they are now; 422 without a reason
-        that is needed, or with arguments that do not fit the tool. arguments, with approve, replaces those of the call: they are
-        checked and judged again, and approvals of the former ones count no more.
+      summary: Approve or reject a request
+      description: >-
+        Returns 403 if the caller is not an approver, is the requester, or has already voted. Returns 409 if the request is
+        already decided, has expired or is claimed by another user, or if `argumentsHash` does not match the current arguments.
+        Returns 422 if a required reason is missing or the arguments do not match the tool's schema. With `approve`, `arguments`
+        replaces the arguments of the call. They are validated and checked against the policies again, and earlier approvals no
+        longer count.
       tags: [approvals]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Decision"}}}}
       responses:
-        "200": {description: The approval, content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
+        "200": {description: The approval., content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/approvals/{id}/claim:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post:
       operationId: claimApproval
-      summary: Take a question on
-      description: Nobody else decides for a while (signalbox.runtime.approvals.claim). 409 when somebody else has claimed it.
+      summary: Claim an approval
+      description: >-
+        Prevents other users from deciding the request for the time set in `signalbox.runtime.approvals.claim`. Returns 409 if
+        another user has claimed it.
       tags: [approvals]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
-        "200": {description: The approval, content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
+        "200": {description: The approval., content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: releaseApproval
-      summary: Let a claimed question go
+      summary: Release a claimed approval
+      description: Allows other approvers to decide the request again.
       tags: [approvals]
       responses:
-        "200": {description: The approval, content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
+        "200": {description: The approval., content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/approvals/{id}/delegations:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post:
       operationId: delegateApproval
-      summary: Hand a question to somebody else
-      description: Both together have one voice. Never to the requester or who is kept from deciding; what was handed on once is not handed on again.
+      summary: Delegate an approval
+      description: >-
+        The caller and the delegate share one vote. The delegate cannot be the requester or a user who is excluded from deciding.
+        A delegate cannot delegate again.
       tags: [approvals]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, additionalProperties: false, required: [to], properties: {to: {type: string, description: "user:ID"}, reason: {type: string}}}
+            schema: {type: object, additionalProperties: false, required: [to], properties: {to: {type: string, description: "A principal in the form `user:ID`."}, reason: {type: string}}}
       responses:
-        "200": {description: The approval, content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
+        "200": {description: The approval., content: {application/json: {schema: {$ref: "#/components/schemas/Approval"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/grants:
     get:
       operationId: listGrants
-      summary: Standing grants
+      summary: List standing grants
+      description: A standing grant approves matching tool calls in advance.
       tags: [approvals]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Grants, content: {application/json: {schema: {$ref: "#/components/schemas/GrantPage"}}}}
+        "200": {description: A page of standing grants., content: {application/json: {schema: {$ref: "#/components/schemas/GrantPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/grants/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getGrant
-      summary: One standing grant
+      summary: Get a standing grant
+      description: Returns the grant with its tool, argument schemas and expiry.
       tags: [approvals]
       responses:
-        "200": {description: The grant, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "200": {description: The standing grant., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putGrant
-      summary: Approve calls in advance
-      description: >
-        Needs the role admin. Calls of the tool with exactly these arguments, each as its schema says, are not held for an
-        approver until then. Each use is recorded with the grant; it never covers what its giver requests themselves.
+      summary: Create or update a standing grant
+      description: >-
+        Requires the `admin` role. Until the grant expires, calls of the tool need no approval if they have exactly the listed
+        arguments and each matches its schema. Every use is recorded with the grant. A grant never covers calls requested by the
+        user who created it.
       tags: [approvals]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/GrantDefinition"}}}}
       responses:
-        "201": {description: Granted, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "201": {description: The grant was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteGrant, summary: End a standing grant, tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteGrant, summary: Delete a standing grant, description: Matching calls require approval again., tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/links/{token}:
     parameters: [{name: token, in: path, required: true, schema: {type: string}}]
     get:
       operationId: lookAtLink
-      summary: The page behind a link in a message
-      description: For people. Opening it decides nothing. 410 once it is used, expired or settled, 404 where nobody made it.
+      summary: Open an approval link
+      description: >-
+        Returns the page for a link in an approval notification. Opening the page decides nothing. Returns 410 if the link is used
+        or expired or the request is decided, and 404 if the link is unknown.
       tags: [approvals]
       security: []
       responses:
-        "200": {description: HTML, content: {text/html: {schema: {type: string}}}}
+        "200": {description: An HTML page., content: {text/html: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/PageOrProblem"}
     post:
       operationId: decideByLink
-      summary: The form of that page
+      summary: Decide through an approval link
+      description: Submits the form on the approval page. The token in the link is the credential.
       tags: [approvals]
       security: []
       requestBody:
@@ -856,84 +924,92 @@ paths:
           application/x-www-form-urlencoded:
             schema: {type: object, properties: {decision: {enum: [approve, reject]}, reason: {type: string}}}
       responses:
-        "200": {description: HTML, content: {text/html: {schema: {type: string}}}}
+        "200": {description: An HTML page., content: {text/html: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/PageOrProblem"}
   /v1/channels:
     get:
       operationId: listChannels
-      summary: Channels that tell approvers
+      summary: List notification channels
+      description: Channels notify approvers through Slack, Teams, email or a webhook.
       tags: [approvals]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Channels, content: {application/json: {schema: {$ref: "#/components/schemas/ChannelPage"}}}}
+        "200": {description: A page of channels., content: {application/json: {schema: {$ref: "#/components/schemas/ChannelPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/channels/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getChannel
-      summary: One channel
+      summary: Get a notification channel
+      description: Returns the current version of the channel.
       tags: [approvals]
       responses:
-        "200": {description: The channel, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "200": {description: The channel., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putChannel
-      summary: Declare a channel, or a new version of it
-      description: Needs the role admin. Secrets are named, never given; who decides through a channel stands in people.
+      summary: Create or update a notification channel
+      description: >-
+        Requires the `admin` role. Refer to secrets by name instead of including their values. `people` lists the users who can
+        decide through the channel.
       tags: [approvals]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ChannelDefinition"}}}}
       responses:
-        "201": {description: Declared, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteChannel, summary: Delete a channel, tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteChannel, summary: Delete a notification channel, description: Removes the channel's definition., tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/tools:
     get:
       operationId: listTools
-      summary: All tools, built-in ones included
+      summary: List tools
+      description: Lists all tools, including the built-in ones.
       tags: [tools]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Tools, content: {application/json: {schema: {$ref: "#/components/schemas/ToolPage"}}}}
+        "200": {description: A page of tools., content: {application/json: {schema: {$ref: "#/components/schemas/ToolPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/tools/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getTool
-      summary: One tool
+      summary: Get a tool
+      description: Returns the current version of the tool and its health on this node.
       tags: [tools]
       responses:
-        "200": {description: The tool, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "200": {description: The tool., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putTool
-      summary: Declare a tool, or a new version of it
+      summary: Create or update a tool
+      description: Each change creates a new version.
       tags: [tools]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ToolDefinition"}}}}
       responses:
-        "201": {description: Declared, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteTool, summary: Delete a tool, tags: [tools], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTool, summary: Delete a tool, description: Removes the tool's definition., tags: [tools], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/tools/{name}/call:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
       operationId: callTool
       summary: Call a tool
-      description: >
-        A hidden run. 202 with an approvalId when a person has to agree first, and without one when it takes long; 403
-        with the deciding rule; 422 when the arguments do not fit; 429 when limited; 502 when the call failed outside.
+      description: >-
+        Executes the call as a hidden run. Returns 202 with `approvalId` if approval is required, and 202 without it if the call
+        is still running. Returns 403 with the deciding rule if the call is denied, 422 if the arguments are invalid, 429 if a
+        limit is reached, and 502 if the external call failed.
       tags: [tools]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, additionalProperties: false, properties: {arguments: {type: object}, onBehalfOf: {type: string, description: "A principal such as user:carol; the call is then allowed what both may do, and needs the permission act-for:PRINCIPAL"}}}
+            schema: {type: object, additionalProperties: false, properties: {arguments: {type: object}, onBehalfOf: {type: string, description: "A principal such as `user:carol`. The call must be allowed for both the caller and this principal. Requires the `act-for:PRINCIPAL` permission."}}}
       responses:
         "200":
-          description: The result
+          description: The result of the call.
           content:
             application/json:
               schema: {type: object, required: [result, run], properties: {result: {}, run: {type: string}}}
@@ -943,38 +1019,40 @@ paths:
   /v1/mcp-servers:
     get:
       operationId: listMcpServers
-      summary: All servers of the Model Context Protocol, and how things stand with them
+      summary: List MCP servers
+      description: Lists the upstream MCP servers and their health.
       tags: [mcp]
       responses:
-        "200": {description: Servers, content: {application/json: {schema: {$ref: "#/components/schemas/McpServerPage"}}}}
+        "200": {description: The MCP servers., content: {application/json: {schema: {$ref: "#/components/schemas/McpServerPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/mcp-servers/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getMcpServer
-      summary: One server, what it offers, and what of that is held back
+      summary: Get an MCP server
+      description: Returns the server, the items that it offers, and changes that have not been accepted.
       tags: [mcp]
       responses:
-        "200": {description: The server, content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
+        "200": {description: The MCP server., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putMcpServer
-      summary: Federate a server, or change how it is reached
-      description: >
-        Needs the role admin. Its tools become tools of the gateway under its prefix; what it offers first is accepted,
-        what it changes later is held back until it is accepted.
+      summary: Register or update an MCP server
+      description: >-
+        Requires the `admin` role. The server's tools become gateway tools under its prefix. The items that it offers at first are
+        accepted automatically. Later changes are blocked until they are accepted.
       tags: [mcp]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/McpServerDefinition"}}}}
       responses:
-        "200": {description: Kept, content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
+        "200": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteMcpServer, summary: Forget a server and its tools, tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteMcpServer, summary: Remove an MCP server, description: Removes the server and its tools., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers/{name}/accept:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
       operationId: acceptMcpServer
-      summary: Accept what a server offers otherwise than before
-      description: Needs the role admin. Without items everything that changes lists is accepted.
+      summary: Accept changes from an MCP server
+      description: Requires the `admin` role. If `items` is omitted, all entries in the server's `changes` are accepted.
       tags: [mcp]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -982,160 +1060,177 @@ paths:
           application/json:
             schema: {type: object, additionalProperties: false, properties: {items: {type: array, items: {type: string}}}}
       responses:
-        "200": {description: Accepted, content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
+        "200": {description: The changes were accepted., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /mcp:
     post:
       operationId: mcp
-      summary: A message of the Model Context Protocol, over streamable HTTP
-      description: >
-        Revisions 2026-07-28 (without sessions, by _meta and headers of each request), 2025-11-25, 2025-06-18 and 2025-03-26. Tools,
-        prompts and resources of federated servers, and the gateway's own tools, agents and workflows, as far as the caller may use
-        them; every call is a run. A call may be a task (2025-11-25). A call that waits for an approval is answered with it, or has
-        its client ask who may decide it. Answers are JSON, or for calls a stream of events.
+      summary: Send an MCP message
+      description: >-
+        The Streamable HTTP endpoint. It supports revisions 2026-07-28 (stateless, using the `_meta` and headers of each request),
+        2025-11-25, 2025-06-18 and 2025-03-26. It exposes the tools, prompts and resources of upstream servers and the gateway's
+        own tools, agents and workflows, limited to those that the caller may use. Every call is a run, and with 2025-11-25 it can
+        be a task. If a call needs approval, the response describes the approval, or the client is asked to prompt a user who may
+        decide it. Responses are JSON or, for calls, an event stream.
       tags: [mcp]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
       responses:
-        "200": {description: The response, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
-        "202": {description: A notification or response was taken}
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "202": {description: The notification or response was accepted.}
         default: {$ref: "#/components/responses/McpProblem"}
     get:
       operationId: mcpStream
-      summary: What the server has to say, as events; with Last-Event-ID the rest of a stream that was cut off
+      summary: Open the MCP event stream
+      description: Streams server messages. With `Last-Event-ID`, resumes an interrupted stream.
       tags: [mcp]
       responses:
-        "200": {description: Events, content: {text/event-stream: {schema: {type: string}}}}
+        "200": {description: The events., content: {text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/McpProblem"}
-    delete: {operationId: endMcpSession, summary: End a session, tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/McpProblem"}}}
+    delete: {operationId: endMcpSession, summary: End an MCP session, description: Ends the session that the request's session header names., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/McpProblem"}}}
   /.well-known/oauth-protected-resource:
     get:
       operationId: protectedResource
-      summary: Who gives out credentials for /mcp (RFC 9728)
+      summary: Get OAuth protected resource metadata
+      description: Lists the authorization servers that issue credentials for `/mcp` (RFC 9728).
       tags: [mcp]
       security: []
       responses:
-        "200": {description: Metadata, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The protected resource metadata., content: {application/json: {schema: {type: object}}}}
   /.well-known/oauth-protected-resource/mcp:
     get:
       operationId: protectedResourceMcp
-      summary: The same, where clients look for it first
+      summary: Get OAuth protected resource metadata for MCP
+      description: Returns the same metadata at the path that MCP clients try first.
       tags: [mcp]
       security: []
       responses:
-        "200": {description: Metadata, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The protected resource metadata., content: {application/json: {schema: {type: object}}}}
   /v1/taint-rules:
     get:
       operationId: listTaintRules
-      summary: What the tenant does about calls that content steers
+      summary: List taint rules
+      description: Taint rules decide how calls that are influenced by untrusted content are handled.
       tags: [guardrails]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Rules, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRulePage"}}}}
+        "200": {description: A page of taint rules., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRulePage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/taint-rules/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getTaintRule
-      summary: One rule
+      summary: Get a taint rule
+      description: Returns the current version of the rule.
       tags: [guardrails]
       responses:
-        "200": {description: The rule, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "200": {description: The taint rule., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putTaintRule
-      summary: Say what happens to calls that content steers, and to those against the rule of two
-      description: Of all rules that match and the tool's own declaration the strictest holds, block before ask before allow before ignore.
+      summary: Create or update a taint rule
+      description: >-
+        Sets the action for calls that are influenced by untrusted content and for calls that violate the rule of two. Among all
+        matching rules and the tool's own setting, the strictest action applies, in the order `block`, `ask`, `allow`, `ignore`.
       tags: [guardrails]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRuleDefinition"}}}}
       responses:
-        "201": {description: Kept, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteTaintRule, summary: Delete a rule, tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTaintRule, summary: Delete a taint rule, description: Other matching rules and the tools' own settings still apply., tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/guardrails:
     get:
       operationId: listGuardrails
-      summary: All guardrails
+      summary: List guardrails
+      description: Guardrails inspect messages, tool arguments, tool results and replies.
       tags: [guardrails]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Guardrails, content: {application/json: {schema: {$ref: "#/components/schemas/GuardrailPage"}}}}
+        "200": {description: A page of guardrails., content: {application/json: {schema: {$ref: "#/components/schemas/GuardrailPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/guardrails/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getGuardrail
-      summary: One guardrail
+      summary: Get a guardrail
+      description: Returns the current version of the guardrail.
       tags: [guardrails]
       responses:
-        "200": {description: The guardrail, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "200": {description: The guardrail., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putGuardrail
-      summary: Say what is looked for in messages, arguments, results and replies, and what is done about it
+      summary: Create or update a guardrail
+      description: Defines the detectors that inspect messages, arguments, results and replies, and the action for each finding.
       tags: [guardrails]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/GuardrailDefinition"}}}}
       responses:
-        "201": {description: Kept, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, description: Its checks are no longer applied., tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/agents:
     get:
       operationId: listAgents
-      summary: All agents
+      summary: List agents
+      description: Lists the agent definitions of the tenant.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Agents, content: {application/json: {schema: {$ref: "#/components/schemas/AgentPage"}}}}
+        "200": {description: A page of agents., content: {application/json: {schema: {$ref: "#/components/schemas/AgentPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getAgent
-      summary: One agent
+      summary: Get an agent
+      description: Returns the current version of the agent's definition.
       tags: [agents]
       responses:
-        "200": {description: The agent, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "200": {description: The agent., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putAgent
-      summary: Define an agent, or a new version of it
+      summary: Create or update an agent
+      description: Each change creates a new version.
       tags: [agents]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgentDefinition"}}}}
       responses:
-        "201": {description: Defined, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteAgent, summary: Delete an agent, tags: [agents], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteAgent, summary: Delete an agent, description: Removes the agent's definition., tags: [agents], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/agents/{name}/sessions:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: listSessions
-      summary: An agent's conversations that the caller may read, the one spoken in last first
+      summary: List the sessions of an agent
+      description: Lists the sessions that the caller may read, most recently active first.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200":
-          description: Conversations
+          description: A page of sessions.
           content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: getSession
-      summary: A conversation so far
+      summary: Get a session
+      description: Returns the status, transcript and usage of a session.
       tags: [agents]
       responses:
-        "200": {description: The conversation, content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
+        "200": {description: The session., content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/messages:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
       operationId: sendMessage
-      summary: Say something to an agent
+      summary: Send a message to an agent
+      description: Returns the agent's reply, or 202 if the reply is not ready yet.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1149,7 +1244,7 @@ paths:
               properties: {content: {type: string, minLength: 1}, data: {}}
       responses:
         "200":
-          description: The reply
+          description: The agent's reply.
           content:
             application/json:
               schema:
@@ -1158,7 +1253,7 @@ paths:
                 properties:
                   reply:
                     type: object
-                    description: The message, data where the agent has an output schema, and metadata that names provider and model
+                    description: The reply's `message`, its `data` if the agent has an output schema, and `metadata` with the provider and model.
                     properties: {message: {type: string}, data: {}, metadata: {type: object}, toolCalls: {type: integer}}
                   session: {type: string}
                   run: {type: string}
@@ -1168,100 +1263,113 @@ paths:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: followSession
-      summary: "Words, thoughts, tool calls and replies from a place on; as text/event-stream live"
+      summary: Follow the events of a session
+      description: "Returns text, reasoning, tool calls and replies after a cursor. With `Accept: text/event-stream`, streams them live."
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
       responses:
-        "200": {description: Events, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/export:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: exportSession
-      summary: "All facts of a session, uncut"
+      summary: Export a session
+      description: Returns all events of the session without truncation.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Facts, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of session events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/fork:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
       operationId: forkSession
-      summary: "A new session that remembers this one through the message with that key, or all of it"
+      summary: Fork a session
+      description: >-
+        Creates a session that shares this session's history up to and including the message with the key `through`. If `through`
+        is omitted, the whole history is shared.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [session], properties: {session: {$ref: "#/components/schemas/Name"}, through: {type: string}}}}}}
       responses:
-        "200": {description: The session, content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/rewind:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
       operationId: rewindSession
-      summary: "Go on as after the message with that key; the journal keeps all"
+      summary: Rewind a session
+      description: Continues the session from the message with the key `through`. The journal keeps all later messages.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [through], properties: {through: {type: string}}}}}}
       responses:
-        "200": {description: The session, content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/mailbox:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: getMailbox
-      summary: "The messages that are not answered yet"
+      summary: Get the mailbox of a session
+      description: Lists the messages that have not been answered yet.
       tags: [agents]
       responses:
-        "200": {description: The mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
+        "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: steerMailbox
-      summary: "Pause or resume, or step, edit or drop the message with that key"
+      summary: Control the mailbox of a session
+      description: Pauses or resumes the mailbox, or delivers (`step`), edits or drops the message with the given key.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [action], properties: {action: {enum: [pause, resume, step, edit, drop]}, key: {type: string}, message: {type: string}}}}}}
       responses:
-        "200": {description: The mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
+        "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/mailboxes:
     get:
       operationId: listMailboxes
-      summary: "Sessions that are paused or hold undelivered messages, the oldest 500"
+      summary: List blocked mailboxes
+      description: Lists the 500 oldest sessions that are paused or contain undelivered messages.
       tags: [agents]
       responses:
-        "200": {description: Mailboxes, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}}}}}}
+        "200": {description: The blocked mailboxes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews:
     get:
       operationId: listCrews
-      summary: "All crews"
+      summary: List crews
+      description: Lists the crew definitions of the tenant.
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Crews, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getCrew
-      summary: "A crew"
+      summary: Get a crew
+      description: Returns the current version of the crew's definition.
       tags: [crews]
       responses:
-        "200": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "200": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putCrew
-      summary: "Compile a crew to the next version of the workflow crews/NAME"
+      summary: Create or update a crew
+      description: Compiles the crew into the next version of the workflow `crews/NAME`.
       tags: [crews]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CrewDefinition"}}}}
       responses:
-        "200": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
-        "201": {description: The crew, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "200": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "201": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteCrew
-      summary: "Delete all versions of its workflow"
+      summary: Delete a crew
+      description: Deletes all versions of the crew's workflow.
       tags: [crews]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1270,85 +1378,95 @@ paths:
     parameters: [{$ref: "#/components/parameters/RunId"}, {name: conversation, in: path, required: true, schema: {type: string}}]
     get:
       operationId: followConversation
-      summary: "What was said after a position; as text/event-stream live until the run ends"
+      summary: Follow a crew conversation
+      description: "Returns the messages after a position. With `Accept: text/event-stream`, streams them until the run ends."
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
       responses:
-        "200": {description: Remarks, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Remark"}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The messages., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Remark"}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: say
-      summary: "Say something; members hear it before their next model call"
+      summary: Post a message to a crew conversation
+      description: Members receive the message before their next model call.
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [text], properties: {text: {type: string}, to: {type: string}}}}}}
       responses:
-        "201": {description: Its position, content: {application/json: {schema: {type: object, required: [position], properties: {position: {type: integer}}}}}}
+        "201": {description: The position of the message., content: {application/json: {schema: {type: object, required: [position], properties: {position: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory:
     get:
       operationId: listScopes
-      summary: "The scopes that the caller may read"
+      summary: List memory scopes
+      description: Lists the scopes that the caller may read.
       tags: [memory]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Scopes, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of scopes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}:
     parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}]
     get:
       operationId: searchMemory
-      summary: "The best for a query, or without one the newest"
+      summary: Search memories
+      description: Returns the best matches for `query`, or the newest memories if it is omitted.
       tags: [memory]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: query, in: query, schema: {type: string}}, {name: recency, in: query, schema: {type: number, minimum: 0, maximum: 1}}]
       responses:
-        "200": {description: Memories, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of memories., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: remember
-      summary: "Add or correct one memory, or up to 500"
+      summary: Add memories
+      description: Adds or corrects one memory, or a batch of up to 500.
       tags: [memory]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/Note"}, {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Note"}}}}]}}}}
       responses:
-        "201": {description: Kept, content: {application/json: {schema: {type: object, properties: {id: {type: integer}, ids: {type: array, items: {type: integer}}}}}}}
+        "201": {description: Saved., content: {application/json: {schema: {type: object, properties: {id: {type: integer}, ids: {type: array, items: {type: integer}}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: forgetScope
-      summary: "Forget all of a scope"
+      summary: Delete a memory scope
+      description: Deletes all memories in the scope.
       tags: [memory]
       responses:
-        "200": {description: How many, content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
+        "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}/{id}:
     parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}]
     delete:
       operationId: forget
-      summary: "Forget a memory, and those that it has superseded"
+      summary: Delete a memory
+      description: Deletes the memory and the memories that it superseded.
       tags: [memory]
       responses:
-        "200": {description: How many, content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
+        "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/knowledge/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getKnowledge
-      summary: "Its sources, and how each document fared"
+      summary: Get a knowledge base
+      description: Returns the sources and the indexing status of each document.
       tags: [memory]
       responses:
-        "200": {description: The knowledge, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        "200": {description: The knowledge base., content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putKnowledge
-      summary: "Name its sources; they are read in the background"
+      summary: Create or update a knowledge base
+      description: Sets the sources, which are indexed in the background.
       tags: [memory]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeSources"}}}}
       responses:
-        "200": {description: The knowledge, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        "200": {description: The knowledge base., content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteKnowledge
-      summary: "Forget all of it"
+      summary: Delete a knowledge base
+      description: Deletes the knowledge base and all its indexed documents.
       tags: [memory]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1357,15 +1475,17 @@ paths:
     parameters: [{$ref: "#/components/parameters/Name"}, {name: document, in: path, required: true, schema: {type: string}}]
     put:
       operationId: uploadDocument
-      summary: "Text, Markdown, HTML, PDF or Office, in the place of a document of that name"
+      summary: Upload a document
+      description: Accepts text, Markdown, HTML, PDF and Office files. A document with the same name is replaced.
       tags: [memory]
       requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
-        "200": {description: The document, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeDocument"}}}}
+        "200": {description: The document., content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeDocument"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: removeDocument
-      summary: "Forget an uploaded document"
+      summary: Delete an uploaded document
+      description: Removes the document from the knowledge base.
       tags: [memory]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1374,41 +1494,45 @@ paths:
   /v1/budgets:
     get:
       operationId: listBudgets
-      summary: All budgets and limits, without what has been drawn
+      summary: List budgets
+      description: Lists all budgets and rate limits, without their usage.
       tags: [budgets]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Budgets, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/budgets/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getBudget
-      summary: One budget, and what has been drawn on it
+      summary: Get a budget
+      description: Returns the budget and its current usage.
       tags: [budgets]
       responses:
-        "200": {description: The budget, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "200": {description: The budget., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putBudget
-      summary: Set a budget or limit; what was drawn stays drawn
-      description: >
-        Takes effect on every node within 2 s. Every call that falls under the scope is reserved here before it is made and settled after it;
-        what failed for certain comes back, what nobody knows stays counted. Where there is no room the call fails with 429, or waits.
+      summary: Create or update a budget or rate limit
+      description: >-
+        Takes effect on every node within 2 s and keeps the existing usage. Each call in the scope reserves its cost before it
+        starts and settles it afterwards. The reservation of a call that definitely failed is released. A call with an unknown
+        outcome stays counted. When the limit is reached, a call fails with 429 or waits.
       tags: [budgets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
       responses:
-        "201": {description: Set, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteBudget, summary: Take a budget away and forget what was drawn, tags: [budgets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteBudget, summary: Delete a budget, description: Deletes the budget and its recorded usage., tags: [budgets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/freezes:
     post:
       operationId: freeze
-      summary: Freeze an agent, a tool, a namespace or everything, with what they started
-      description: >
-        Within 2 s nothing that it covers begins a call on any node. What is in flight is recorded and leads to nothing; calls wait and do not
-        fail. Taken back, everything goes on where it stopped.
+      summary: Freeze calls
+      description: >-
+        Stops new calls by an agent, to a tool, in a namespace or everywhere, including work started from that scope. The freeze
+        takes effect on every node within 2 s. The results of calls in flight are recorded but trigger no further calls. Blocked
+        calls wait instead of failing, and continue when the freeze is lifted.
       tags: [freezes]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1421,35 +1545,37 @@ paths:
               required: [scope, reason]
               properties:
                 scope:
-                  description: agent:NAME, tool:NAME, namespace:NAME or everything; or an object such as {agent NAME}
+                  description: '`agent:NAME`, `tool:NAME`, `namespace:NAME` or `everything`, or an object such as `{"agent": "NAME"}`.'
                   oneOf: [{type: string}, {type: object, minProperties: 1, maxProperties: 1}]
                 reason: {type: string, minLength: 1, maxLength: 1000}
       responses:
-        "201": {description: Frozen, content: {application/json: {schema: {$ref: "#/components/schemas/Freeze"}}}}
+        "201": {description: The freeze is active., content: {application/json: {schema: {$ref: "#/components/schemas/Freeze"}}}}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listFreezes
-      summary: What is frozen
+      summary: List freezes
+      description: Lists the active freezes.
       tags: [freezes]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Freezes, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Freeze"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of freezes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Freeze"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/freezes/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     get:
       operationId: getFreeze
-      summary: One freeze
+      summary: Get a freeze
+      description: Returns the scope, reason, author and time of the freeze.
       tags: [freezes]
       responses:
-        "200": {description: The freeze, content: {application/json: {schema: {$ref: "#/components/schemas/Freeze"}}}}
+        "200": {description: The freeze., content: {application/json: {schema: {$ref: "#/components/schemas/Freeze"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: thaw, summary: Thaw; everything goes on where it stopped, tags: [freezes], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: thaw, summary: Lift a freeze, description: The blocked calls continue where they stopped., tags: [freezes], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/keys:
     post:
       operationId: createKey
-      summary: Make an API key; its secret is shown this once
-      description: The same Idempotency-Key again gives the key without its secret.
+      summary: Create an API key
+      description: The secret is returned only once. Repeating the request with the same `Idempotency-Key` returns the key without its secret.
       tags: [keys]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1463,11 +1589,11 @@ paths:
               properties:
                 principal: {type: string, pattern: "^(user|service|agent):[A-Za-z0-9._@-]{1,128}$"}
                 roles: {type: array, items: {type: string}}
-                scopes: {type: array, description: "What the key is narrowed to, where it may do less than its holder", items: {$ref: "#/components/schemas/Permission"}}
+                scopes: {type: array, description: Restricts the key to a subset of its principal's permissions., items: {$ref: "#/components/schemas/Permission"}}
                 expires: {type: string, format: date-time}
       responses:
         "201":
-          description: The key
+          description: The key and its secret.
           content:
             application/json:
               schema:
@@ -1476,31 +1602,35 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listKeys
-      summary: All keys, without their secrets
+      summary: List API keys
+      description: Lists all keys without their secrets.
       tags: [keys]
       responses:
         "200":
-          description: Keys
+          description: The keys.
           content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/keys/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
-    delete: {operationId: revokeKey, summary: Revoke a key, tags: [keys], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: revokeKey, summary: Revoke an API key, description: The key can no longer be used to authenticate., tags: [keys], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/keys/{id}/rotate:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
-    post: {operationId: rotateKey, summary: Another secret for the same holder; the old one ends after the overlap (PT1H), tags: [keys], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {overlap: {type: string, format: duration}}}}}}, responses: {"201": {description: The new key with its secret, content: {application/json: {schema: {allOf: [{$ref: "#/components/schemas/Key"}], properties: {secret: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {operationId: rotateKey, summary: Rotate an API key, description: "Creates a new secret for the same principal. The old secret expires after `overlap`, which defaults to PT1H.", tags: [keys], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {overlap: {type: string, format: duration}}}}}}, responses: {"201": {description: The new key and its secret., content: {application/json: {schema: {allOf: [{$ref: "#/components/schemas/Key"}], properties: {secret: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/revocations:
     get:
       operationId: listRevocations
-      summary: Tokens that were ended before they expired, newest first
+      summary: List token revocations
+      description: Lists the revocations newest first.
       tags: [keys]
       responses:
-        "200": {description: Revocations, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Revocation"}}}}}}}
+        "200": {description: The revocations., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Revocation"}}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: revokeTokens
-      summary: End one token of an issuer, or all that a principal has got until now; in force on every node within 2 s
-      description: API keys are not touched; revoke them by their id.
+      summary: Revoke tokens
+      description: >-
+        Revokes one token from an issuer, or all tokens issued to a principal so far. Takes effect on every node within 2 s. API
+        keys are not affected; revoke them by ID.
       tags: [keys]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1511,54 +1641,59 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                principal: {type: string, description: "Such as `user:carol`"}
+                principal: {type: string, description: "A principal such as `user:carol`."}
                 token: {type: string}
                 reason: {type: string}
       responses:
-        "201": {description: What was ended, content: {application/json: {schema: {$ref: "#/components/schemas/Revocation"}}}}
+        "201": {description: The revocation., content: {application/json: {schema: {$ref: "#/components/schemas/Revocation"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
-    get: {operationId: listRoles, summary: All roles, tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: Roles, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/roles/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getRole, summary: One role, tags: [governance], responses: {"200": {description: The role, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getRole, summary: Get a role, description: Returns the current version of the role., tags: [governance], responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putRole
-      summary: Keep a role; each change is a new version, in force on every node within 2 s
+      summary: Create or update a role
+      description: Each change creates a new version and takes effect on every node within 2 s.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}
-      responses: {"200": {description: The role, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteRole, summary: Delete a role, tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+      responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
-    get: {operationId: listPolicies, summary: All policies, tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: Policies, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getPolicy, summary: One policy, tags: [governance], responses: {"200": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putPolicy
-      summary: Keep a policy; each change is a new version, in force on every node within 2 s
+      summary: Create or update a policy
+      description: Each change creates a new version and takes effect on every node within 2 s.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}
-      responses: {"200": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, "201": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deletePolicy, summary: Delete a policy, tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+      responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, "201": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deletePolicy, summary: Delete a policy, description: Its rules no longer apply. Its version history is kept., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}/versions:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: listPolicyVersions
-      summary: Every version that the policy ever had, newest first
-      description: Those of a deleted policy are kept as well, since they explain what was decided by them.
+      summary: List the versions of a policy
+      description: Lists all versions, newest first. The versions of a deleted policy are kept, because they explain past decisions.
       tags: [governance]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200":
-          description: Each as it was put, with `version` and `createdAt`
+          description: Each version as it was saved, with `version` and `createdAt`.
           content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
       operationId: replayPolicies
-      summary: Which past tool calls would be decided otherwise under changed policies; nothing is done
-      description: Judges the calls of past runs once more, by the roles and tools of now and the given policies in the place of those of the same name. What an agent had read is not known any more; what was held or refused because of that stays so.
+      summary: Replay past calls against changed policies
+      description: >-
+        Reports which past tool calls would be decided differently. Nothing is executed. The replay uses the current roles and
+        tools, and the given policies replace stored policies with the same name. The content that an agent had read is no longer
+        available, so calls that were held or denied because of it keep that decision.
       tags: [governance]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1569,14 +1704,14 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                policies: {type: array, items: {type: object}, description: "As they are put, each with its name"}
-                from: {type: string, format: date-time, description: "Runs that began since then: a week before `to` unless said"}
+                policies: {type: array, items: {type: object}, description: "Policy definitions, each with its `name`."}
+                from: {type: string, format: date-time, description: Includes runs that started at or after this time. The default is one week before `to`.}
                 to: {type: string, format: date-time}
                 workflow: {type: object, properties: {namespace: {type: string}, name: {type: string}}}
-                runs: {type: integer, minimum: 1, maximum: 1000, default: 100, description: The newest so many are looked at}
+                runs: {type: integer, minimum: 1, maximum: 1000, default: 100, description: The number of most recent runs to examine.}
       responses:
         "200":
-          description: What would be different
+          description: The calls whose decision would change.
           content:
             application/json:
               schema:
@@ -1586,7 +1721,7 @@ paths:
                   runs: {type: integer}
                   calls: {type: integer}
                   different: {type: integer}
-                  complete: {type: boolean, description: "False where more runs, rows or differences were there than are looked at or told"}
+                  complete: {type: boolean, description: "False if there were more runs, rows or differences than the replay examines or reports."}
                   changed:
                     type: array
                     maxItems: 1000
@@ -1608,7 +1743,8 @@ paths:
   /v1/policies/simulate:
     post:
       operationId: simulatePolicies
-      summary: What would be decided about a tool call, and the rules that lead to it; nothing is done
+      summary: Simulate a policy decision
+      description: Returns the decision for a tool call and the rules that produce it. Nothing is executed.
       tags: [governance]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1626,47 +1762,51 @@ paths:
                     - {type: object, required: [id], properties: {id: {type: string}, roles: {type: array, items: {type: string}}, onBehalfOf: {type: string}}}
                 roles: {type: array, items: {type: string}}
                 onBehalfOf: {type: string}
-                agent: {type: string, description: That asks for the tool; without one a task of the workflow does}
+                agent: {type: string, description: "The agent that requests the call. If omitted, a workflow task requests it."}
                 tool: {type: string}
                 arguments: {type: object}
                 context: {type: object, properties: {agent: {type: string}, namespace: {type: string}, workflow: {type: string}, labels: {type: object}, time: {type: string, format: date-time}}}
-                policies: {type: array, description: Tried in the place of those of the same name, items: {$ref: "#/components/schemas/Policy"}}
+                policies: {type: array, description: Policies that replace stored policies with the same name in this simulation., items: {$ref: "#/components/schemas/Policy"}}
       responses:
         "200":
-          description: The decision
+          description: The decision.
           content: {application/json: {schema: {type: object, required: [decision, rule, rules], properties: {decision: {enum: [allow, ask, deny]}, rule: {type: string}, reason: {type: string}, approvers: {type: array, items: {type: string}}, rules: {type: array, items: {type: object}}, shadow: {type: array, items: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/model-routes:
     get:
       operationId: listModelRoutes
-      summary: All routes of models
+      summary: List model routes
+      description: A model route names a list of models for fallback and load balancing.
       tags: [models]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: Routes, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoutePage"}}}}
+        "200": {description: A page of model routes., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoutePage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/model-routes/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: getModelRoute
-      summary: One route
+      summary: Get a model route
+      description: Returns the current version of the route.
       tags: [models]
       responses:
-        "200": {description: The route, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "200": {description: The model route., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putModelRoute
-      summary: Name a chain of models; needs the role admin
+      summary: Create or update a model route
+      description: Defines a named list of models. Requires the `admin` role.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
       responses:
-        "201": {description: Kept, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
-        "200": {description: Was like that already, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteModelRoute
-      summary: Delete a route
+      summary: Delete a model route
+      description: Removes the route's definition.
       tags: [models]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1674,100 +1814,111 @@ paths:
   /v1/chat/completions:
     post:
       operationId: createChatCompletion
-      summary: A chat completion
+      summary: Create a chat completion
+      description: Compatible with OpenAI's Chat Completions API, including streaming.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /v1/responses:
     post:
       operationId: createResponse
-      summary: A response
+      summary: Create a model response
+      description: Compatible with OpenAI's Responses API, including streaming.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /v1/embeddings:
     post:
       operationId: createEmbeddings
-      summary: Embeddings
+      summary: Create embeddings
+      description: Compatible with OpenAI's Embeddings API.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /v1/models:
     get:
       operationId: listModels
-      summary: The routes, agents and priced models that the caller may ask
+      summary: List available models
+      description: Lists the routes, agents and priced models that the caller may use.
       tags: [models]
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/chat/completions:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
       parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobChatCompletion
-      summary: A chat completion, from the journal where the job has had this request
+      summary: Create a chat completion in a job
+      description: If the job has already made this request, the response is replayed from the journal.
       tags: [jobs]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/responses:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
       parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobResponse
-      summary: A response, from the journal where the job has had this request
+      summary: Create a model response in a job
+      description: If the job has already made this request, the response is replayed from the journal.
       tags: [jobs]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/embeddings:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
       parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
       operationId: createJobEmbeddings
-      summary: Embeddings, from the journal where the job has had this request
+      summary: Create embeddings in a job
+      description: If the job has already made this request, the response is replayed from the journal.
       tags: [jobs]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/models:
     parameters: [{$ref: "#/components/parameters/Job"}]
     get:
       operationId: listJobModels
-      summary: The routes, agents and priced models that the caller may ask
+      summary: List available models
+      description: Lists the routes, agents and priced models that the caller may use.
       tags: [jobs]
       responses:
-        "200": {description: In OpenAI's form, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}:
     parameters: [{$ref: "#/components/parameters/Job"}]
     get:
       operationId: getJob
-      summary: The job's run
+      summary: Get a job
+      description: Returns the run that records the job.
       tags: [jobs]
       responses:
-        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: openJob
-      summary: Open the job, as any first request does
+      summary: Open a job
+      description: Opens the job explicitly. The first request to a job also opens it.
       tags: [jobs]
       parameters: [{$ref: "#/components/parameters/Idle"}]
       responses:
-        "200": {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: endJob
-      summary: End the job; its name cannot be used again while its run is kept
+      summary: End a job
+      description: The job's name cannot be reused while its run is retained.
       tags: [jobs]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1776,20 +1927,22 @@ paths:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
       operationId: jobMcp
-      summary: The job's tools, by the Model Context Protocol
+      summary: Send an MCP message in a job
+      description: Exposes the job's tools over the Model Context Protocol.
       tags: [jobs]
       parameters:
         - {$ref: "#/components/parameters/Idle"}
         - {$ref: "#/components/parameters/Process"}
-        - {name: hold, in: query, description: "Seconds until a call is answered as not done yet; also as the header Signalbox-Hold", schema: {type: string}}
+        - {name: hold, in: query, description: The number of seconds to wait before a call is reported as pending. The `Signalbox-Hold` header has the same effect., schema: {type: string}}
       requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
       responses:
-        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
-        "202": {description: A notification was taken}
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "202": {description: The notification was accepted.}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: endJobMcpSession
-      summary: End an MCP session; the job goes on
+      summary: End the MCP session of a job
+      description: The job itself stays open.
       tags: [jobs]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
@@ -1797,61 +1950,66 @@ paths:
   /.well-known/agent-card.json:
     get:
       operationId: agentCard
-      summary: The gateway's card, without skills
+      summary: Get the gateway's agent card
+      description: Returns the public A2A card, which lists no skills.
       tags: [a2a]
       security: []
       responses:
-        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The agent card., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /a2a:
     post:
       operationId: a2a
-      summary: All skills of the caller; `metadata.skill` of a message chooses
+      summary: Send an A2A request
+      description: Serves all skills that the caller may use. The message's `metadata.skill` selects one.
       tags: [a2a]
       requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
       responses:
-        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /a2a/{skill}:
     parameters: [{$ref: "#/components/parameters/Skill"}]
     post:
       operationId: a2aSkill
-      summary: One skill
+      summary: Send an A2A request to one skill
+      description: Serves the skill named in the path.
       tags: [a2a]
       requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
       responses:
-        "200": {description: JSON-RPC, content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /a2a/{skill}/.well-known/agent-card.json:
     parameters: [{$ref: "#/components/parameters/Skill"}]
     get:
       operationId: skillCard
-      summary: The card of one skill
+      summary: Get the agent card of a skill
+      description: Returns the card for A2A 1.0 clients.
       tags: [a2a]
       responses:
-        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The agent card., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
   /a2a/{skill}/0.3/.well-known/agent-card.json:
     parameters: [{$ref: "#/components/parameters/Skill"}]
     get:
       operationId: olderSkillCard
-      summary: The card of one skill, for clients of 0.3
+      summary: Get the A2A 0.3 agent card of a skill
+      description: Returns the card for A2A 0.3 clients.
       tags: [a2a]
       responses:
-        "200": {description: The card, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The agent card., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
 
 components:
   securitySchemes:
-    bearer: {type: http, scheme: bearer, description: An API key}
+    bearer: {type: http, scheme: bearer, description: An API key.}
   parameters:
-    Job: {name: job, in: path, required: true, description: Any name that the caller chooses, schema: {type: string, minLength: 1, maxLength: 200}}
-    Idle: {name: idle, in: query, description: "Seconds without requests, or a duration, after which a job that this request opens ends; also as the header Signalbox-Idle", schema: {type: string, default: PT24H}}
-    Process: {name: Signalbox-Process, in: header, description: A name that the process chooses anew at each start, schema: {type: string}}
-    Skill: {name: skill, in: path, required: true, description: "An agent's name, crew.NAME or workflow.NAMESPACE.NAME", schema: {type: string}}
+    Job: {name: job, in: path, required: true, description: A job name chosen by the caller., schema: {type: string, minLength: 1, maxLength: 200}}
+    Idle: {name: idle, in: query, description: "The idle timeout of a job that this request opens, in seconds or as a duration. The job ends after this time without requests. The `Signalbox-Idle` header has the same effect.", schema: {type: string, default: PT24H}}
+    Process: {name: Signalbox-Process, in: header, description: An identifier that the client process generates each time it starts., schema: {type: string}}
+    Skill: {name: skill, in: path, required: true, description: "An agent's name, `crew.NAME` or `workflow.NAMESPACE.NAME`.", schema: {type: string}}
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
-    Cursor: {name: cursor, in: query, description: nextCursor of the page before, schema: {type: string}}
+    Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
@@ -1860,7 +2018,7 @@ components:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
     ModelError:
-      description: An error in OpenAI's form
+      description: An error in OpenAI's format.
       content:
         application/json:
           schema:
@@ -1870,37 +2028,40 @@ components:
               error:
                 type: object
                 properties: {message: {type: string}, type: {type: string}, param: {type: [string, "null"]}, code: {type: string}, signalbox_code: {$ref: "#/components/schemas/ErrorCode"}, rule: {type: string}, run: {type: string}}
-    Up: {description: Up, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
-    Down: {description: Down, content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
-    Steered: {description: The run, content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
-    Workflows: {description: Versions, content: {application/json: {schema: {$ref: "#/components/schemas/WorkflowPage"}}}}
-    Gone: {description: Gone}
-    Pending: {description: Not done yet, content: {application/json: {schema: {$ref: "#/components/schemas/Pending"}}}}
+    Up: {description: The check passed., content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
+    Down: {description: The check failed., content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
+    Steered: {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+    Workflows: {description: A page of workflow versions., content: {application/json: {schema: {$ref: "#/components/schemas/WorkflowPage"}}}}
+    Gone: {description: The request succeeded. The response has no body.}
+    Pending: {description: The operation is still in progress., content: {application/json: {schema: {$ref: "#/components/schemas/Pending"}}}}
     Problem:
-      description: >
-        400 malformed, 401 no or bad credential, 403 not permitted, 404 unknown or not visible, 405 wrong method, 409 at odds
-        with the current state, 413 too large, 415 wrong media type, 422 well-formed but invalid, 429 limited, 500, 503 not ready
+      description: >-
+        An error: 400 malformed request, 401 missing or invalid credential, 403 not permitted, 404 not found or not visible, 405
+        wrong method, 409 conflict with the current state, 413 too large, 415 wrong media type, 422 well-formed but invalid, 429
+        limit reached, 500 internal error, 503 not ready.
       headers:
-        Retry-After: {description: Seconds; with 429 and 503, schema: {type: integer}}
+        Retry-After: {description: The number of seconds to wait before retrying. Sent with 429 and 503., schema: {type: integer}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     McpProblem:
-      description: The protocol's own errors as JSON-RPC, in which also a request without a session is answered; anything before that, such as a bad credential, as a problem
+      description: >-
+        Protocol errors, including a missing session, are JSON-RPC errors. Errors that occur earlier, such as an invalid
+        credential, are problem documents.
       content:
         application/json: {schema: {type: object, properties: {jsonrpc: {type: string}, id: {type: [string, number, "null"]}, error: {type: object}}}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
     PageOrProblem:
-      description: A page that says why not; what is no form, or comes while the gateway cannot answer, gets a problem
+      description: An HTML error page. A problem document is returned if the request is not a form or the gateway is unavailable.
       content:
         text/html: {schema: {type: string}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
     ModelRequest:
       type: object
-      description: As OpenAI's API has it
+      description: A request in OpenAI's format.
       required: [model]
       additionalProperties: true
       properties:
-        model: {type: string, description: "PROVIDER/MODEL, a route, or agent:NAME; any other name is a model of the provider openai"}
+        model: {type: string, description: "`PROVIDER/MODEL`, the name of a route, or `agent:NAME`. Any other name is treated as a model of the `openai` provider."}
     ModelRoute:
       type: object
       required: [models]
@@ -1915,20 +2076,20 @@ components:
             type: object
             required: [model]
             properties:
-              model: {type: string, description: PROVIDER/MODEL}
-              order: {type: integer, minimum: 0, description: "The lowest first; without one its place in the list, or 0 where it has a weight"}
-              weight: {type: integer, minimum: 1, description: Among those of one order}
+              model: {type: string, description: "The model, as `PROVIDER/MODEL`."}
+              order: {type: integer, minimum: 0, description: "Models with a lower order are tried first. The default is the position in the list, or 0 if `weight` is set."}
+              weight: {type: integer, minimum: 1, description: The share of traffic among models with the same order.}
               when:
                 type: object
                 properties: {minInputTokens: {type: integer}, maxInputTokens: {type: integer}, tools: {type: boolean}, images: {type: boolean}, callers: {type: array, items: {type: string}}}
               maxOutputTokens: {type: integer, minimum: 1}
-              maxInFlight: {type: integer, minimum: 1, description: At each node}
-        retries: {type: integer, minimum: 0, maximum: 5, description: Further rounds; 1 unless given}
+              maxInFlight: {type: integer, minimum: 1, description: The maximum number of concurrent calls per node.}
+        retries: {type: integer, minimum: 0, maximum: 5, description: The number of additional passes through the list of models. The default is 1.}
         firstToken: {type: string, format: duration}
         betweenTokens: {type: string, format: duration}
         circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}}
-        cache: {type: string, format: duration, description: How long the very same request gets the same reply}
-        live: {type: boolean, description: Whether words are streamed while another model could still take over}
+        cache: {type: string, format: duration, description: How long the response to an identical request is cached.}
+        live: {type: boolean, description: Whether to stream tokens while a fallback to another model is still possible.}
         version: {type: string}
         digest: {type: string}
         createdAt: {type: string, format: date-time}
@@ -1941,7 +2102,7 @@ components:
       required: [principal, name, tenant, roles, permissions, localAdmin, operator]
       properties:
         principal: {type: string, examples: ["user:carol"]}
-        name: {type: string, description: The principal without its kind, examples: [carol]}
+        name: {type: string, description: The principal without its type prefix., examples: [carol]}
         tenant: {type: string}
         roles: {type: array, items: {type: string}}
         permissions:
@@ -1952,52 +2113,52 @@ components:
             properties:
               namespace: {type: string, examples: ["*", billing]}
               permission: {type: string, examples: ["*", "run:start", "tool:jira.*:call"]}
-        localAdmin: {type: boolean, description: "Whether it is the one person of local mode, who may decide their own requests"}
-        operator: {type: boolean, description: Whether it runs the gateway for all tenants}
+        localAdmin: {type: boolean, description: "Whether the caller is the single user of local mode, who may approve their own requests."}
+        operator: {type: boolean, description: Whether the caller operates the gateway for all tenants.}
     WaysToSignIn:
       type: object
       required: [key, oidc]
       properties:
-        key: {type: boolean, description: "With a key, by `POST /v1/session`"}
+        key: {type: boolean, description: Whether users can sign in with an API key through `POST /v1/session`.}
         oidc:
           type: array
-          description: At these issuers
-          items: {type: object, required: [name, label, start], properties: {name: {type: string}, label: {type: string}, start: {type: string, description: Where the browser is sent to}}}
+          description: The OpenID Connect issuers that users can sign in with.
+          items: {type: object, required: [name, label, start], properties: {name: {type: string}, label: {type: string}, start: {type: string, description: The URL that starts the sign-in.}}}
     Summary:
       type: object
       required: [at, approvals, unknownOutcomes, faulted, running, waiting, suspended, spentToday]
       properties:
         at: {type: string, format: date-time}
-        approvals: {type: integer, description: "That the caller can decide now; counted up to 500"}
-        unknownOutcomes: {type: integer, description: Runs with a call of which somebody has to say what became of it}
-        faulted: {type: integer, description: In the last 24 hours}
+        approvals: {type: integer, description: "The number of approvals that the caller can decide now, capped at 500."}
+        unknownOutcomes: {type: integer, description: The number of runs with an unknown outcome that must be resolved.}
+        faulted: {type: integer, description: The number of runs that failed in the last 24 hours.}
         running: {type: integer}
-        waiting: {type: integer, description: Counted up to 200000}
+        waiting: {type: integer, description: "The number of waiting runs, capped at 200,000."}
         suspended: {type: integer}
         spentToday:
           type: array
-          description: "By agent, since midnight UTC, the dearest first; empty without the permission agent:read"
+          description: Spending per agent since midnight UTC, highest first. Empty without the `agent:read` permission.
           items:
             type: object
             required: [agent, calls, tokens, money]
             properties:
               agent: {type: string}
-              calls: {type: integer, description: Of models}
+              calls: {type: integer, description: The number of model calls.}
               tokens: {type: integer}
-              money: {type: number, description: Dollars}
+              money: {type: number, description: An amount in US dollars.}
               budget:
                 type: object
-                description: "The closest one over the agent; only with the permission admin:budget:read"
+                description: The most specific budget that covers the agent. Requires the `admin:budget:read` permission.
                 required: [name, limits, used]
                 properties:
                   name: {type: string}
                   period: {type: string}
-                  limits: {type: object, description: Those that are set, properties: {calls: {type: integer}, tokens: {type: integer}, money: {type: number}, time: {type: string, format: duration}}}
+                  limits: {type: object, description: The limits that the budget sets., properties: {calls: {type: integer}, tokens: {type: integer}, money: {type: number}, time: {type: string, format: duration}}}
                   used: {$ref: "#/components/schemas/Amounts"}
     Change:
       type: object
       required: [kind, id, status]
-      properties: {kind: {enum: [run, approval, agent]}, id: {type: string}, status: {type: string, description: "Of a run or an approval; busy or idle for an agent"}}
+      properties: {kind: {enum: [run, approval, agent]}, id: {type: string}, status: {type: string, description: "The status of the run or approval. For an agent, it is `busy` or `idle`."}}
     Changes:
       type: object
       required: [items, position]
@@ -2006,29 +2167,29 @@ components:
       type: object
       required: [state, causes, chain, differs, alike, next]
       properties:
-        state: {enum: [failed, waiting, stuck, well], description: "stuck: it goes on only once somebody does something about it"}
+        state: {enum: [failed, waiting, stuck, well], description: "`stuck` means that the run cannot continue without intervention."}
         causes:
           type: array
-          description: The likeliest first
+          description: The possible causes, most likely first.
           items:
             type: object
             required: [task, seq, kind, why]
             properties:
-              task: {type: string, format: json-pointer, description: Empty for the run as a whole}
-              seq: {type: integer, description: Number of the event in the history}
+              task: {type: string, format: json-pointer, description: The task's JSON pointer. Empty if the cause concerns the whole run.}
+              seq: {type: integer, description: The sequence number of the event in the history.}
               kind: {enum: [toolError, timeout, result, policy, budget, modelRefusal, expression, lostNode, lostDatabase, approvalExpired, approvalRejected, toolChanged, missingSecret, input, childRun, unknownOutcome, rateLimit, frozen, egress, guardrail, raised, cancelled, suspended, approval, event, timer, other]}
               why: {type: string}
         chain:
           type: array
-          description: From the first cause to where the run stands
+          description: The events from the root cause to the current state.
           items: {type: object, required: [seq, task, why], properties: {seq: {type: integer}, task: {type: string}, why: {type: string}}}
         differs:
           type: array
-          description: What is otherwise than in the last good run of the same workflow
+          description: The differences from the last successful run of the same workflow.
           items: {type: object, required: [what, then, now], properties: {what: {type: string}, then: {type: string}, now: {type: string}}}
         alike:
           type: object
-          description: Other runs of the workflow that failed in the same way; counted up to 1000
+          description: Other runs of the workflow that failed in the same way. The count is capped at 1,000.
           required: [count, runs]
           properties: {count: {type: integer}, runs: {type: array, items: {type: string}}}
         next: {type: string}
@@ -2041,7 +2202,7 @@ components:
           items: {type: object, required: [pointer, message], properties: {pointer: {type: string, format: json-pointer}, message: {type: string}}}
     SearchQuery:
       type: object
-      description: Parameters of `GET /v1/runs`
+      description: The query parameters of `GET /v1/runs`.
       propertyNames: {enum: [status, namespace, workflow, label, q, from, to, waitingFor, hidden]}
       additionalProperties: {type: string, minLength: 1, maxLength: 600}
     Search:
@@ -2053,11 +2214,11 @@ components:
       additionalProperties: false
       required: [task]
       properties:
-        task: {type: string, description: Its JSON pointer or its name}
-        result: {description: What its call answers}
-        status: {type: integer, minimum: 400, maximum: 599, description: The call fails with it instead}
-        decision: {enum: [approve, reject, nobody], description: Of the people who are asked there; nobody lets the time pass}
-        events: {type: array, maxItems: 100, items: {type: object, additionalProperties: true}, description: CloudEvents that arrive while it listens; only their type is needed}
+        task: {type: string, description: The JSON pointer or name of the task to mock.}
+        result: {description: The result that the task's call returns.}
+        status: {type: integer, minimum: 400, maximum: 599, description: Makes the call fail with this status instead.}
+        decision: {enum: [approve, reject, nobody], description: The decision of the task's approvers. `nobody` lets the request expire.}
+        events: {type: array, maxItems: 100, items: {type: object, additionalProperties: true}, description: The CloudEvents that arrive while the task listens. Only `type` is required.}
     Rehearsed:
       type: object
       required: [status, asked, history, cut]
@@ -2067,26 +2228,26 @@ components:
         error: {$ref: "#/components/schemas/WorkflowError"}
         asked:
           type: array
-          description: All that it wanted of the outside
+          description: Every call, approval and event that the workflow requested.
           items:
             type: object
             required: [task, wants, what, with, answered]
             properties:
               task: {type: string}
-              wants: {enum: [result, decision, events], description: The field of a stand-in that answers it}
+              wants: {enum: [result, decision, events], description: The field of a `StandIn` that answers this request.}
               what: {type: string}
-              with: {description: The arguments or the attributes of the event that is wanted}
+              with: {description: "The arguments of the call, or the attributes of the awaited event."}
               answered: {type: boolean}
         history: {type: array, items: {$ref: "#/components/schemas/HistoryEvent"}}
-        cut: {type: boolean, description: Whether it was broken off for its length}
+        cut: {type: boolean, description: Whether the test was stopped because it exceeded a limit.}
     Tried:
       type: object
-      description: One of both
+      description: Contains either `value` or `error`.
       properties:
         value: {}
         error: {type: string}
     Permission:
-      description: A permission such as run:start or tool:jira.*:call, in every namespace or in those of a pattern
+      description: A permission such as `run:start` or `tool:jira.*:call`, for all namespaces or for those that match a pattern.
       oneOf:
         - {type: string}
         - {type: object, required: [permission], properties: {namespace: {type: string, default: "*"}, permission: {type: string}}}
@@ -2096,11 +2257,11 @@ components:
         name: {type: string}
         description: {type: string}
         permissions: {type: array, items: {$ref: "#/components/schemas/Permission"}}
-        bindings: {type: array, description: The same by namespace, items: {type: object, properties: {namespace: {type: string}, permissions: {type: array, items: {type: string}}}}}
-        grants: {type: array, description: Both as they are kept, items: {$ref: "#/components/schemas/Permission"}}
-        members: {type: array, description: Principals that have the role whatever their credential says, items: {type: string}}
-        implied: {type: array, readOnly: true, description: "What its holders may do besides, as members", items: {$ref: "#/components/schemas/Permission"}}
-        notice: {type: string, readOnly: true, description: What that means for a role that names a namespace or some tools}
+        bindings: {type: array, description: Permissions grouped by namespace., items: {type: object, properties: {namespace: {type: string}, permissions: {type: array, items: {type: string}}}}}
+        grants: {type: array, description: The stored form of `permissions` and `bindings` combined., items: {$ref: "#/components/schemas/Permission"}}
+        members: {type: array, description: Principals that have this role regardless of the roles in their credential., items: {type: string}}
+        implied: {type: array, readOnly: true, description: Additional permissions that holders of this role have as members., items: {$ref: "#/components/schemas/Permission"}}
+        notice: {type: string, readOnly: true, description: Explains the effect of the implied permissions on a role that is limited to a namespace or to specific tools.}
         version: {type: string}
     Policy:
       type: object
@@ -2119,7 +2280,7 @@ components:
               id: {type: string}
               effect: {enum: [deny, allow, ask]}
               tools: {type: array, items: {type: string}}
-              when: {type: string, description: "A CEL condition over principal, agent, run, tool, arguments, usage and time"}
+              when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `usage` and `time`."}
               approvers: {type: array, items: {type: string}}
               reason: {type: string}
     AuditPage:
@@ -2147,19 +2308,19 @@ components:
       required: [valid, entries]
       properties:
         valid: {type: boolean}
-        entries: {type: integer, description: Rows that were read}
+        entries: {type: integer, description: The number of rows that were read.}
         entities: {type: integer}
         firstBroken: {type: object, properties: {id: {type: string}, row: {type: integer}, why: {type: string}}}
     ToolTaint:
       type: object
-      description: What the tool's results may decide and what its arguments do; see docs/administration/prompt-injection.md
+      description: "The taint tracking settings of a tool: how far its results are trusted and what its arguments control. See docs/administration/prompt-injection.md."
       properties:
-        results: {enum: [untrusted, trusted], description: "Whether results may decide where effects go; untrusted unless said otherwise"}
-        trustedFields: {type: array, items: {type: string}, description: Names of fields of the results that are trusted though the rest is not}
-        sensitive: {type: boolean, description: Whether the results are nobody's business outside}
-        outside: {type: boolean, description: "Whether a call tells the outside something, though its risk is read"}
-        arguments: {type: object, additionalProperties: {enum: [destination, object, power, address, detail, payload]}, description: "What arguments do, by name; the rest is seen from name and value"}
-        onTainted: {enum: [ask, block, allow, ignore], description: "What happens to a call that content steers; the tenant's policy decides where it is absent"}
+        results: {enum: [untrusted, trusted], description: Whether the results may determine the target of a side effect. The default is `untrusted`.}
+        trustedFields: {type: array, items: {type: string}, description: Result fields that are trusted even though the rest of the result is not.}
+        sensitive: {type: boolean, description: Whether the results are confidential.}
+        outside: {type: boolean, description: Whether a call discloses data externally even though its risk is `read`.}
+        arguments: {type: object, additionalProperties: {enum: [destination, object, power, address, detail, payload]}, description: "The role of each argument, by name. The role of an unlisted argument is inferred from its name and value."}
+        onTainted: {enum: [ask, block, allow, ignore], description: "The action for a call that is influenced by untrusted content. If omitted, the tenant's taint rules decide."}
     Name: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$"}
     Problem:
       type: object
@@ -2171,8 +2332,8 @@ components:
         detail: {type: string}
         instance: {type: string}
         code: {$ref: "#/components/schemas/ErrorCode"}
-        rule: {type: string, description: "With 403, the rule that decided"}
-        run: {type: string, description: "With failed calls, the run that made them"}
+        rule: {type: string, description: The rule that denied the request. Sent with 403.}
+        run: {type: string, description: The run that made the failed call.}
         errors:
           type: array
           items:
@@ -2200,16 +2361,16 @@ components:
             type: object
             required: [name, status, node, address, version, since, tools, places, underWay, calls, certificateUntil]
             properties:
-              name: {type: string, description: Several processes may bear one name and share its calls}
-              status: {enum: [greeting, connected, leaving], description: One that is leaving ends its calls and takes no more}
-              node: {type: string, description: The gateway's node that it is connected to}
-              address: {type: string, description: Where it calls from}
+              name: {type: string, description: The connector's name. Processes with the same name share its calls.}
+              status: {enum: [greeting, connected, leaving], description: A `leaving` connector finishes its calls and accepts no new ones.}
+              node: {type: string, description: The gateway node that the connector is connected to.}
+              address: {type: string, description: The remote address of the connector.}
               version: {type: string}
               since: {type: string, format: date-time}
-              tools: {type: array, items: {type: string}, description: What it is willing to carry out}
-              places: {type: integer, description: Calls that it takes at the same time}
+              tools: {type: array, items: {type: string}, description: The tools that the connector allows.}
+              places: {type: integer, description: The maximum number of concurrent calls.}
               underWay: {type: integer}
-              calls: {type: integer, description: So far}
+              calls: {type: integer, description: The number of calls so far.}
               certificateUntil: {type: string, format: date-time}
     Cluster:
       type: object
@@ -2229,7 +2390,7 @@ components:
               version: {type: string}
               roles: {type: array, items: {type: string}}
         shards:
-          description: a node that cannot be asked just now is left out
+          description: The shards per node. Nodes that do not respond are omitted.
           type: array
           items:
             type: object
@@ -2248,7 +2409,7 @@ components:
     DeployedWorkflow:
       allOf: [{$ref: "#/components/schemas/WorkflowVersion"}]
       properties:
-        latest: {type: string, description: The version that a run takes which names none; the one that was deployed last}
+        latest: {type: string, description: "The most recently deployed version, which runs use by default."}
     Workflow:
       allOf: [{$ref: "#/components/schemas/WorkflowVersion"}]
       required: [definition]
@@ -2269,8 +2430,8 @@ components:
           properties:
             namespace: {type: string}
             name: {type: string}
-            version: {type: string, description: Without it the newest}
-        input: {description: Anything; without it an empty object}
+            version: {type: string, description: The default is the latest version.}
+        input: {description: Any JSON value. The default is an empty object.}
         id: {$ref: "#/components/schemas/Name"}
         labels: {type: object, maxProperties: 64, additionalProperties: {type: string, maxLength: 256}}
     RunStatus: {enum: [pending, running, waiting, suspended, cancelled, faulted, completed]}
@@ -2280,7 +2441,7 @@ components:
       properties:
         kind: {enum: [approval, event, timer, outcome, run, quota, freeze]}
         task: {type: string, format: json-pointer}
-        id: {type: string, description: "Of the approval, the subscription, the child run or the rule; for an outcome the key that the call bears outside"}
+        id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call."}
         until: {type: string, format: date-time}
         what: {type: string}
     Usage:
@@ -2319,12 +2480,12 @@ components:
         usage: {$ref: "#/components/schemas/Usage"}
         forkedFrom:
           type: object
-          description: The run whose history this one shares, up to this number
+          description: The run whose history this run shares, up to `atSeq`.
           required: [run, atSeq]
           properties: {run: {type: string}, atSeq: {type: integer}}
         compensation:
           type: object
-          description: How far the run has undone what it did; cause is absent while only a part of it is undone
+          description: The progress of compensation. `cause` is absent while only part of the run is being compensated.
           required: [open, completed, failed]
           properties:
             cause: {enum: [fault, cancel]}
@@ -2343,8 +2504,8 @@ components:
       properties:
         workflow: {$ref: "#/components/schemas/WorkflowRef"}
         kind: {enum: [cron, every, after]}
-        expression: {type: string, description: "A Unix cron expression in UTC, or a duration in ISO 8601"}
-        nextAt: {type: string, format: date-time, description: "Absent while the run before has not ended (after)"}
+        expression: {type: string, description: "A Unix cron expression in UTC, or an ISO 8601 duration."}
+        nextAt: {type: string, format: date-time, description: "The next start time. For an `after` schedule, it is absent until the previous run ends."}
         lastAt: {type: string, format: date-time}
         lastRun: {type: string}
     SchedulePage:
@@ -2353,7 +2514,7 @@ components:
       properties: {items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}, nextCursor: {type: string}}
     Parent:
       type: object
-      description: "The run whose task (`run.workflow`) this run carries out. A run's children have its id as their label `parent`."
+      description: The run whose `run.workflow` task started this run. Child runs have the parent's ID in their `parent` label.
       required: [run, task, key, awaited, depth]
       properties:
         run: {type: string}
@@ -2396,7 +2557,7 @@ components:
       required: [task, outcome, reason]
       properties:
         task: {type: string, format: json-pointer}
-        call: {type: string, description: "The id that waitingFor gives. 409 when the call's outcome is no longer in question; needed where several calls of the task are"}
+        call: {type: string, description: The `id` from `waitingFor`. Required if the task has several calls with an unknown outcome. The request returns 409 if this call's outcome is no longer unknown.}
         outcome: {enum: [succeeded, failed, retry]}
         result: {}
         reason: {type: string, minLength: 1}
@@ -2448,14 +2609,14 @@ components:
               by: {type: string}
               reason: {type: string}
               at: {type: string, format: date-time}
-              argumentsHash: {type: string, description: Of the arguments the vote is for}
-              via: {type: string, description: "The channel it came through, such as slack:ops"}
+              argumentsHash: {type: string, description: The hash of the arguments that this vote applies to.}
+              via: {type: string, description: "The channel through which the vote arrived, such as `slack:ops`."}
               onBehalfOf: {type: string}
         terms:
           type: object
           properties:
-            rules: {type: array, items: {type: string}, description: What made the gateway ask}
-            granted: {type: array, items: {type: string}, description: Rules whose question was answered before}
+            rules: {type: array, items: {type: string}, description: The rules that require this approval.}
+            granted: {type: array, items: {type: string}, description: The rules whose approval was granted earlier.}
             reasonRequired: {type: boolean}
             neverBy: {type: array, items: {type: string}}
             delegable: {type: boolean}
@@ -2467,13 +2628,13 @@ components:
       required: [tool, arguments, until]
       properties:
         tool: {type: string}
-        agent: {type: string, description: Only when this agent calls it}
-        arguments: {type: object, additionalProperties: {type: object}, description: "A JSON Schema for each argument; a call with others, or fewer, is not covered"}
+        agent: {type: string, description: Limits the grant to calls by this agent.}
+        arguments: {type: object, additionalProperties: {type: object}, description: A JSON Schema for each argument. A call with additional or missing arguments is not covered.}
         until: {type: string, format: date-time}
         reason: {type: string}
     Grant:
       allOf: [{$ref: "#/components/schemas/GrantDefinition"}, {$ref: "#/components/schemas/Stamp"}]
-      properties: {grantedBy: {type: string}, ownToo: {type: boolean, description: Given by the one person of local mode}}
+      properties: {grantedBy: {type: string}, ownToo: {type: boolean, description: "Whether the grant was created by the single user of local mode, so that it also covers that user's own calls."}}
     GrantPage:
       type: object
       required: [items]
@@ -2485,17 +2646,21 @@ components:
         kind: {enum: [slack, teams, email, webhook]}
         people:
           type: array
-          description: Who is reached, and as whom they decide. Teams and webhook channels have one at most.
+          description: The recipients and the principals that they decide as. Teams and webhook channels can have at most one.
           items:
             type: object
             required: [principal]
             properties:
-              address: {type: string, description: Slack user id or mailbox}
-              principal: {type: string, description: "user:ID"}
+              address: {type: string, description: A Slack user ID or an email address.}
+              principal: {type: string, description: "A principal in the form `user:ID`."}
               roles: {type: array, items: {type: string}}
         config:
           type: object
-          description: "slack: channel, token, team?, baseUrl?; teams: url; email: host, port?, security? (starttls, tls, none), from, username?, password?; webhook: url, secret. token, password, secret and the url of teams are names of secrets."
+          description: >-
+            The settings for the channel's kind. `slack` takes `channel`, `token`, and optionally `team` and `baseUrl`. `teams`
+            takes `url`. `email` takes `host`, `from`, and optionally `port`, `security` (`starttls`, `tls` or `none`), `username`
+            and `password`. `webhook` takes `url` and `secret`. The values of `token`, `password`, `secret` and the Teams `url`
+            are names of secrets.
     Channel: {allOf: [{$ref: "#/components/schemas/ChannelDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     ChannelPage:
       type: object
@@ -2506,12 +2671,12 @@ components:
       required: [id, kind, at, attempts, reason, run, body]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [event, start, notification], description: "An event for a listening run, one that should have started a run, or a message to approvers"}
-        at: {type: string, format: date-time, description: When it was given up}
+        kind: {type: string, enum: [event, start, notification], description: "`event` is an event for a listening run, `start` is an event that should have started a run, and `notification` is a message to approvers."}
+        at: {type: string, format: date-time, description: The time at which delivery was abandoned.}
         attempts: {type: integer}
-        reason: {type: string, description: What the last attempt failed with}
-        run: {type: string, description: The run it was meant for}
-        body: {description: What was to be delivered}
+        reason: {type: string, description: The error of the last attempt.}
+        run: {type: string, description: The run that the delivery was for.}
+        body: {description: The payload that was not delivered.}
     DeadLetterPage:
       type: object
       required: [items]
@@ -2527,16 +2692,16 @@ components:
       properties:
         decision: {enum: [approve, reject]}
         reason: {type: string}
-        arguments: {type: object, description: "With approve, those that the call is to have instead"}
-        argumentsHash: {type: string, description: Of the arguments that were seen; a decision about others is refused}
+        arguments: {type: object, description: "With `approve`, the arguments that replace those of the call."}
+        argumentsHash: {type: string, description: The hash of the arguments that the approver reviewed. The decision is rejected if they have changed.}
     ApprovalPolicy:
       type: object
       additionalProperties: false
-      description: How a tool's approvers are asked
+      description: The approval settings of a tool.
       properties:
         quorum: {type: integer, minimum: 1, maximum: 100, default: 1}
         reasonRequired: {type: boolean, default: false}
-        excludeOwner: {type: boolean, default: false, description: Whether the owner of the calling agent is kept from deciding}
+        excludeOwner: {type: boolean, default: false, description: Whether the owner of the calling agent is excluded from deciding.}
         delegable: {type: boolean, default: true}
         expires: {type: string, format: duration}
         escalate:
@@ -2545,23 +2710,23 @@ components:
             type: object
             required: [after, to]
             properties: {after: {type: string, format: duration}, to: {type: array, items: {type: string}}, notify: {type: array, items: {type: string}}}
-        notify: {type: array, items: {type: string}, description: Channels that tell the approvers}
+        notify: {type: array, items: {type: string}, description: The channels that notify the approvers.}
     ToolDefinition:
       type: object
       required: [kind, description, risk, config]
       properties:
-        kind: {enum: [http, sql, a2a], description: Tools that come with the gateway are of kind builtin}
+        kind: {enum: [http, sql, a2a], description: The tool's type. Built-in tools have the kind `builtin`.}
         description: {type: string, minLength: 1}
-        parameters: {type: object, description: JSON Schema of the arguments}
-        result: {type: object, description: JSON Schema of the result}
+        parameters: {type: object, description: The JSON Schema of the arguments.}
+        result: {type: object, description: The JSON Schema of the result.}
         risk: {enum: [read, write, destructive]}
-        onUnknownOutcome: {enum: [idempotent, probe, ask, fail], description: "Without it idempotent for reads, ask for the rest; probe is for tools of kind http with a probe in their config, and for built-in tools"}
-        timeout: {type: string, format: duration, default: PT30S, description: At most PT1H}
-        approvers: {type: array, items: {type: string}, description: "role:NAME or user:ID; when there are any, every call is held until one approves"}
+        onUnknownOutcome: {enum: [idempotent, probe, ask, fail], description: How a call with an unknown outcome is handled. The default is `idempotent` for read-only tools and `ask` for others. `probe` is available for built-in tools and for `http` tools with a `probe` in their `config`.}
+        timeout: {type: string, format: duration, default: PT30S, description: The timeout of one call. The maximum is PT1H.}
+        approvers: {type: array, items: {type: string}, description: "Approvers as `role:NAME` or `user:ID`. If any are listed, every call requires approval."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
-        config: {type: object, description: "What the kind needs: http a url (and method, headers, query, body, output, idempotencyHeader, and with onUnknownOutcome probe a probe with a url with {idempotencyKey} in it, which answers 2xx when the call of this key took effect and 404 when it did not), sql a datasource and a query (and rowLimit)"}
+        config: {type: object, description: "The settings for the tool's kind. `http` takes `url`, and optionally `method`, `headers`, `query`, `body`, `output` and `idempotencyHeader`. With `onUnknownOutcome: probe`, it also takes a `probe` whose `url` contains `{idempotencyKey}`. That URL must return 2xx if the call took effect and 404 if it did not. `sql` takes `datasource`, `query`, and optionally `rowLimit`."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
-        connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "Who carries its calls out, inside a private network; without it the gateway itself"}
+        connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
     McpServerDefinition:
       type: object
       additionalProperties: false
@@ -2570,20 +2735,20 @@ components:
         name: {type: string}
         description: {type: string}
         transport: {enum: [http, stdio]}
-        url: {type: string, description: "Of streamable HTTP"}
+        url: {type: string, description: The Streamable HTTP endpoint.}
         headers: {type: object, additionalProperties: {type: string}}
-        authentication: {type: object, description: "{SCHEME: {use: SECRET}} with basic, bearer, digest, oauth2 or oidc; the secret is a JSON object of what the scheme needs. A credential in plain words is refused"}
-        command: {type: string, description: "Of a process; only where the operator has enabled stdio"}
+        authentication: {type: object, description: "`{SCHEME: {use: SECRET}}`, where the scheme is `basic`, `bearer`, `digest`, `oauth2` or `oidc`. The secret is a JSON object with the fields that the scheme needs. Inline credentials are rejected."}
+        command: {type: string, description: The command that starts the server. The operator must enable the `stdio` transport.}
         args: {type: array, items: {type: string}}
         env: {type: object, additionalProperties: {type: string}}
-        secrets: {type: object, additionalProperties: {type: string}, description: "Headers or environment variables, and the secrets they hold, by name"}
-        prefix: {type: string, description: "Before the names of its tools and prompts; NAME. unless given"}
-        timeout: {type: string, description: "For one call; PT60S unless given"}
+        secrets: {type: object, additionalProperties: {type: string}, description: Maps header or environment variable names to the names of the secrets that supply their values.}
+        prefix: {type: string, description: The prefix for the names of the server's tools and prompts. The default is the server's name followed by a dot.}
+        timeout: {type: string, description: The timeout of one call. The default is PT60S.}
         risk: {enum: [read, write, destructive]}
-        trustAnnotations: {type: boolean, description: "Believe the server's own hints about risk"}
+        trustAnnotations: {type: boolean, description: Whether to trust the server's own risk annotations.}
         tools:
           type: object
-          description: What is known better than the server says, by its own names of tools
+          description: Overrides for individual tools, keyed by the server's tool names.
           additionalProperties:
             type: object
             properties:
@@ -2609,7 +2774,7 @@ components:
           items:
             type: object
             properties: {item: {type: string}, kind: {enum: [added, changed, removed]}, accepted: {}, offered: {}}
-        leftOut: {type: object, description: "Accepted tools that are not among the gateway's, by the server's names, and why; only where one server is asked for", additionalProperties: {type: string}}
+        leftOut: {type: object, description: "Accepted tools that the gateway does not expose, keyed by the server's tool names, with the reason for each. Returned only when a single server is requested.", additionalProperties: {type: string}}
     McpServerPage:
       type: object
       required: [items]
@@ -2635,23 +2800,23 @@ components:
         timeout: {type: string, format: duration}
         approvers: {type: array, items: {type: string}}
         config: {type: object}
-        connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "Who carries its calls out, inside a private network; without it the gateway itself"}
+        connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
         fuse:
           type: object
-          description: When the tool is left alone, and how often it is called at once, on each node; what is absent is as configured in signalbox.agents.tools.circuit-breaker
+          description: The tool's circuit breaker and concurrency limit, per node. Omitted values default to the settings in `signalbox.agents.tools.circuit-breaker`.
           additionalProperties: false
           properties:
-            failures: {type: integer, minimum: 0, description: in a row that open its circuit; 0 for never}
-            resetAfter: {type: string, format: duration, description: so long nothing is sent while it is open; then one call tries}
-            calls: {type: integer, minimum: 1, description: at the same time}
-            patience: {type: string, format: duration, description: so long a further call waits for its place}
+            failures: {type: integer, minimum: 0, description: The number of consecutive failures that opens the circuit. 0 disables the circuit breaker.}
+            resetAfter: {type: string, format: duration, description: How long the circuit stays open before one trial call is allowed.}
+            calls: {type: integer, minimum: 1, description: The maximum number of concurrent calls.}
+            patience: {type: string, format: duration, description: How long a call waits for a free slot.}
         health:
           type: object
           readOnly: true
-          description: How it fares on the node that answers; absent where that node has not called it yet
+          description: The tool's health on the responding node. Absent if that node has not called the tool yet.
           properties:
             circuit: {enum: [closed, half-open, open]}
-            failures: {type: integer, description: in a row}
+            failures: {type: integer, description: The number of consecutive failures.}
             underWay: {type: integer}
     ToolPage:
       type: object
@@ -2661,7 +2826,7 @@ components:
       type: object
       properties:
         description: {type: string}
-        namespaces: {type: array, maxItems: 100, description: Patterns; none stands for all, items: {type: string}}
+        namespaces: {type: array, maxItems: 100, description: Namespace patterns. An empty list matches all namespaces., items: {type: string}}
         agents: {type: array, maxItems: 100, items: {type: string}}
         tools: {type: array, maxItems: 100, items: {type: string}}
         onSteered: {type: string, enum: [ask, block, allow, ignore]}
@@ -2686,16 +2851,18 @@ components:
       type: object
       required: [checks]
       properties:
-        namespaces: {type: array, items: {type: string}, description: "Patterns with * of namespaces of workflows; none fits all. So with agents and tools"}
+        namespaces: {type: array, items: {type: string}, description: "Workflow namespace patterns, in which `*` is a wildcard. An empty list matches all namespaces. `agents` and `tools` work in the same way."}
         agents: {type: array, items: {type: string}}
         tools: {type: array, items: {type: string}}
         checks: {type: array, minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/GuardrailCheck"}}
         reveal:
           type: object
-          description: Which tools receive the true values of pseudonyms, and of which kinds; no kinds means all
+          description: >-
+            The tools that receive the original values instead of pseudonyms, and the kinds of value that they receive. If `kinds`
+            is empty, all kinds are revealed.
           properties: {tools: {type: array, items: {type: string}}, kinds: {type: array, items: {type: string}}}
-        approvers: {type: array, items: {type: string}, description: "role:NAME or user:ID; who is asked where an action is ask"}
-        onError: {enum: [block, ask, flag, allow], default: block, description: What is done when a detector cannot be asked}
+        approvers: {type: array, items: {type: string}, description: "The approvers for the `ask` action, as `role:NAME` or `user:ID`."}
+        onError: {enum: [block, ask, flag, allow], default: block, description: The action to take when a detector is unavailable.}
     GuardrailCheck:
       type: object
       required: [detector]
@@ -2703,16 +2870,16 @@ components:
         detector: {enum: [injection, secret, card, iban, national-id, email, phone, ip, name, personal, words, pattern, topic, length, loop, judge]}
         "on": {type: array, items: {enum: [input, arguments, result, output]}}
         action: {enum: [allow, flag, redact, ask, block]}
-        threshold: {type: number, minimum: 0, maximum: 1, description: "injection, topic, judge: from which score on"}
-        model: {type: boolean, default: true, description: "injection: whether the embedding model is asked too"}
-        region: {type: string, description: "phone, personal: where numbers without a country code are from, such as US"}
-        any: {type: array, items: {type: string}, description: "words: any of them as a whole word"}
-        pattern: {type: string, description: "pattern: a regular expression"}
-        examples: {type: array, items: {type: string}, description: "topic: texts that are of the topic"}
-        max: {type: integer, minimum: 1, description: "length: characters; loop: the same call for one message"}
-        url: {type: string, description: "judge: answers POST {text, stage} with {score}"}
+        threshold: {type: number, minimum: 0, maximum: 1, description: "For `injection`, `topic` and `judge`: the minimum score that counts as a finding."}
+        model: {type: boolean, default: true, description: "For `injection`: whether to also use the embedding model."}
+        region: {type: string, description: "For `phone` and `personal`: the region of numbers without a country code, such as `US`."}
+        any: {type: array, items: {type: string}, description: "For `words`: the words to detect. Only whole words match."}
+        pattern: {type: string, description: "For `pattern`: a regular expression."}
+        examples: {type: array, items: {type: string}, description: "For `topic`: example texts about the topic."}
+        max: {type: integer, minimum: 1, description: "For `length`: the maximum number of characters. For `loop`: the maximum number of identical calls for one message."}
+        url: {type: string, description: "For `judge`: an endpoint that receives `{text, stage}` by POST and returns `{score}`."}
         timeout: {type: string, format: duration, default: PT5S}
-        credential: {type: string, description: "judge: name of a configured credential"}
+        credential: {type: string, description: "For `judge`: the name of a configured credential."}
     Guardrail:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [namespaces, agents, tools, checks, approvers, onError]
@@ -2745,7 +2912,7 @@ components:
         instructions: {type: string}
         model: {type: string, pattern: "^[a-z0-9-]+/.+$", examples: [openai/gpt-5-mini, anthropic/claude-sonnet-4-5, ollama/llama3.2, scripted/demo]}
         tools: {type: array, items: {type: string}}
-        owner: {type: string, description: "Who answers for it, such as user:ada; a tool may keep them from approving its calls"}
+        owner: {type: string, description: "The principal responsible for the agent, such as `user:ada`. A tool can exclude the owner from approving the agent's calls."}
         outputSchema: {type: object}
         limits:
           type: object
@@ -2755,9 +2922,9 @@ components:
             maxOutputTokens: {type: integer, minimum: 1, maximum: 1000000, default: 4096}
             hops: {type: integer}
             tokens: {type: integer}
-            money: {type: number, description: "Dollars"}
+            money: {type: number, description: An amount in US dollars.}
             repairs: {type: integer}
-        script: {description: The replies of the scripted provider}
+        script: {description: The replies of the `scripted` provider.}
         fallbacks: {type: array, items: {type: string}}
         handoffs: {type: array, items: {type: string}}
         messages: {type: array, items: {type: string}}
@@ -2783,7 +2950,7 @@ components:
         agent: {type: string}
         session: {type: string}
         status: {enum: [idle, busy]}
-        heldBy: {type: string, description: "The budget (budget:NAME) or the freeze (freeze:ID) that keeps the agent's model from being asked now"}
+        heldBy: {type: string, description: "The budget (`budget:NAME`) or freeze (`freeze:ID`) that is blocking the agent's model calls."}
         transcript:
           type: array
           items:
@@ -2834,7 +3001,7 @@ components:
         selector: {type: object, properties: {agent: {type: string}, expression: {type: string}}}
         rounds: {type: integer}
         vote: {type: object, properties: {by: {enum: [majority, weighted, judge]}, options: {type: array, items: {type: string}}, judge: {type: string}}}
-        messages: {type: boolean, description: "Whether its agents may ask and tell each other"}
+        messages: {type: boolean, description: Whether the crew's agents may send messages to each other.}
         until: {$ref: "#/components/schemas/CrewEnd"}
         maxTurns: {type: integer}
         stopLoops: {type: boolean}
@@ -2843,7 +3010,7 @@ components:
       type: object
       properties:
         agent: {type: string}
-        person: {type: string, description: "user:ID or role:NAME"}
+        person: {type: string, description: "A person, as `user:ID` or `role:NAME`."}
         crew: {type: string}
         description: {type: string}
         weight: {type: integer}
@@ -2870,8 +3037,8 @@ components:
         tool: {type: string}
         agent: {type: string}
         person: {type: string}
-        attempts: {type: integer, description: "Of a task"}
-        schema: {type: object, description: "Of a finish"}
+        attempts: {type: integer, description: The maximum number of attempts. Applies to a task's `accept` check.}
+        schema: {type: object, description: The JSON Schema of the result. Applies to a `finish` condition.}
     CrewEnd:
       type: object
       properties:
@@ -2880,7 +3047,7 @@ components:
         tokens: {type: integer}
         time: {type: string}
         handoff: {type: string}
-        budget: {type: number, description: "Dollars"}
+        budget: {type: number, description: An amount in US dollars.}
         expression: {type: string}
         finish: {$ref: "#/components/schemas/CrewCheck"}
         any: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
@@ -2911,7 +3078,7 @@ components:
         about: {type: string}
         importance: {type: number, minimum: 0, maximum: 1}
         supersedes: {type: integer}
-        keep: {type: string, description: "ISO 8601 duration"}
+        keep: {type: string, description: "How long to keep the memory, as an ISO 8601 duration."}
     Memory:
       type: object
       required: [scope, id, text, by, at, trust, importance, source, contradicts]
@@ -2935,7 +3102,7 @@ components:
       properties:
         folders: {type: array, items: {type: string}}
         urls: {type: array, items: {type: string}}
-        every: {type: string, description: "ISO 8601 duration; PT10M if absent"}
+        every: {type: string, description: "The refresh interval, as an ISO 8601 duration. The default is PT10M."}
     Knowledge:
       type: object
       required: [name, sources, documents]
@@ -2957,7 +3124,9 @@ components:
       properties:
         name: {$ref: "#/components/schemas/Name"}
         scope:
-          description: Which calls count; absent or "tenant" for all. agent:NAME, or an object of which every entry must fit; * counts each value separately.
+          description: >-
+            The calls that count towards the budget. Omit it or use `tenant` for all calls. Otherwise, use a string such as
+            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately.
           oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}}}]
         limits:
           type: object
@@ -2965,12 +3134,12 @@ components:
           properties:
             calls: {type: integer, minimum: 0}
             tokens: {type: integer, minimum: 0}
-            money: {type: number, minimum: 0, description: US dollars}
-            time: {type: string, format: duration, description: that calls take}
-        period: {type: string, format: duration, description: after which counting begins anew; never without it}
+            money: {type: number, minimum: 0, description: The maximum cost in US dollars.}
+            time: {type: string, format: duration, description: The maximum total duration of calls.}
+        period: {type: string, format: duration, description: "The interval after which usage is reset. If omitted, usage is never reset."}
         rate: {type: object, required: [calls], additionalProperties: false, properties: {calls: {type: integer, minimum: 1}, per: {type: string, format: duration, default: PT1S}, burst: {type: integer, minimum: 1}}}
         concurrency: {type: integer, minimum: 1}
-        onLimit: {enum: [fail, wait], default: fail, description: what a run does; direct tool calls always fail with 429}
+        onLimit: {enum: [fail, wait], default: fail, description: Whether a run fails or waits at the limit. Direct tool calls always fail with 429.}
         version: {type: string, readOnly: true}
         digest: {type: string, readOnly: true}
         createdAt: {type: string, format: date-time, readOnly: true}
@@ -2979,11 +3148,11 @@ components:
       type: object
       required: [used, reserved, open]
       properties:
-        value: {type: string, description: Which of the values that are counted separately}
-        since: {type: string, format: date-time, description: When the period began}
+        value: {type: string, description: "The scope value that this usage belongs to, if values are counted separately."}
+        since: {type: string, format: date-time, description: The start of the current period.}
         used: {$ref: "#/components/schemas/Amounts"}
         reserved: {$ref: "#/components/schemas/Amounts"}
-        open: {type: integer, description: "Calls under way, or whose end nobody has told"}
+        open: {type: integer, description: The number of calls that are in flight or whose outcome has not been reported.}
     Amounts:
       type: object
       required: [calls, tokens, money, time]
@@ -2996,7 +3165,7 @@ components:
       type: object
       required: [id, revokedAt, by, reason]
       properties:
-        id: {type: string, description: "The principal, or `token:` and a digest"}
+        id: {type: string, description: "The principal, or `token:` followed by a digest."}
         revokedAt: {type: string, format: date-time}
         by: {type: string}
         reason: {type: string}
