@@ -8,7 +8,7 @@ import { RouterProvider as AriaRouter } from 'react-aria-components'
 import { createRoot } from 'react-dom/client'
 import { queries } from './api/queries'
 import { PAGES } from './routes'
-import { Failed, Lost, Pending } from './ui/Between'
+import { ErrorPage, NotFoundPage, LoadingPage } from './ui/Fallbacks'
 import { Shell } from './ui/Shell'
 
 const wanted = new URLSearchParams(location.search).get('theme') ?? localStorage.getItem('theme')
@@ -19,9 +19,9 @@ const shell = createRoute({ getParentRoute: () => root, id: 'shell', component: 
 
 const router = createRouter({
   defaultPreload: 'intent',
-  defaultErrorComponent: Failed,
-  defaultNotFoundComponent: Lost,
-  defaultPendingComponent: Pending,
+  defaultErrorComponent: ErrorPage,
+  defaultNotFoundComponent: NotFoundPage,
+  defaultPendingComponent: LoadingPage,
   scrollRestoration: true,
   routeTree: root.addChildren([
     createRoute({ getParentRoute: () => root, path: '/signin', component: lazyRouteComponent(() => import('./pages/SignInPage')) }),

@@ -1,10 +1,10 @@
-import { gateway, got, type Schemas } from '../api/gateway'
-import { editable, FormDialog, json, listed, type Filled } from '../ui/Form'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { editable, FormDialog, json, splitList, type FormValues } from '../ui/Form'
 
 /** Creates or edits an agent. Settings without a field of their own are edited as JSON. */
 export function AgentForm({ agent }: { agent?: Schemas['Agent'] }) {
   const { role, goal, model, instructions, tools = [], ...rest }: Partial<Schemas['Agent']> = agent ?? {}
-  const send = async ({ name = agent!.name, tools: names, more, ...texts }: Filled) => got(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: { ...(json(more!) as Schemas['AgentDefinition']), ...texts, tools: listed(names!) } }))
+  const send = async ({ name = agent!.name, tools: names, more, ...texts }: FormValues) => unwrap(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: { ...(json(more!) as Schemas['AgentDefinition']), ...texts, tools: splitList(names!) } }))
   return (
     <FormDialog button={agent ? 'Edit …' : 'New agent …'} title={agent ? `Edit ${agent.name}` : 'New agent'} act="Save" look={agent ? 'plain' : 'main'} send={send} fields={[
       ...(agent ? [] : [{ name: 'name', needed: true }]),

@@ -1,23 +1,23 @@
 import { Link } from '@tanstack/react-router'
-import { gateway, got } from '../api/gateway'
+import { gateway, unwrap } from '../api/gateway'
 import { usePages } from '../operate/usePages'
 import { Page } from '../ui/Shell'
-import { Board, Table } from '../ui/Table'
-import { heading, several } from '../workflow/names'
+import { Card, Table } from '../ui/Table'
+import { heading, joinWords } from '../workflow/names'
 import { AgentForm } from './AgentForm'
 
 export default function AgentsPage() {
-  const { rows, ready, more } = usePages(['/v1/agents'], (cursor, signal) => got(gateway.GET('/v1/agents', { params: { query: { cursor } }, signal })))
+  const { rows, ready, more } = usePages(['/v1/agents'], (cursor, signal) => unwrap(gateway.GET('/v1/agents', { params: { query: { cursor } }, signal })))
   return (
     <Page title="Agents" lead="Each agent combines a model, instructions and the tools that it can call." actions={<AgentForm />}>
-      <Board title="All agents">
+      <Card title="All agents">
         <Table label="Agents" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No agents yet. Select “New agent” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/agents/$name" params={{ name }}>{heading(name)}</Link> },
           { name: 'Role', show: ({ role, goal }) => role ?? goal },
-          { name: 'Tools', show: ({ tools = [] }) => (tools.length ? several(tools) : <span className="quiet">None</span>) },
+          { name: 'Tools', show: ({ tools = [] }) => (tools.length ? joinWords(tools) : <span className="quiet">None</span>) },
           { name: 'Model', show: ({ model }) => model },
         ]} />
-      </Board>
+      </Card>
     </Page>
   )
 }

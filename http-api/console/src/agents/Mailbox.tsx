@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { gateway, got, read } from '../api/gateway'
-import { Aspect } from '../ui/Aspect'
+import { gateway, unwrap, read } from '../api/gateway'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
 import css from './AgentPage.module.css'
@@ -13,7 +13,7 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
   const path = { name: agent, session }
   const cache = useQueryClient()
   const box = useQuery(read('/v1/agents/{name}/sessions/{session}/mailbox', { path })).data
-  const send = (body: Act) => got(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params: { path }, body }))
+  const send = (body: Act) => unwrap(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params: { path }, body }))
   const act = useMutation({ mutationFn: send, onSettled: () => cache.invalidateQueries() })
   if (!box) return null
   return (
@@ -22,7 +22,7 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
       {box.messages.length === 0 && <p className="quiet">No queued messages.</p>}
       {box.messages.map(({ key, from, state, message, cut, why }) => (
         <article key={key}>
-          <p><Aspect state={STATES[state][0]} word={STATES[state][1]} small /> {from && <span className="quiet">from {from}</span>}</p>
+          <p><StatusBadge state={STATES[state][0]} word={STATES[state][1]} small /> {from && <span className="quiet">from {from}</span>}</p>
           <p className={css.words}>{message}</p>
           {why && <p className={css.fault}>{why}</p>}
           {state !== 'working' && <div className={css.acts}>

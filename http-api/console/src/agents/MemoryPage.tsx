@@ -1,18 +1,18 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useSearch } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, got, read, type Schemas } from '../api/gateway'
-import { Chosen, Typed } from '../crews/Inputs'
+import { gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { SelectInput, TextInput } from '../crews/Inputs'
 import { usePages } from '../operate/usePages'
-import { Aspect } from '../ui/Aspect'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
-import { Bar, Board, Table } from '../ui/Table'
+import { Toolbar, Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import css from './AgentPage.module.css'
 
-const remember = (scope: string, body: Schemas['Note']) => got(gateway.POST('/v1/memory/{scope}', { params: { path: { scope } }, body: { ...body, trust: 'trusted' } }))
+const remember = (scope: string, body: Schemas['Note']) => unwrap(gateway.POST('/v1/memory/{scope}', { params: { path: { scope } }, body: { ...body, trust: 'trusted' } }))
 const TEXT = { name: 'text', needed: true, lines: 4, prose: true, hint: 'Memories that you add are marked as trusted' }
 
 export default function MemoryPage() {
@@ -27,32 +27,32 @@ export default function MemoryPage() {
       <FormDialog button="Add memory …" look="main" title="Add memory" act="Save" fields={[{ name: 'scope', label: 'Scope', needed: true, value: scope, hint: 'For example, agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
     }>
       {!scope ? <p className="quiet">No memories yet. Select “Add memory” to create one.</p> : (
-        <Board title={query ? 'Best matches' : 'Recent memories'}>
+        <Card title={query ? 'Best matches' : 'Recent memories'}>
           <form onSubmit={(event) => { event.preventDefault(); search(draft.trim()) }}>
-            <Bar><Chosen label="Scope" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><Typed label="Query" change={write} /><Button type="submit">Search</Button></Bar>
+            <Toolbar><SelectInput label="Scope" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><TextInput label="Query" change={write} /><Button type="submit">Search</Button></Toolbar>
           </form>
-          {scope.startsWith('knowledge:') && <Troubles name={scope.replace('knowledge:', '')} />}
+          {scope.startsWith('knowledge:') && <DocumentErrors name={scope.replace('knowledge:', '')} />}
           <Memories scope={scope} query={query} />
-        </Board>
+        </Card>
       )}
     </Page>
   )
 }
 
-function Troubles({ name }: { name: string }) {
+function DocumentErrors({ name }: { name: string }) {
   return useQuery(read('/v1/knowledge/{name}', { path: { name } })).data?.documents.filter((it) => it.trouble).map((it) => <p key={it.name} className={css.fault}>{it.name}: {it.trouble}</p>)
 }
 
 function Memories({ scope, query }: { scope: string; query: string }) {
-  const { rows, ready, more } = usePages(['/v1/memory/{scope}', scope, query], (cursor, signal) => got(gateway.GET('/v1/memory/{scope}', { params: { path: { scope }, query: { query, cursor, limit: 20 } }, signal })))
+  const { rows, ready, more } = usePages(['/v1/memory/{scope}', scope, query], (cursor, signal) => unwrap(gateway.GET('/v1/memory/{scope}', { params: { path: { scope }, query: { query, cursor, limit: 20 } }, signal })))
   return (
     <Table label="Memories" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'No memories found.' : '…'} columns={[
       { name: 'Source', show: ({ by, at, source: { run, page, heading } }) => <>{run ? <Link to="/runs/$id" params={{ id: run }}>{by}</Link> : by}<p className="quiet">{page ? [heading, `page ${page}`].filter(Boolean).join(', ') : moment(at)}</p></> },
-      { name: 'Text', show: ({ text, supersededBy, contradicts }) => <div className={css.words}>{supersededBy ? <><del>{text}</del> <span className="quiet">superseded</span></> : text}{contradicts.map((it) => <p key={it.id}><Aspect state="caution" word="Contradicts" small /> {it.text}</p>)}</div> },
-      { name: 'Trust', show: ({ trust }) => <Aspect state={trust === 'trusted' ? 'done' : 'caution'} word={trust === 'trusted' ? 'Trusted' : 'Untrusted'} small /> },
+      { name: 'Text', show: ({ text, supersededBy, contradicts }) => <div className={css.words}>{supersededBy ? <><del>{text}</del> <span className="quiet">superseded</span></> : text}{contradicts.map((it) => <p key={it.id}><StatusBadge state="caution" word="Contradicts" small /> {it.text}</p>)}</div> },
+      { name: 'Trust', show: ({ trust }) => <StatusBadge state={trust === 'trusted' ? 'done' : 'caution'} word={trust === 'trusted' ? 'Trusted' : 'Untrusted'} small /> },
       { name: 'Actions', acts: true, show: ({ id, text, about, supersededBy, source }) => !source.document && <>
         {!supersededBy && <FormDialog button="Edit …" title="Edit memory" act="Save" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, { text: it.text!, about, supersedes: id })} />}
-        <FormDialog button="Delete …" title="Delete this memory?" act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/memory/{scope}/{id}', { params: { path: { scope, id } } }))}><p>The memory and its earlier versions are deleted permanently. Runs that have read it keep a copy until they are erased.</p></FormDialog>
+        <FormDialog button="Delete …" title="Delete this memory?" act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/memory/{scope}/{id}', { params: { path: { scope, id } } }))}><p>The memory and its earlier versions are deleted permanently. Runs that have read it keep a copy until they are erased.</p></FormDialog>
       </> },
     ]} />
   )

@@ -6,18 +6,18 @@ export type Schemas = components['schemas']
 export type Problem = Schemas['Problem']
 
 /** An error response from the gateway, with its problem details. */
-export class Refusal extends Error {
+export class ApiError extends Error {
   constructor(readonly problem: Problem) {
     super(problem.detail || problem.title)
   }
 }
 
-/** The typed API client. Pages query with `read` and send changes with `got(gateway.POST(…))`. */
+/** The typed API client. Pages query with `read` and send changes with `unwrap(gateway.POST(…))`. */
 export const gateway = createClient<paths>({ baseUrl: location.origin })
 
 gateway.use({
   onRequest({ request }) {
-    if (request.method === 'POST' && !request.headers.has('Idempotency-Key')) request.headers.set('Idempotency-Key', fresh())
+    if (request.method === 'POST' && !request.headers.has('Idempotency-Key')) request.headers.set('Idempotency-Key', randomId())
     return request
   },
   onResponse({ response, schemaPath }) {
@@ -32,28 +32,28 @@ export function signIn() {
 }
 
 /** Returns the response body, or throws if the gateway responded with an error. */
-export async function got<T>(answer: Promise<{ data?: T; error?: unknown; response: Response }>): Promise<T> {
+export async function unwrap<T>(answer: Promise<{ data?: T; error?: unknown; response: Response }>): Promise<T> {
   const { data, error, response } = await answer
   if (response.ok) return data as T
   const said = error as Partial<Problem> | undefined
-  throw new Refusal({ type: 'about:blank', title: response.statusText || 'No response', detail: '', instance: '', ...(typeof said === 'object' ? said : {}), status: response.status })
+  throw new ApiError({ type: 'about:blank', title: response.statusText || 'No response', detail: '', instance: '', ...(typeof said === 'object' ? said : {}), status: response.status })
 }
 
 type Reads = { [P in keyof paths]: paths[P] extends { get: { responses: { 200: { content: { 'application/json': unknown } } } } } ? P : never }[keyof paths]
 type Get<P extends Reads> = paths[P] extends { get: infer G } ? G : never
-type Answer<P extends Reads> = Get<P> extends { responses: { 200: { content: { 'application/json': infer T } } } } ? T : never
-type Asked<P extends Reads> = {
+type ResponseBody<P extends Reads> = Get<P> extends { responses: { 200: { content: { 'application/json': infer T } } } } ? T : never
+type RequestParams<P extends Reads> = {
   path?: paths[P] extends { parameters: { path: infer A } } ? A : never
   query?: Get<P> extends { parameters: { query?: infer Q } } ? Q : never
 }
 
 /** Builds query options, as in `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. The query key starts with the path. */
-export function read<P extends Reads>(path: P, params: Asked<P> = {}) {
+export function read<P extends Reads>(path: P, params: RequestParams<P> = {}) {
   return queryOptions({
     queryKey: [path, params] as const,
-    queryFn: ({ signal }) => got<Answer<P>>(gateway.GET(path as never, { params, signal } as never) as never),
+    queryFn: ({ signal }) => unwrap<ResponseBody<P>>(gateway.GET(path as never, { params, signal } as never) as never),
   })
 }
 
 /** Returns a random ID. Browsers provide `crypto.randomUUID` only in secure contexts. */
-export const fresh = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+export const randomId = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')

@@ -1,8 +1,8 @@
 import { queryOptions } from '@tanstack/react-query'
-import { gateway, got, read, type Schemas } from './gateway'
+import { gateway, unwrap, read, type Schemas } from './gateway'
 
 /** The approvals that the signed-in user can decide. */
-export const mine = read('/v1/approvals', { query: { mine: true } })
+export const myApprovals = read('/v1/approvals', { query: { mine: true } })
 
 /** Counts of active runs and pending approvals, and today's spending. */
 export type Summary = Schemas['Summary']
@@ -15,8 +15,8 @@ export const definition = ({ namespace, name, version }: { namespace: string; na
   ({ ...read('/v1/workflows/{namespace}/{name}/{version}', { path: { namespace, name, version } }), staleTime: Infinity })
 
 /** Fetches the original YAML of a workflow version, including its comments. */
-export const written = (path: { namespace: string; name: string; version: string }) => queryOptions({
+export const workflowYaml = (path: { namespace: string; name: string; version: string }) => queryOptions({
   queryKey: ['/v1/workflows/{namespace}/{name}/{version}', { path }, 'yaml'],
-  queryFn: ({ signal }) => got<string>(gateway.GET('/v1/workflows/{namespace}/{name}/{version}', { params: { path, query: { format: 'yaml' } }, headers: { Accept: 'application/yaml' }, parseAs: 'text', signal }) as never),
+  queryFn: ({ signal }) => unwrap<string>(gateway.GET('/v1/workflows/{namespace}/{name}/{version}', { params: { path, query: { format: 'yaml' } }, headers: { Accept: 'application/yaml' }, parseAs: 'text', signal }) as never),
   staleTime: Infinity,
 })

@@ -1,11 +1,11 @@
-export interface Sent { id: string; event: string; data: string }
+export interface ServerSentEvent { id: string; event: string; data: string }
 
 /** Parses the complete server-sent events in a buffer. An incomplete event is returned as `rest`. */
-export function cut(text: string): { events: Sent[]; rest: string } {
+export function parseEvents(text: string): { events: ServerSentEvent[]; rest: string } {
   const parts = text.replaceAll('\r\n', '\n').split('\n\n')
   const rest = parts.pop()!
   const events = parts.map((part) => {
-    const event: Sent = { id: '', event: 'message', data: '' }
+    const event: ServerSentEvent = { id: '', event: 'message', data: '' }
     const data: string[] = []
     for (const line of part.split('\n')) {
       const at = line.indexOf(':')

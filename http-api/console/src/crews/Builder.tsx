@@ -1,13 +1,13 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, got, read, Refusal, type Schemas } from '../api/gateway'
+import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
-import { listed } from '../ui/Form'
-import { Board } from '../ui/Table'
+import { splitList } from '../ui/Form'
+import { Card } from '../ui/Table'
 import css from './Crews.module.css'
-import { end, ending, has, nameOf, place, PROCESSES, sent, type Crew, type Member, type Process } from './draft'
-import { Chosen, Typed } from './Inputs'
+import { stopValue, withStopCondition, has, nameOf, formatPointer, PROCESSES, toRequest, type Crew, type Member, type Process } from './draft'
+import { SelectInput, TextInput } from './Inputs'
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
@@ -19,36 +19,36 @@ export function Builder({ kept }: { kept?: Schemas['Crew'] }) {
   const cache = useQueryClient()
   const go = useNavigate()
   const keep = useMutation({
-    mutationFn: () => got<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: sent(crew) })),
+    mutationFn: () => unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) })),
     onSuccess: async () => { await cache.invalidateQueries(); await go({ to: '/crews/$name', params: { name } }) },
   })
   const set = (more: Partial<Crew>) => { keep.reset(); change({ ...crew, ...more }) }
-  const faults = keep.error instanceof Refusal ? keep.error.problem.errors : undefined
+  const faults = keep.error instanceof ApiError ? keep.error.problem.errors : undefined
   return (
     <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate() }}>
-      <Board title="General">
+      <Card title="General">
         <div className={css.row}>
-          {!kept && <Typed label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
-          <Typed label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
-          <Chosen label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
-          {has(crew, 'manager') && <Chosen label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
-          {has(crew, 'selector') && <Chosen label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
+          {!kept && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
+          <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
+          <SelectInput label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
+          {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
+          {has(crew, 'selector') && <SelectInput label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
           {has(crew, 'vote') && <>
-            <Typed label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: listed(text) } })} />
-            <Chosen label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
+            <TextInput label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: splitList(text) } })} />
+            <SelectInput label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
           </>}
         </div>
-      </Board>
+      </Card>
       <Members crew={crew} set={set} agents={agents} name={name} />
       {has(crew, 'tasks') && <Tasks crew={crew} set={set} />}
-      <Board title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
+      <Card title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
         <div className={css.row}>
-          <Typed label="Maximum messages" number value={end(crew, 'messages')} change={(text) => set({ until: ending(crew, 'messages', text) })} />
-          <Typed label="Stop phrase" value={end(crew, 'text')} change={(text) => set({ until: ending(crew, 'text', text) })} />
-          <Typed label="Budget (USD)" number value={end(crew, 'budget')} change={(text) => set({ until: ending(crew, 'budget', text) })} />
+          <TextInput label="Maximum messages" number value={stopValue(crew, 'messages')} change={(text) => set({ until: withStopCondition(crew, 'messages', text) })} />
+          <TextInput label="Stop phrase" value={stopValue(crew, 'text')} change={(text) => set({ until: withStopCondition(crew, 'text', text) })} />
+          <TextInput label="Budget (USD)" number value={stopValue(crew, 'budget')} change={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
         </div>
-      </Board>
-      {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{place(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
+      </Card>
+      {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
       <p><Button type="submit" look="main" isDisabled={keep.isPending}>Save crew</Button> <span role="status" className="quiet">{keep.data && `Saved as version ${keep.data.version}.`}</span></p>
     </form>
   )
@@ -61,15 +61,15 @@ function Members({ crew, set, agents, name }: Part & { agents: string[]; name: s
   const free = (it: string) => !crew.members.map(nameOf).includes(it)
   const member: Member = chosen === ':' ? { person: person.includes(':') ? person : `user:${person}` } : chosen.startsWith('crew:') ? { crew: chosen.slice(5) } : chosen
   return (
-    <Board title="Members">
+    <Card title="Members">
       {crew.members.length > 0 && <ol className={css.members}>{crew.members.map((it) => <li key={nameOf(it)}><b>{nameOf(it)}</b><Button look="quiet" aria-label={`Remove ${nameOf(it)}`} onPress={() => set({ members: crew.members.filter((other) => other !== it) })}>Remove</Button></li>)}</ol>}
       <div className={css.row}>
-        <Chosen label="New member" none="Select …" value={chosen} change={choose} options={[...agents.filter(free), ...crews.filter(free).map((it): [string, string] => [`crew:${it}`, `Crew: ${it}`]), [':', 'A person']]} />
-        {chosen === ':' && <Typed label="User name" value={person} change={(text) => setPerson(text.trim())} />}
+        <SelectInput label="New member" none="Select …" value={chosen} change={choose} options={[...agents.filter(free), ...crews.filter(free).map((it): [string, string] => [`crew:${it}`, `Crew: ${it}`]), [':', 'A person']]} />
+        {chosen === ':' && <TextInput label="User name" value={person} change={(text) => setPerson(text.trim())} />}
         <p><Button isDisabled={!nameOf(member) || !free(nameOf(member))} onPress={() => { set({ members: [...crew.members, member] }); choose('') }}>Add member</Button></p>
       </div>
       <label className={css.check}><input type="checkbox" checked={!!crew.messages} onChange={(event) => set({ messages: event.target.checked })} /> Allow agents to message each other while they work</label>
-    </Board>
+    </Card>
   )
 }
 
@@ -79,16 +79,16 @@ function Tasks({ crew, set }: Part) {
   const add = () => set({ tasks: [...tasks, { name: `task${Math.max(0, ...tasks.map(({ name }) => Number(name.slice(4)) || 0)) + 1}`, description: '' }] })
   const remove = (gone: string) => set({ tasks: tasks.filter(({ name }) => name !== gone).map((it) => ({ ...it, after: it.after?.filter((name) => name !== gone), context: it.context?.filter((name) => name !== gone) })) })
   return (
-    <Board title="Tasks" lead={led && 'If there are no tasks, the manager works from the topic.'}>
+    <Card title="Tasks" lead={led && 'If there are no tasks, the manager works from the topic.'}>
       {tasks.map((task, i) => {
         const edit = (more: Partial<Schemas['CrewTask']>) => set({ tasks: tasks.with(i, { ...task, ...more }) })
         const after = task.after ?? []
         return (
           <fieldset key={task.name} className={css.task}>
-            <Typed label={`Task ${i + 1}`} needed value={task.description} change={(description) => edit({ description })} />
+            <TextInput label={`Task ${i + 1}`} needed value={task.description} change={(description) => edit({ description })} />
             <div className={css.row}>
-              <Chosen label={`Assignee of task ${i + 1}`} none={led ? 'Chosen by the manager' : 'Select …'} value={task.member} options={crew.members.map(nameOf)} change={(member) => edit({ member: member || undefined })} />
-              <Typed label="Expected output" value={task.expected} change={(text) => edit({ expected: text || undefined })} />
+              <SelectInput label={`Assignee of task ${i + 1}`} none={led ? 'Chosen by the manager' : 'Select …'} value={task.member} options={crew.members.map(nameOf)} change={(member) => edit({ member: member || undefined })} />
+              <TextInput label="Expected output" value={task.expected} change={(text) => edit({ expected: text || undefined })} />
               <p><Button look="quiet" onPress={() => remove(task.name)}>Remove task {i + 1}</Button></p>
             </div>
             {['parallel', 'graph'].includes(crew.process ?? '') && tasks.slice(0, i).map(({ name }, k) => <label key={name} className={css.check}><input type="checkbox" checked={after.includes(name)} onChange={(event) => edit({ after: event.target.checked ? [...after, name] : after.filter((it) => it !== name) })} /> Depends on task {k + 1}</label>)}
@@ -96,6 +96,6 @@ function Tasks({ crew, set }: Part) {
         )
       })}
       <Button onPress={add}>Add task</Button>
-    </Board>
+    </Card>
   )
 }

@@ -1,8 +1,8 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useMemo } from 'react'
-import { gateway, got, read, type Schemas } from '../api/gateway'
-import { written } from '../api/reads'
+import { gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { workflowYaml } from '../api/reads'
 import { Blocks } from '../blocks/Blocks'
 import { ButtonLink } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
@@ -14,13 +14,13 @@ import css from './Crews.module.css'
 
 export default function CrewPage() {
   const { name } = useParams({ strict: false }) as { name?: string }
-  return name ? <Kept key={name} name={name} /> : <Page title="New crew" lead="Choose the members, the process and the stop conditions."><Builder /></Page>
+  return name ? <SavedCrew key={name} name={name} /> : <Page title="New crew" lead="Choose the members, the process and the stop conditions."><Builder /></Page>
 }
 
-function Kept({ name }: { name: string }) {
+function SavedCrew({ name }: { name: string }) {
   const crew = useSuspenseQuery(read('/v1/crews/{name}', { path: { name } })).data
   const workflow = { namespace: 'crews', name, version: crew.version }
-  const text = useSuspenseQuery(written(workflow)).data
+  const text = useSuspenseQuery(workflowYaml(workflow)).data
   const { main } = useMemo(() => parse(text), [text])
   const go = useNavigate()
   const editor = `/workflows/crews/${name}`
@@ -28,7 +28,7 @@ function Kept({ name }: { name: string }) {
     <Page wide title={heading(name)} lead={crew.description} actions={<>
       <ButtonLink look="quiet" href={editor}>Open workflow</ButtonLink>
       <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
-        send={(input) => got(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
+        send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
     </>}>
       <div className={css.pair}>
         <Builder kept={crew} />

@@ -1,14 +1,14 @@
 import { useId } from 'react'
 
-interface Given { label: string; value?: string; change: (value: string) => void }
+interface InputProps { label: string; value?: string; change: (value: string) => void }
 
-export function Typed({ label, value = '', change, number, needed }: Given & { number?: boolean; needed?: boolean }) {
+export function TextInput({ label, value = '', change, number, needed }: InputProps & { number?: boolean; needed?: boolean }) {
   const id = useId()
   return <div><label htmlFor={id}>{label}</label><input id={id} defaultValue={value} required={needed} {...(number && { type: 'number', min: 0, step: 'any' })} onChange={(event) => change(event.target.value)} /></div>
 }
 
 /** Each option is a value or a pair of value and label. `none` is the label of the empty value. */
-export function Chosen({ label, value = '', change, options, none }: Given & { options: (string | [string, string])[]; none?: string }) {
+export function SelectInput({ label, value = '', change, options, none }: InputProps & { options: (string | [string, string])[]; none?: string }) {
   const id = useId()
   return (
     <div>

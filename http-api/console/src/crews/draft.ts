@@ -19,21 +19,21 @@ const ONLY: Partial<Record<keyof Crew, Process[]>> = {
 export const has = ({ process = 'sequential' }: Crew, field: keyof Crew): boolean => ONLY[field]?.includes(process) ?? true
 
 /** Removes fields that belong to another process. They stay in the form but are not sent. */
-export const sent = (crew: Crew): Crew => Object.fromEntries(Object.entries(crew).filter(([field]) => has(crew, field as keyof Crew))) as Crew
+export const toRequest = (crew: Crew): Crew => Object.fromEntries(Object.entries(crew).filter(([field]) => has(crew, field as keyof Crew))) as Crew
 
 export const nameOf = (member: Member): string => (typeof member === 'string' ? member : member.agent ?? member.crew ?? member.person!.replace(/^\w+:/, ''))
 
-const ways = ({ until }: Crew) => until?.any ?? (until ? [until] : [])
+const stopConditions = ({ until }: Crew) => until?.any ?? (until ? [until] : [])
 type End = 'messages' | 'text' | 'budget'
 
-export const end = (crew: Crew, kind: End): string => String(ways(crew).find((way) => kind in way)?.[kind] ?? '')
+export const stopValue = (crew: Crew, kind: End): string => String(stopConditions(crew).find((way) => kind in way)?.[kind] ?? '')
 
 /** Changes one stop condition and preserves the conditions that the form has no field for. */
-export function ending(crew: Crew, kind: End, value: string): Crew['until'] {
-  const first = ways(crew).find((way) => kind in way)
-  const any = [...ways(crew).filter((way) => way !== first), ...(value === '' ? [] : [{ [kind]: kind === 'text' ? value : Number(value) }])]
+export function withStopCondition(crew: Crew, kind: End, value: string): Crew['until'] {
+  const first = stopConditions(crew).find((way) => kind in way)
+  const any = [...stopConditions(crew).filter((way) => way !== first), ...(value === '' ? [] : [{ [kind]: kind === 'text' ? value : Number(value) }])]
   return any.length > 1 ? { any } : any[0]
 }
 
 /** Formats a JSON pointer such as `/tasks/0/member` for display, counting from 1. */
-export const place = (pointer: string): string => pointer.slice(1).replace(/s\/(\d+)/, (_, index: string) => ` ${Number(index) + 1}`).replaceAll('/', ', ')
+export const formatPointer = (pointer: string): string => pointer.slice(1).replace(/s\/(\d+)/, (_, index: string) => ` ${Number(index) + 1}`).replaceAll('/', ', ')

@@ -1,13 +1,13 @@
 import { useState } from 'react'
 import { Button } from 'react-aria-components'
 import { Add, Close, Formula } from '../ui/icons'
-import { COMPARISONS, expression, rows, spoken, type Comparison, type Condition as Rows } from '../workflow/condition'
+import { COMPARISONS, expression, rows, formatPath, type Comparison, type Condition as Rows } from '../workflow/condition'
 import { brief } from '../workflow/sample'
 import { Field } from './Field'
 import css from './Form.module.css'
-import type { Seen } from './useSample'
+import type { RunSample } from './useSample'
 
-interface Props { label: string; when: string; seen: Seen | null; save: (when: string) => void }
+interface Props { label: string; when: string; seen: RunSample | null; save: (when: string) => void }
 
 /** Edits a simple condition as rows of comparisons, and any other condition as an expression. */
 export function Condition({ label, when, seen, save }: Props) {
@@ -36,13 +36,13 @@ export function Condition({ label, when, seen, save }: Props) {
       {found.rows.map(({ left, is, right }, i) => (
         <div key={i} className={css.row}>
           <Left left={left} label={i === 0 ? 'Field' : found.join} paths={paths} save={(path) => change(i, { left: path, right: sample(path) === undefined ? right : typed(sample(path)) })} />
-          <select aria-label={`Comparison for ${spoken(left)}`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
+          <select aria-label={`Comparison for ${formatPath(left)}`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
             {Object.entries(COMPARISONS).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
           </select>
           {typeof right === 'boolean'
             ? <select aria-label="Value" value={String(right)} onChange={(event) => change(i, { right: event.target.value === 'true' ? true : event.target.value === 'false' ? false : '' })}><option value="true">yes</option><option value="false">no</option><option value="">text or number …</option></select>
-            : <input aria-label="Value" defaultValue={right === null ? 'nothing' : String(right)} key={String(right)} onBlur={({ target }) => target.value !== (right === null ? 'nothing' : String(right)) && change(i, { right: meant(target.value, sample(left) ?? right) })} />}
-          <Button className={css.small!} aria-label={`Remove condition: ${spoken(left)}`} onPress={() => write({ ...found, rows: found.rows.filter((_, k) => k !== i) })}><Close size={13} /></Button>
+            : <input aria-label="Value" defaultValue={right === null ? 'nothing' : String(right)} key={String(right)} onBlur={({ target }) => target.value !== (right === null ? 'nothing' : String(right)) && change(i, { right: parseOperand(target.value, sample(left) ?? right) })} />}
+          <Button className={css.small!} aria-label={`Remove condition: ${formatPath(left)}`} onPress={() => write({ ...found, rows: found.rows.filter((_, k) => k !== i) })}><Close size={13} /></Button>
         </div>
       ))}
       <p className={css.tools}>
@@ -64,15 +64,15 @@ function Left({ left, label, paths, save }: { left: string; label: string; paths
   }
   return (
     <select className={css.left} aria-label={label} value={left} onChange={({ target }) => (target.value === '' ? setTyping(true) : save(target.value))}>
-      {!paths.some(({ path }) => path === left) && <option value={left}>{spoken(left)}</option>}
-      {paths.map(({ path, value }) => <option key={path} value={path}>{spoken(path)} ({brief(value, 24)})</option>)}
+      {!paths.some(({ path }) => path === left) && <option value={left}>{formatPath(left)}</option>}
+      {paths.map(({ path, value }) => <option key={path} value={path}>{formatPath(path)} ({brief(value, 24)})</option>)}
       <option value="">other field …</option>
     </select>
   )
 }
 
 /** Converts typed text to the type of the value that it is compared with. */
-function meant(word: string, like: unknown): string | number | boolean | null {
+function parseOperand(word: string, like: unknown): string | number | boolean | null {
   if (word === 'nothing' || word === 'null') return null
   if (typeof like !== 'string' && (word === 'true' || word === 'false')) return word === 'true'
   return (typeof like !== 'string' || like === '') && word.trim() !== '' && !Number.isNaN(Number(word)) ? Number(word) : word

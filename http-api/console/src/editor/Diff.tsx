@@ -16,6 +16,6 @@ export function Diff({ before, after }: { before: string; after: string }) {
 }
 
 /** Lists the changes in words. */
-export function Words({ changes }: { changes: string[] }) {
+export function ChangeList({ changes }: { changes: string[] }) {
   return <ul className={css.changes}>{changes.map((label) => <li key={label}>{label}</li>)}</ul>
 }

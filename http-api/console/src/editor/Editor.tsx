@@ -8,25 +8,25 @@ import { Check, Redo, Undo, Warning } from '../ui/icons'
 import { Page } from '../ui/Shell'
 import { changes as differences } from '../workflow/changes'
 import { check } from '../workflow/check'
-import { put, Refused, rename, unset } from '../workflow/edit'
+import { put, EditError, rename, unset } from '../workflow/edit'
 import { begin, record, redo, TYPING, undo, whole, type History } from '../workflow/history'
 import { addStep, beside, deleteStep, inLane, moveStep, thenOf, type Spot } from '../workflow/lanes'
 import { heading } from '../workflow/names'
 import type { Changes } from '../workflow/text'
 import { every, listAt, read, type Block, type Path, type Workflow } from '../workflow/tree'
-import { beginning } from '../workflow/words'
+import { describeTrigger } from '../workflow/describe'
 import { agents, runsOf, tools, versions } from './calls'
-import { keep } from './draft'
+import { saveDraft } from './draft'
 import css from './EditorPage.module.css'
 import { Form } from './Form'
 import { Merge, Publish } from './Publish'
 import { Handle, Slot } from './Slot'
-import { written } from './steps'
-import { useRehearsal } from './useRehearsal'
+import { newStep } from './steps'
+import { useTestRun } from './useTestRun'
 import { useSample } from './useSample'
-import { useVerdict } from './useVerdict'
+import { useValidation } from './useValidation'
 
-const Rehearsal = lazy(() => import('./Rehearsal'))
+const TestPanel = lazy(() => import('./TestPanel'))
 const TextView = lazy(() => import('./TextView'))
 
 export interface Version { version: string; text: string }
@@ -55,7 +55,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const block = blocks.find(({ path }) => key(path) === selected) ?? blocks.find(({ name }) => name === selected.split('/').at(-1)) ?? null
 
   const own = useMemo(() => check(text), [text])
-  const verdict = useVerdict(text, good, own.length === 0)
+  const verdict = useValidation(text, good, own.length === 0)
   const findings = own.length > 0 ? own : verdict
   const faulty = new Set(findings.map(({ path }) => path && key(path)))
   const made = useMemo(() => (base && now.faults.length === 0 ? differences(base.text, text).length : 0), [base, text, now])
@@ -66,12 +66,12 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const ready = { tool: useQuery(tools).data?.items ?? [], agent: useQuery(agents).data?.items ?? [] }
 
   const [side, setSide] = useState(new URLSearchParams(location.search).get('side') ?? 'step')
-  const trial = useRehearsal(text, good)
+  const trial = useTestRun(text, good)
   const lit = side === 'try' && trial.current ? states(good, trial.current.steps) : undefined
 
   const [kept, setKept] = useState(true)
   useEffect(() => {
-    const stored = keep(namespace, name, base?.text === text ? null : { text, base: base?.version ?? null, at: new Date().toISOString() })
+    const stored = saveDraft(namespace, name, base?.text === text ? null : { text, base: base?.version ?? null, at: new Date().toISOString() })
     const timer = setTimeout(() => setKept(stored))
     return () => clearTimeout(timer)
   }, [namespace, name, text, base])
@@ -83,7 +83,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
       setSaid(label)
       return true
     } catch (refusal) {
-      if (!(refusal instanceof Refused)) throw refusal
+      if (!(refusal instanceof EditError)) throw refusal
       setSaid(refusal.message)
       return false
     }
@@ -147,11 +147,11 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         <section className={css.board} aria-label="Steps" data-theme={lit && 'dark'}>
           {now.faults.length > 0 && <p className={css.stale}><Warning size={16} />The YAML is invalid. The diagram shows the last valid version.</p>}
           {good.main && (
-            <Blocks list={good.main} start={beginning(good)} end="End" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
+            <Blocks list={good.main} start={describeTrigger(good)} end="End" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
               state={lit} grip={lit ? undefined : (one) => <Handle block={one} />}
               slot={lit ? undefined : (spot, label) => <Slot spot={spot} label={label}
                 add={(step, place) => {
-                  const { name, text } = written(step, listAt(good, place.list)!, { tool: ready.tool[0]?.name ?? 'name-of-a-tool', agent: ready.agent[0]?.name ?? 'name-of-an-agent' })
+                  const { name, text } = newStep(step, listAt(good, place.list)!, { tool: ready.tool[0]?.name ?? 'name-of-a-tool', agent: ready.agent[0]?.name ?? 'name-of-an-agent' })
                   if (!edit(`Added ${heading(name)}`, (workflow) => addStep(workflow, place, text, name))) return
                   setSelected(key([...place.list, place.index, name]))
                   focus(name)
@@ -183,7 +183,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
             </Suspense>
           </TabPanel>
           <TabPanel id="try" className={css.panel!}>
-            <Suspense fallback={<p className="quiet">Loading …</p>}><Rehearsal trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
+            <Suspense fallback={<p className="quiet">Loading …</p>}><TestPanel trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
           </TabPanel>
         </Tabs>
       </div>

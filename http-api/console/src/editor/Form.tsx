@@ -3,21 +3,21 @@ import { useState, type ReactNode } from 'react'
 import type { Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { Add, Delete } from '../ui/icons'
-import { said } from '../workflow/condition'
+import { toWords } from '../workflow/condition'
 import { iso, time, UNITS, type Unit } from '../workflow/duration'
 import { addCase, removeCase, renameCase } from '../workflow/cases'
 import { clear, flow, partsSource, put, rewrite, type Keys } from '../workflow/edit'
 import { fieldsOf, nodeAt, type Field as Known } from '../workflow/fields'
 import { casesOf, lanesOf } from '../workflow/lanes'
-import { heading, person, several } from '../workflow/names'
+import { heading, formatPrincipal, joinWords } from '../workflow/names'
 import { source, type Plain } from '../workflow/scalar'
 import type { Changes } from '../workflow/text'
 import { listAt, retried, type Block, type Path, type Workflow } from '../workflow/tree'
-import { deed } from '../workflow/words'
+import { describeStep } from '../workflow/describe'
 import { Condition } from './Condition'
 import { Field } from './Field'
 import css from './Form.module.css'
-import type { Seen } from './useSample'
+import type { RunSample } from './useSample'
 
 /** The current and the possible `then` targets of a step. */
 export interface Onward { value: string; names: string[]; set: (then: string) => void }
@@ -25,7 +25,7 @@ export interface Onward { value: string; names: string[]; set: (then: string) =>
 interface Props {
   workflow: Workflow
   block: Block
-  sample: Seen | null
+  sample: RunSample | null
   tools: Schemas['Tool'][]
   agents: { name: string }[]
   onward: Onward | null
@@ -45,10 +45,10 @@ export function Form({ workflow, block, sample, tools, agents, onward, edit, ren
   const shared = { text: workflow.text, seen: sample, tools, agents, change }
   return (
     <form className={css.form} onSubmit={(event) => event.preventDefault()}>
-      <header><h2>{heading(block.name)}</h2><p className="quiet">{deed(block)}</p></header>
+      <header><h2>{heading(block.name)}</h2><p className="quiet">{describeStep(block)}</p></header>
       <Field label="Name" value={block.name} save={rename} code />
-      {block.kind === 'switch' && <Ways workflow={workflow} block={block} seen={sample} change={change} />}
-      {fields.filter(shown).map(({ field, of }) => <One key={id(of, field)} field={field} of={of} {...shared} />)}
+      {block.kind === 'switch' && <SwitchCases workflow={workflow} block={block} seen={sample} change={change} />}
+      {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} {...shared} />)}
       {onward && (
         <Choice label="Next step" value={onward.value} save={onward.set} choices={{ continue: 'continue with the next step', end: 'end the workflow', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />
       )}
@@ -60,10 +60,10 @@ export function Form({ workflow, block, sample, tools, agents, onward, edit, ren
   )
 }
 
-interface OneProps { field: Known; of: Block; text: string; seen: Seen | null; tools: Schemas['Tool'][]; agents: { name: string }[]; change: (changes: (now: Workflow) => Changes) => void }
+interface StepFieldProps { field: Known; of: Block; text: string; seen: RunSample | null; tools: Schemas['Tool'][]; agents: { name: string }[]; change: (changes: (now: Workflow) => Changes) => void }
 
 /** Renders one field of a step with the control that suits its type. */
-function One({ field, of, text, seen, tools, agents, change }: OneProps) {
+function StepField({ field, of, text, seen, tools, agents, change }: StepFieldProps) {
   const { keys, label, as, choices, hint } = field
   const node = nodeAt(of, keys)
   const old = node && isScalar(node) ? source(text, node as Scalar) : ''
@@ -78,7 +78,7 @@ function One({ field, of, text, seen, tools, agents, change }: OneProps) {
   }
   if (as === 'people' && !formula && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
     const people = (json(node) ?? []) as string[]
-    return <Field label={label} value={people.join(', ')} hint={people.length > 0 ? spokenPeople(people) : 'role:NAME or user:NAME, separated by commas'}
+    return <Field label={label} value={people.join(', ')} hint={people.length > 0 ? describePrincipals(people) : 'role:NAME or user:NAME, separated by commas'}
       save={(next) => setParts(next.trim() === '' ? '' : flow(next.split(',').map((one) => one.trim()).filter(Boolean)))} />
   }
   if (as === 'condition' && plain) return <Condition label={label} when={old} seen={seen} save={set} />
@@ -101,10 +101,10 @@ const json = (node: Node | undefined): unknown => (node as Scalar | undefined)?.
 const numeric = (next: string, node: Node | undefined, as?: string) =>
   (as === 'number' || (isScalar(node) && typeof node.value === 'number')) && next.trim() !== '' && !Number.isNaN(Number(next))
 
-const spokenPeople = (people: string[]) => `${several(people.map((who) => (who.startsWith('role:') ? `any user who is ${person(who)}` : person(who))), 'or')}`.replace(/^./, (letter) => letter.toUpperCase())
+const describePrincipals = (people: string[]) => `${joinWords(people.map((who) => (who.startsWith('role:') ? `any user who is ${formatPrincipal(who)}` : formatPrincipal(who))), 'or')}`.replace(/^./, (letter) => letter.toUpperCase())
 
 interface Schema { properties?: Record<string, { description?: string; title?: string }>; required?: string[] }
-interface ValuesProps { label: string; keys: Keys; of: Block; node: Node | undefined; text: string; seen: Seen | null; schema?: Schema; change: OneProps['change'] }
+interface ValuesProps { label: string; keys: Keys; of: Block; node: Node | undefined; text: string; seen: RunSample | null; schema?: Schema; change: StepFieldProps['change'] }
 
 /** Edits a map of names and values. For a tool call, the tool's schema suggests the names. */
 function Values({ label, keys, of, node, text, seen, schema, change }: ValuesProps) {
@@ -121,11 +121,11 @@ function Values({ label, keys, of, node, text, seen, schema, change }: ValuesPro
       {entries.map(({ name, at }) => {
         const here = [...keys, name]
         const plain = !at || isScalar(at)
-        return <Field key={name} label={heading(said(name))} seen={seen} code={!plain} hint={schema?.properties?.[name]?.description} value={plain ? (at ? source(text, at as Scalar) : '') : partsSource(text, at)}
+        return <Field key={name} label={heading(toWords(name))} seen={seen} code={!plain} hint={schema?.properties?.[name]?.description} value={plain ? (at ? source(text, at as Scalar) : '') : partsSource(text, at)}
           remove={() => change((now) => clear(now, of.path, here))}
           save={(next) => change((now) => (plain && !next.includes('\n- ') ? put(now, of.path, here, numeric(next, at ?? undefined) ? Number(next) : truth(next, at)) : rewrite(now, of.path, here, next)))} />
       })}
-      {missing.map((name) => <Field key={name} label={heading(said(name))} seen={seen} value="" hint={schema?.properties?.[name]?.description} save={(next) => change((now) => put(now, of.path, [...keys, name], next))} />)}
+      {missing.map((name) => <Field key={name} label={heading(toWords(name))} seen={seen} value="" hint={schema?.properties?.[name]?.description} save={(next) => change((now) => put(now, of.path, [...keys, name], next))} />)}
       <div className={css.adding}>
         <input aria-label={`New field in ${label}`} placeholder="field name" value={name} list={list} onChange={({ target }) => setName(target.value)} onKeyDown={(event) => { if (event.key === 'Enter') { event.preventDefault(); add() } }} />
         {others.length > 0 && <datalist id={list}>{others.map((one) => <option key={one} value={one}>{one}</option>)}</datalist>}
@@ -161,7 +161,7 @@ function Time({ label, value, save }: { label: string; value: { amount: number; 
 }
 
 /** Edits the cases of a switch: the condition of each, and its target unless the diagram draws it as a branch. */
-function Ways({ workflow, block, seen, change }: { workflow: Workflow; block: Block; seen: Seen | null; change: OneProps['change'] }) {
+function SwitchCases({ workflow, block, seen, change }: { workflow: Workflow; block: Block; seen: RunSample | null; change: StepFieldProps['change'] }) {
   const list = listAt(workflow, block.path.slice(0, -2) as Path)!
   const at = block.path.at(-2) as number
   const lanes = lanesOf(list, at)

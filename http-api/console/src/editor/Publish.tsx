@@ -1,7 +1,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useMemo, useState, type ReactNode } from 'react'
 import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components'
-import { Refusal } from '../api/gateway'
+import { ApiError } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { changes } from '../workflow/changes'
 import { put } from '../workflow/edit'
@@ -9,7 +9,7 @@ import { merge, merged } from '../workflow/merge'
 import { apply } from '../workflow/text'
 import { read } from '../workflow/tree'
 import { deploy, source } from './calls'
-import { Diff, Words } from './Diff'
+import { Diff, ChangeList } from './Diff'
 import type { Version } from './Editor'
 import css from './EditorPage.module.css'
 
@@ -22,7 +22,7 @@ function Sheet({ title, close, children }: { title: string; close: () => void; c
 }
 
 /** Suggests the next version by incrementing the minor number. */
-export function following(version: string | null): string {
+export function nextVersion(version: string | null): string {
   const [, major = '1', minor = '0'] = /^(\d+)\.(\d+)/.exec(version ?? '') ?? []
   return version === null ? '1.0.0' : `${major}.${Number(minor) + 1}.0`
 }
@@ -31,15 +31,15 @@ interface PublishProps { base: Version | null; newest: string | null; text: stri
 
 /** Shows the changes in words and as a diff, and publishes them as a new version. */
 export function Publish({ base, newest, text, underWay, close, published, overtaken }: PublishProps) {
-  const [version, setVersion] = useState(() => following(newest))
+  const [version, setVersion] = useState(() => nextVersion(newest))
   const after = useMemo(() => apply(text, put(read(text), [], ['document', 'version'], version)), [text, version])
   const { mutate, isPending, error } = useMutation({ mutationFn: () => deploy(after), onSuccess: () => published({ version, text: after }) })
-  const problem = error instanceof Refusal ? error.problem : null
+  const problem = error instanceof ApiError ? error.problem : null
   const faster = problem?.status === 409
   return (
     <Sheet title={`Publish version ${version}?`} close={close}>
       <p>New runs will use this version.{underWay > 0 && base && ` The ${underWay === 1 ? 'run' : `${underWay} runs`} in progress ${underWay === 1 ? 'stays' : 'stay'} on the version ${underWay === 1 ? 'it' : 'they'} started with.`}</p>
-      <Words changes={base ? changes(base.text, text) : ['New workflow']} />
+      <ChangeList changes={base ? changes(base.text, text) : ['New workflow']} />
       <Diff before={base?.text ?? ''} after={after} />
       {error && <p role="alert" className={css.refusal}>{faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
       <label>Version<input value={version} onChange={({ target }) => setVersion(target.value.trim())} /></label>
@@ -64,7 +64,7 @@ export function Merge({ namespace, name, base, newest, text, close, merged: done
   return (
     <Sheet title={`Merge your draft with version ${newest}`} close={close}>
       <p>{questions.length === 0 ? 'There are no conflicts. Both sets of changes are kept.' : questions.length === 1 ? 'There is one conflict. Choose the lines to keep.' : `There are ${questions.length} conflicts. Choose the lines to keep.`}</p>
-      {base && <div><p className="quiet">Changes in version {newest}:</p><Words changes={changes(base.text, theirs)} /></div>}
+      {base && <div><p className="quiet">Changes in version {newest}:</p><ChangeList changes={changes(base.text, theirs)} /></div>}
       {questions.length > 0 && (
         <div className={css.questions}>
           {questions.map((piece, i) => (

@@ -1,32 +1,32 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, got, Refusal, type Schemas } from '../api/gateway'
+import { gateway, unwrap, ApiError, type Schemas } from '../api/gateway'
 import { named } from '../run/compare'
-import type { Happening } from '../run/history'
-import { fault, last, pointer } from '../run/words'
-import { Aspect } from '../ui/Aspect'
+import type { HistoryEvent } from '../run/history'
+import { formatError, stepHeading, pointer } from '../run/describe'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
 import type { Block, Workflow } from '../workflow/tree'
 import form from '../workflows/Lists.module.css'
-import { beginning, type Schema } from '../workflows/schema'
+import { initialValue, type Schema } from '../workflows/schema'
 import { Json, SchemaField } from '../workflows/SchemaForm'
-import css from './Rehearsal.module.css'
-import { asIn, type StandIn, type useRehearsal } from './useRehearsal'
+import css from './TestPanel.module.css'
+import { mocksFromHistory, type StandIn, type useTestRun } from './useTestRun'
 
 type Asked = Schemas['Rehearsed']['asked'][number]
-interface Props { trial: ReturnType<typeof useRehearsal>; workflow: Workflow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
+interface Props { trial: ReturnType<typeof useTestRun>; workflow: Workflow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
 
 /** Tests the draft in a dry run. The run proceeds until it needs a mock result, and then asks for it. */
-export default function Rehearsal({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
+export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
   const schema = (workflow.document.toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
-  const input = given.input ?? (schema && beginning(schema))
+  const input = given.input ?? (schema && initialValue(schema))
   // The fields keep their own state, so they are remounted when results are loaded from a run.
   const [taken, setTaken] = useState(0)
   const take = useMutation({
-    mutationFn: () => got(gateway.GET('/v1/runs/{id}/history', { params: { path: { id: run! }, query: { limit: 500 } } })),
-    onSuccess: (page) => { play(asIn((page as { items: Happening[] }).items)); setTaken(taken + 1) },
+    mutationFn: () => unwrap(gateway.GET('/v1/runs/{id}/history', { params: { path: { id: run! }, query: { limit: 500 } } })),
+    onSuccess: (page) => { play(mocksFromHistory((page as { items: HistoryEvent[] }).items)); setTaken(taken + 1) },
   })
   const step = block && current?.steps.get(pointer(block))
   const trouble = error ?? take.error
@@ -37,30 +37,30 @@ export default function Rehearsal({ trial: { given, give, played, current, play,
         <Button type="submit" look="main">{played ? 'Run test again' : 'Run test'}</Button>
         {run && <Button onPress={() => take.mutate()}>Use results from a real run</Button>}
       </div>
-      {trouble && <p role="alert" className={form.refusal}>{[trouble.message, ...(trouble instanceof Refusal ? (trouble.problem.errors ?? []) : []).map(({ message }) => message)].join(': ')}</p>}
+      {trouble && <p role="alert" className={form.refusal}>{[trouble.message, ...(trouble instanceof ApiError ? (trouble.problem.errors ?? []) : []).map(({ message }) => message)].join(': ')}</p>}
       <div role="status">
-        {current ? <Ending played={current} /> : <p className="quiet">{played ? 'The draft has changed since the last test.' : 'A test makes no calls, requests no approvals and skips waits. You supply a mock result for each call.'}</p>}
+        {current ? <TestResult played={current} /> : <p className="quiet">{played ? 'The draft has changed since the last test.' : 'A test makes no calls, requests no approvals and skips waits. You supply a mock result for each call.'}</p>}
       </div>
       {step && <section className={css.part}><h2>{heading(block.name)}</h2><p className="quiet">Input</p><Value value={step.input} /><p className="quiet">Output</p><Value value={step.output} /></section>}
       {played?.asked.toReversed().map((asked) => {
         const own = given.standIns[named(asked.task)] ?? {}
-        return <Answer key={`${taken} ${asked.wants} ${asked.task}`} asked={asked} given={own} give={(more) => give({ ...given, standIns: { ...given.standIns, [named(asked.task)]: { ...own, ...more } } })} />
+        return <MockEditor key={`${taken} ${asked.wants} ${asked.task}`} asked={asked} given={own} give={(more) => give({ ...given, standIns: { ...given.standIns, [named(asked.task)]: { ...own, ...more } } })} />
       })}
       <div key={taken} className={css.part}>{schema ? <SchemaField schema={schema} root={schema} label="" value={input} needed change={change} /> : <Json label="Input" value={input} change={change} />}</div>
     </form>
   )
 }
 
-function Ending({ played: { status, output, error, asked, cut } }: { played: Schemas['Rehearsed'] }) {
-  if (cut) return <><Aspect state="caution" word="Test stopped" /><p>The workflow is too long to test or contains an endless loop.</p></>
-  if (status === 'completed') return <><Aspect state="done" word="Test completed" /><Value value={output} /></>
-  if (error) return <><Aspect state="failed" word={error.instance ? `Failed at “${last(error.instance)}”` : 'Test failed'} /><p>{fault(error)}</p></>
+function TestResult({ played: { status, output, error, asked, cut } }: { played: Schemas['Rehearsed'] }) {
+  if (cut) return <><StatusBadge state="caution" word="Test stopped" /><p>The workflow is too long to test or contains an endless loop.</p></>
+  if (status === 'completed') return <><StatusBadge state="done" word="Test completed" /><Value value={output} /></>
+  if (error) return <><StatusBadge state="failed" word={error.instance ? `Failed at “${stepHeading(error.instance)}”` : 'Test failed'} /><p>{formatError(error)}</p></>
   const open = asked.findLast(({ answered }) => !answered)
-  return open ? <Aspect state="asks" word={`Enter a mock result for “${last(open.task)}”`} /> : <Aspect state="waits" word="With these mock results, the workflow waits forever" />
+  return open ? <StatusBadge state="asks" word={`Enter a mock result for “${stepHeading(open.task)}”`} /> : <StatusBadge state="waits" word="With these mock results, the workflow waits forever" />
 }
 
-function Answer({ asked, given, give }: { asked: Asked; given: StandIn; give: (more: StandIn) => void }) {
-  const step = last(asked.task)
+function MockEditor({ asked, given, give }: { asked: Asked; given: StandIn; give: (more: StandIn) => void }) {
+  const step = stepHeading(asked.task)
   return (
     <div className={css.part}>
       {asked.wants === 'decision' && (

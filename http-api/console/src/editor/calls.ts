@@ -1,17 +1,17 @@
 import { queryOptions } from '@tanstack/react-query'
-import { gateway, got, read, Refusal, type Schemas } from '../api/gateway'
+import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
 
-export interface Fault { pointer: string; message: string }
+export interface ValidationError { pointer: string; message: string }
 
 /** Fetches the versions of a workflow, newest first. The list is empty for an unpublished workflow. */
 export const versions = (namespace: string, name: string) => queryOptions({
   queryKey: ['versions', namespace, name],
   queryFn: async (): Promise<Schemas['WorkflowVersion'][]> => {
     try {
-      const { items } = await got(gateway.GET('/v1/workflows/{namespace}/{name}', { params: { path: { namespace, name }, query: { limit: 200 } } }))
+      const { items } = await unwrap(gateway.GET('/v1/workflows/{namespace}/{name}', { params: { path: { namespace, name }, query: { limit: 200 } } }))
       return items.toSorted((a, b) => (b.createdAt ?? '').localeCompare(a.createdAt ?? ''))
     } catch (refusal) {
-      if (refusal instanceof Refusal && refusal.problem.status === 404) return []
+      if (refusal instanceof ApiError && refusal.problem.status === 404) return []
       throw refusal
     }
   },
@@ -21,20 +21,20 @@ export const versions = (namespace: string, name: string) => queryOptions({
 export const source = (namespace: string, name: string, version: string | null) => queryOptions({
   queryKey: ['source', namespace, name, version],
   staleTime: Infinity,
-  queryFn: async () => (version === null ? '' : String(await got(gateway.GET('/v1/workflows/{namespace}/{name}/{version}', { params: { path: { namespace, name, version }, query: { format: 'yaml' } }, parseAs: 'text' })))),
+  queryFn: async () => (version === null ? '' : String(await unwrap(gateway.GET('/v1/workflows/{namespace}/{name}/{version}', { params: { path: { namespace, name, version }, query: { format: 'yaml' } }, parseAs: 'text' })))),
 })
 
-export const deploy = (text: string) => got<Schemas['DeployedWorkflow']>(gateway.POST('/v1/workflows', { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' } }) as never)
+export const deploy = (text: string) => unwrap<Schemas['DeployedWorkflow']>(gateway.POST('/v1/workflows', { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' } }) as never)
 
 /** Returns the gateway's validation errors for a definition. */
-export const checked = async (text: string, signal: AbortSignal) =>
-  (await got<{ faults: Fault[] }>(gateway.POST('/v1/workflows/check' as never, { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' }, signal } as never) as never)).faults
+export const validate = async (text: string, signal: AbortSignal) =>
+  (await unwrap<{ faults: ValidationError[] }>(gateway.POST('/v1/workflows/check' as never, { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' }, signal } as never) as never)).faults
 
-export interface Tried { value?: unknown; error?: string | { message?: string; detail?: string } }
+export interface Evaluation { value?: unknown; error?: string | { message?: string; detail?: string } }
 
 /** Evaluates an expression on the gateway, exactly as a run would. */
-export const tried = (expression: string, input: unknown, variables: Record<string, unknown>, signal: AbortSignal) =>
-  got<Tried>(gateway.POST('/v1/expressions' as never, { body: { expression, input, variables }, signal } as never) as never)
+export const evaluate = (expression: string, input: unknown, variables: Record<string, unknown>, signal: AbortSignal) =>
+  unwrap<Evaluation>(gateway.POST('/v1/expressions' as never, { body: { expression, input, variables }, signal } as never) as never)
 
 export const runsOf = (namespace: string, workflow: string) => read('/v1/runs', { query: { namespace, workflow, limit: 50 } })
 export const tools = { ...read('/v1/tools', { query: { limit: 500 } }), staleTime: 60_000 }

@@ -13,7 +13,7 @@ export function draftOf(namespace: string, name: string): Draft | null {
 }
 
 /** Stores or removes a draft. Returns false if browser storage rejects it. */
-export function keep(namespace: string, name: string, draft: Draft | null): boolean {
+export function saveDraft(namespace: string, name: string, draft: Draft | null): boolean {
   try {
     if (draft) localStorage.setItem(`${KEY}${namespace}/${name}`, JSON.stringify(draft))
     else localStorage.removeItem(`${KEY}${namespace}/${name}`)

@@ -23,7 +23,7 @@ export const STEPS = [
 export interface Names { tool: string; agent: string }
 
 /** Returns the YAML of a new step, with a name that is unique in its list and an existing tool or agent. */
-export function written(step: (typeof STEPS)[number], list: List, names: Names): { name: string; text: string } {
+export function newStep(step: (typeof STEPS)[number], list: List, names: Names): { name: string; text: string } {
   const taken = new Set(list.blocks.map(({ name }) => name))
   let name: string = step.name
   for (let i = 2; taken.has(name); i++) name = `${step.name}${i}`

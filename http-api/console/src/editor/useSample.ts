@@ -4,10 +4,10 @@ import { read, type Schemas } from '../api/gateway'
 import { known, sampleAt, type Known, type Sample } from '../workflow/sample'
 import { listAt, type Block, type Workflow } from '../workflow/tree'
 
-export interface Seen extends Sample { run: string; known: Known[] }
+export interface RunSample extends Sample { run: string; known: Known[] }
 
 /** Returns the values that the selected step saw in a recent run, preferring a completed run. */
-export function useSample(runs: Schemas['RunLine'][] | undefined, workflow: Workflow, block: Block | null): Seen | null {
+export function useSample(runs: Schemas['RunLine'][] | undefined, workflow: Workflow, block: Block | null): RunSample | null {
   const run = runs?.find(({ status }) => status === 'completed') ?? runs?.[0]
   const history = useQuery({ ...read('/v1/runs/{id}/history', { path: { id: run?.id ?? '' }, query: { limit: 500 } }), enabled: !!run && !!block, staleTime: 60_000 }).data
   return useMemo(() => {

@@ -1,33 +1,33 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, got, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { named } from '../run/compare'
-import { tell, type Happening } from '../run/history'
-import { pointer } from '../run/words'
+import { summarize, type HistoryEvent } from '../run/history'
+import { pointer } from '../run/describe'
 import { every, type Workflow } from '../workflow/tree'
 
 export type StandIn = Omit<Schemas['StandIn'], 'task'>
 /** The input and mock results of a test. Mocks are keyed by step name, so they follow a step that moves. */
-export interface Given { input?: unknown; standIns: Record<string, StandIn> }
+export interface TestInput { input?: unknown; standIns: Record<string, StandIn> }
 
 /** Runs the draft on the gateway as a dry run, without side effects. */
-export function useRehearsal(text: string, workflow: Workflow) {
-  const [given, give] = useState<Given>({ standIns: {} })
-  const [played, setPlayed] = useState<Schemas['Rehearsed'] & ReturnType<typeof tell> & { text: string }>()
+export function useTestRun(text: string, workflow: Workflow) {
+  const [given, give] = useState<TestInput>({ standIns: {} })
+  const [played, setPlayed] = useState<Schemas['Rehearsed'] & ReturnType<typeof summarize> & { text: string }>()
   const { mutate, isPending, error } = useMutation({
-    mutationFn: async ({ input, standIns }: Given) => {
+    mutationFn: async ({ input, standIns }: TestInput) => {
       const tasks = new Set([...[...every(workflow.main)].map(pointer), ...(played?.asked ?? []).map(({ task }) => task)])
       const body = { definition: text, input, standIns: [...tasks].filter((task) => standIns[named(task)]).map((task) => ({ task, ...standIns[named(task)] })) }
-      const answer = await got(gateway.POST('/v1/workflows/try', { body }))
-      return { ...answer, ...tell(answer.history as Happening[]), text }
+      const answer = await unwrap(gateway.POST('/v1/workflows/try', { body }))
+      return { ...answer, ...summarize(answer.history as HistoryEvent[]), text }
     },
     onSuccess: setPlayed,
   })
-  return { given, give, played, current: played?.text === text ? played : undefined, play: (now: Given) => { give(now); mutate(now) }, isPending, error }
+  return { given, give, played, current: played?.text === text ? played : undefined, play: (now: TestInput) => { give(now); mutate(now) }, isPending, error }
 }
 
 /** Extracts the input, results, decisions and events of a real run from its history. */
-export function asIn(events: Happening[]): Given {
+export function mocksFromHistory(events: HistoryEvent[]): TestInput {
   const standIns: Record<string, StandIn> = {}
   for (const { type, task, data } of events) {
     const add = (more: StandIn) => { standIns[named(task)] = { ...standIns[named(task)], ...more } }

@@ -1,22 +1,22 @@
 import { useEffect, useState } from 'react'
 import type { Finding } from '../workflow/check'
 import { every, type Workflow } from '../workflow/tree'
-import { checked, type Fault } from './calls'
+import { validate, type ValidationError } from './calls'
 
 /** Validates the text on the gateway after a typing pause. Returns no findings if the request fails. */
-export function useVerdict(text: string, workflow: Workflow, worthwhile: boolean): Finding[] {
-  const [faults, setFaults] = useState<Fault[]>([])
+export function useValidation(text: string, workflow: Workflow, worthwhile: boolean): Finding[] {
+  const [faults, setFaults] = useState<ValidationError[]>([])
   useEffect(() => {
     if (!worthwhile) return
     const stop = new AbortController()
-    const timer = setTimeout(() => void checked(text, stop.signal).then(setFaults, () => !stop.signal.aborted && setFaults([])), 500)
+    const timer = setTimeout(() => void validate(text, stop.signal).then(setFaults, () => !stop.signal.aborted && setFaults([])), 500)
     return () => { clearTimeout(timer); stop.abort() }
   }, [text, worthwhile])
-  return faults.map(({ pointer, message }) => placed(workflow, pointer, message))
+  return faults.map(({ pointer, message }) => toFinding(workflow, pointer, message))
 }
 
 /** Assigns a validation error to the innermost step that contains its pointer. */
-export function placed({ main }: Workflow, pointer: string, message: string): Finding {
+export function toFinding({ main }: Workflow, pointer: string, message: string): Finding {
   const parts = pointer.split('/').slice(1).map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
   const around = [...every(main)].filter(({ path }) => path.every((part, i) => String(part) === parts[i])).at(-1)
   return { message, path: around?.path ?? null, at: around?.nameAt ?? { from: 0, to: 0 } }

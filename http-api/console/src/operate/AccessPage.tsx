@@ -1,53 +1,53 @@
 import { useState } from 'react'
-import { gateway, got, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { name } from '../pages/decision'
-import { FormDialog, listed } from '../ui/Form'
+import { FormDialog, splitList } from '../ui/Form'
 import { Page } from '../ui/Shell'
-import { Board, Table } from '../ui/Table'
+import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { usePages } from './usePages'
 
 type Permission = Schemas['Permission']
-const said = (permission: Permission) => (typeof permission === 'string' ? permission : permission.namespace && permission.namespace !== '*' ? `${permission.permission} in ${permission.namespace}` : permission.permission)
-const meant = (line: string): Permission => { const [permission, namespace] = line.split(' in '); return namespace ? { permission: permission!, namespace } : line }
+const formatPermission = (permission: Permission) => (typeof permission === 'string' ? permission : permission.namespace && permission.namespace !== '*' ? `${permission.permission} in ${permission.namespace}` : permission.permission)
+const parsePermission = (line: string): Permission => { const [permission, namespace] = line.split(' in '); return namespace ? { permission: permission!, namespace } : line }
 
 export default function AccessPage() {
-  const roles = usePages(['/v1/roles'], (cursor, signal) => got(gateway.GET('/v1/roles', { params: { query: { cursor } }, signal })))
-  const keys = usePages(['/v1/keys'], (_, signal) => got(gateway.GET('/v1/keys', { signal })))
+  const roles = usePages(['/v1/roles'], (cursor, signal) => unwrap(gateway.GET('/v1/roles', { params: { query: { cursor } }, signal })))
+  const keys = usePages(['/v1/keys'], (_, signal) => unwrap(gateway.GET('/v1/keys', { signal })))
   const [secret, show] = useState('')
   const made = (answer: unknown) => show((answer as { secret?: string }).secret ?? '')
-  const keep = ({ name: role, permissions, members, description }: Record<string, string>) => got(gateway.PUT('/v1/roles/{name}', { params: { path: { name: role! } }, body: { description, permissions: listed(permissions!).map(meant), members: listed(members!) } }))
+  const keep = ({ name: role, permissions, members, description }: Record<string, string>) => unwrap(gateway.PUT('/v1/roles/{name}', { params: { path: { name: role! } }, body: { description, permissions: splitList(permissions!).map(parsePermission), members: splitList(members!) } }))
   const fields = (role?: Schemas['Role']) => [
-    { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One per line, for example run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(said).join('\n') },
+    { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One per line, for example run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(formatPermission).join('\n') },
     { name: 'members', lines: 3, hint: 'For example, user:carol', value: (role?.members ?? []).join('\n') },
   ]
   return (
     <Page title="Roles and API keys">
-      {secret && <Board title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p></Board>}
-      <Board title="Roles" actions={<FormDialog button="New role …" title="New role" act="Save" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
+      {secret && <Card title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p></Card>}
+      <Card title="Roles" actions={<FormDialog button="New role …" title="New role" act="Save" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
         <Table label="Roles" rows={roles.rows} of={({ name: role }) => role!} more={roles.more} empty={roles.ready ? 'No roles yet. The admin key has all permissions. Select “New role” to create one.' : '…'} columns={[
           { name: 'Role', show: ({ name: role, description }) => <>{role}{description && <p className="quiet">{description}</p>}</> },
-          { name: 'Permissions', show: ({ grants, permissions }) => (grants ?? permissions ?? []).map(said).join(', ') },
+          { name: 'Permissions', show: ({ grants, permissions }) => (grants ?? permissions ?? []).map(formatPermission).join(', ') },
           { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">Assigned by API key or SSO</span>) },
           { name: 'Actions', acts: true, show: (role) => <>
             <FormDialog button="Edit …" title={`Edit ${role.name}`} act="Save" fields={fields(role)} send={(filled) => keep({ ...filled, name: role.name! })} />
-            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! } } }))} />
+            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! } } }))} />
           </> },
         ]} />
-      </Board>
-      <Board title="API keys" actions={<FormDialog button="New key …" title="New API key" act="Create key" look="plain" done={made} fields={[{ name: 'principal', label: 'Principal', needed: true, hint: 'For example, user:carol or service:billing' }, { name: 'roles', hint: 'Separate the names with commas' }, { name: 'days', label: 'Expires after (days)' }]}
-        send={({ principal, roles: given, days }) => got(gateway.POST('/v1/keys', { body: { principal: principal!, roles: listed(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
+      </Card>
+      <Card title="API keys" actions={<FormDialog button="New key …" title="New API key" act="Create key" look="plain" done={made} fields={[{ name: 'principal', label: 'Principal', needed: true, hint: 'For example, user:carol or service:billing' }, { name: 'roles', hint: 'Separate the names with commas' }, { name: 'days', label: 'Expires after (days)' }]}
+        send={({ principal, roles: given, days }) => unwrap(gateway.POST('/v1/keys', { body: { principal: principal!, roles: splitList(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
         <Table label="API keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'No API keys yet. Select “New key” to create one.' : '…'} columns={[
           { name: 'Principal', show: ({ principal }) => principal },
           { name: 'Roles', show: ({ roles: given }) => given.join(', ') },
           { name: 'Created', show: ({ createdAt }) => moment(createdAt) },
           { name: 'Expires', show: ({ expires }) => (expires ? moment(expires) : 'Never') },
           { name: 'Actions', acts: true, show: ({ id, principal }) => <>
-            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={made} fields={[]} send={() => got(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
-            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]} send={() => got(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
+            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={made} fields={[]} send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
+            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
           </> },
         ]} />
-      </Board>
+      </Card>
     </Page>
   )
 }

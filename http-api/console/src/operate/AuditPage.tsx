@@ -2,48 +2,48 @@ import { useMutation } from '@tanstack/react-query'
 import { Link, useNavigate, useSearch } from '@tanstack/react-router'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { gateway, got, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { name } from '../pages/decision'
-import { Aspect } from '../ui/Aspect'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { Page } from '../ui/Shell'
-import { Bar, Board, Table } from '../ui/Table'
+import { Toolbar, Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { usePages } from './usePages'
 
 type Result = Schemas['AuditPage']['items'][number]['result']
 interface Search { actor?: string; action?: string; target?: string; result?: Result }
-const WORDS = { done: { state: 'done', word: 'Succeeded' }, refused: { state: 'failed', word: 'Denied' }, failed: { state: 'caution', word: 'Failed' } } as const
+const RESULTS = { done: { state: 'done', word: 'Succeeded' }, refused: { state: 'failed', word: 'Denied' }, failed: { state: 'caution', word: 'Failed' } } as const
 
 export default function AuditPage() {
   const search: Search = useSearch({ strict: false })
   const go = useNavigate()
   const [typed, type] = useState<Search>(search)
-  const verify = useMutation({ mutationFn: () => got(gateway.GET('/v1/audit/verify')) })
-  const { rows, ready, more } = usePages(['/v1/audit', search], (cursor, signal) => got(gateway.GET('/v1/audit', { params: { query: { ...search, limit: 100, cursor } }, signal })))
+  const verify = useMutation({ mutationFn: () => unwrap(gateway.GET('/v1/audit/verify')) })
+  const { rows, ready, more } = usePages(['/v1/audit', search], (cursor, signal) => unwrap(gateway.GET('/v1/audit', { params: { query: { ...search, limit: 100, cursor } }, signal })))
   const verdict = verify.data
   const filter = (key: 'actor' | 'action' | 'target', label: string, placeholder: string) => <TextField value={typed[key] ?? ''} onChange={(value) => type({ ...typed, [key]: value })}><Label>{label}</Label><Input placeholder={placeholder} /></TextField>
   return (
     <Page title="Audit log" lead="All decisions and changes, newest first. Each entry contains the hash of the previous one."
       actions={<Button onPress={() => verify.mutate()} isDisabled={verify.isPending}>{verify.isPending ? 'Verifying …' : 'Verify integrity'}</Button>}>
-      {verdict && <p role="status">{verdict.valid ? <Aspect state="done" word={`All ${verdict.entries.toLocaleString('en')} rows are intact`} /> : <><Aspect state="failed" word="Verification failed" /> {verdict.firstBroken?.id}, row {verdict.firstBroken?.row}: {verdict.firstBroken?.why}</>}</p>}
+      {verdict && <p role="status">{verdict.valid ? <StatusBadge state="done" word={`All ${verdict.entries.toLocaleString('en')} rows are intact`} /> : <><StatusBadge state="failed" word="Verification failed" /> {verdict.firstBroken?.id}, row {verdict.firstBroken?.row}: {verdict.firstBroken?.why}</>}</p>}
       {verify.error && <p role="alert">{verify.error.message}</p>}
-      <Board title="Entries">
+      <Card title="Entries">
         <form onSubmit={(event) => { event.preventDefault(); void go({ to: '/audit', search: Object.fromEntries(Object.entries(typed).filter(([, value]) => value)) as never }) }}>
-          <Bar>
+          <Toolbar>
             {filter('actor', 'Actor', 'user:carol')}{filter('action', 'Action', 'approval')}{filter('target', 'Target', '')}
             <div><label htmlFor="result">Result</label><select id="result" value={typed.result ?? ''} onChange={(event) => type({ ...typed, result: (event.target.value || undefined) as Result | undefined })}><option value="">Any</option><option value="done">Succeeded</option><option value="refused">Denied</option><option value="failed">Failed</option></select></div>
             <Button type="submit">Search</Button>
-          </Bar>
+          </Toolbar>
         </form>
         <Table label="Entries" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'No matching entries.' : '…'} columns={[
           { name: 'Actor', show: ({ actor }) => name(actor) || actor },
           { name: 'Action', show: ({ action }) => action },
           { name: 'Target', show: ({ target, run }) => <>{target}{run && run !== target && <p className="quiet"><Link to="/runs/$id" params={{ id: run }}>in run {run}</Link></p>}</> },
-          { name: 'Result', show: ({ result, rule }) => <><Aspect small {...WORDS[result]} />{rule && <p className="quiet">{rule}</p>}</> },
+          { name: 'Result', show: ({ result, rule }) => <><StatusBadge small {...RESULTS[result]} />{rule && <p className="quiet">{rule}</p>}</> },
           { name: 'Time', figures: true, show: ({ at }) => <time dateTime={at} title={moment(at)}>{new Date(at).toLocaleString('en-GB')}</time> },
         ]} />
-      </Board>
+      </Card>
     </Page>
   )
 }

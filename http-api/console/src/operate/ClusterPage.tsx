@@ -1,9 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
-import { gateway, got, read } from '../api/gateway'
-import { Aspect } from '../ui/Aspect'
+import { gateway, unwrap, read } from '../api/gateway'
+import { StatusBadge } from '../ui/StatusBadge'
 import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
-import { Board, Table } from '../ui/Table'
+import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { usePages } from './usePages'
 
@@ -11,25 +11,25 @@ const short = (address: string) => address.replace(/^.*@/, '')
 
 export default function ClusterPage() {
   const { members, leader, self, shards } = useSuspenseQuery({ ...read('/v1/cluster'), refetchInterval: 5_000 }).data
-  const connectors = usePages(['/v1/connectors'], (_, signal) => got(gateway.GET('/v1/connectors', { signal })), 10_000)
+  const connectors = usePages(['/v1/connectors'], (_, signal) => unwrap(gateway.GET('/v1/connectors', { signal })), 10_000)
   const well = members.filter(({ status, reachable }) => reachable && status.toLowerCase() === 'up').length
   const count = (node: string) => shards.filter((shard) => shard.node === node).reduce((sum, { entities }) => sum + entities, 0)
   return (
     <Page title={well === members.length ? (well === 1 ? '1 node is up' : `All ${well} nodes are up`) : `${well} of ${members.length} nodes are up`}>
-      <Board title="Nodes">
+      <Card title="Nodes">
         <Table label="Nodes" rows={members} of={({ address }) => address} empty="" columns={[
           { name: 'Node', show: ({ address }) => <>{short(address)}<p className="quiet">{[address === leader && 'leader', address === self && 'serving this page'].filter(Boolean).join(', ')}</p></> },
-          { name: 'Status', show: ({ status, reachable }) => <Aspect small state={!reachable ? 'failed' : status.toLowerCase() === 'up' ? 'done' : 'caution'} word={reachable ? status : 'Unreachable'} /> },
+          { name: 'Status', show: ({ status, reachable }) => <StatusBadge small state={!reachable ? 'failed' : status.toLowerCase() === 'up' ? 'done' : 'caution'} word={reachable ? status : 'Unreachable'} /> },
           { name: 'Version', show: ({ version }) => version },
           { name: 'Active entities', figures: true, show: ({ address }) => count(address).toLocaleString('en') },
-          { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <FormDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop fields={[]} send={() => got(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></FormDialog> },
+          { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <FormDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop fields={[]} send={() => unwrap(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></FormDialog> },
         ]} />
-      </Board>
-      <Board title="Connectors" lead="Connectors execute tool calls inside private networks.">
+      </Card>
+      <Card title="Connectors" lead="Connectors execute tool calls inside private networks.">
         <Table label="Connectors" rows={connectors.rows} of={({ name, address, since }) => name + address + since} empty={connectors.ready ? 'No connectors are connected.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => name }, { name: 'Address', show: ({ address }) => address }, { name: 'Status', show: ({ status, underWay, places }) => `${status}, ${underWay} of ${places} slots in use` }, { name: 'Connected since', show: ({ since }) => moment(since) },
         ]} />
-      </Board>
+      </Card>
     </Page>
   )
 }

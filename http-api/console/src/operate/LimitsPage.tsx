@@ -1,10 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
-import { gateway, got, read, type Schemas } from '../api/gateway'
+import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { name } from '../pages/decision'
-import { FormDialog, type Filled } from '../ui/Form'
+import { FormDialog, type FormValues } from '../ui/Form'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
-import { Board, Table } from '../ui/Table'
+import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { duration } from '../workflow/names'
 import { usePages } from './usePages'
@@ -15,27 +15,27 @@ const scoped = (scope: Budget['scope']) => (!scope || scope === 'tenant' ? 'ever
 const PERIODS: Record<string, string | undefined> = { '1 hour': 'PT1H', '1 day': 'P1D', '1 week': 'P7D', '30 days': 'P30D', 'all time': undefined }
 
 export default function LimitsPage() {
-  const budgets = usePages(['/v1/budgets'], (cursor, signal) => got(gateway.GET('/v1/budgets', { params: { query: { cursor } }, signal })))
-  const freezes = usePages(['/v1/freezes'], (cursor, signal) => got(gateway.GET('/v1/freezes', { params: { query: { cursor } }, signal })), 5_000)
+  const budgets = usePages(['/v1/budgets'], (cursor, signal) => unwrap(gateway.GET('/v1/budgets', { params: { query: { cursor } }, signal })))
+  const freezes = usePages(['/v1/freezes'], (cursor, signal) => unwrap(gateway.GET('/v1/freezes', { params: { query: { cursor } }, signal })), 5_000)
   return (
     <Page title={freezes.rows.length > 0 ? (freezes.rows.some(({ scope }) => scope === 'everything') ? 'All calls are frozen' : 'Some calls are frozen') : 'Limits'} lead="Budgets limit spending and call rates. A freeze stops calls in an emergency."
       actions={<FormDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop fields={[{ name: 'scope', label: 'Scope', needed: true, value: 'everything', hint: 'everything, agent:NAME, tool:NAME or namespace:NAME' }, { name: 'reason', needed: true }]}
-        send={({ scope, reason }) => got(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}><p>New calls in this scope stop within two seconds. They wait until you unfreeze the scope and do not fail.</p></FormDialog>}>
-      {freezes.rows.length > 0 && <Board title="Active freezes">
+        send={({ scope, reason }) => unwrap(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}><p>New calls in this scope stop within two seconds. They wait until you unfreeze the scope and do not fail.</p></FormDialog>}>
+      {freezes.rows.length > 0 && <Card title="Active freezes">
         <Table label="Active freezes" rows={freezes.rows} of={({ id }) => id} more={freezes.more} empty="" columns={[
           { name: 'Scope', show: ({ scope }) => scope.replace(':', ' ') }, { name: 'Reason', show: ({ reason }) => reason }, { name: 'Frozen by', show: ({ by }) => name(by) }, { name: 'Since', show: ({ at }) => moment(at) },
-          { name: 'Actions', acts: true, show: ({ id, scope }) => <FormDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze" fields={[]} send={() => got(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} /> },
+          { name: 'Actions', acts: true, show: ({ id, scope }) => <FormDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze" fields={[]} send={() => unwrap(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} /> },
         ]} />
-      </Board>}
-      <Board title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={put}
+      </Card>}
+      <Card title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={put}
         fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'Scope', value: 'tenant', hint: 'tenant, agent:NAME, tool:NAME, model:NAME or namespace:NAME' }, { name: 'money', label: 'Cost (USD)' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'Period', options: Object.keys(PERIODS), value: '1 day' }, { name: 'onLimit', label: 'When the limit is reached', options: ['fail', 'wait'], value: 'fail' }]} />}>
         <Table label="Budgets" rows={budgets.rows} of={({ name: budget }) => budget!} more={budgets.more} empty={budgets.ready ? 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.' : '…'} columns={[
           { name: 'Name', show: ({ name: budget }) => budget }, { name: 'Scope', show: ({ scope }) => scoped(scope) }, { name: 'Limit', show: limits },
           { name: 'Used', show: ({ name: budget }) => <Used name={budget!} /> },
           { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
-          { name: 'Actions', acts: true, show: ({ name: budget }) => <FormDialog button="Delete …" title={`Delete ${budget}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget! } } }))} /> },
+          { name: 'Actions', acts: true, show: ({ name: budget }) => <FormDialog button="Delete …" title={`Delete ${budget}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget! } } }))} /> },
         ]} />
-      </Board>
+      </Card>
     </Page>
   )
 }
@@ -53,8 +53,8 @@ function Used({ name: budget }: { name: string }) {
   return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {used.calls.toLocaleString('en')} calls</li>)}</ul>
 }
 
-function put({ name: budget, scope, money, calls, tokens, period, onLimit }: Filled) {
+function put({ name: budget, scope, money, calls, tokens, period, onLimit }: FormValues) {
   const number = (text = '') => (text.trim() === '' ? undefined : Number(text))
   const body = { ...(scope && scope !== 'tenant' && { scope }), limits: { money: number(money), calls: number(calls), tokens: number(tokens) }, period: PERIODS[period!], onLimit: onLimit as 'fail' | 'wait' }
-  return got(gateway.PUT('/v1/budgets/{name}', { params: { path: { name: budget! } }, body: JSON.parse(JSON.stringify(body)) as Budget }))
+  return unwrap(gateway.PUT('/v1/budgets/{name}', { params: { path: { name: budget! } }, body: JSON.parse(JSON.stringify(body)) as Budget }))
 }

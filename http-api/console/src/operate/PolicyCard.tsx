@@ -1,52 +1,52 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, got } from '../api/gateway'
-import { Aspect } from '../ui/Aspect'
+import { gateway, unwrap } from '../api/gateway'
+import { StatusBadge } from '../ui/StatusBadge'
 import { FormDialog } from '../ui/Form'
-import { Board, Table } from '../ui/Table'
+import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
-import { person, several } from '../workflow/names'
-import { EFFECTS, keep, ruleFields, ruleOf, type Policy } from './rules'
+import { formatPrincipal, joinWords } from '../workflow/names'
+import { EFFECTS, savePolicy, ruleFields, ruleOf, type Policy } from './rules'
 
-const AT_FIRST = 10
+const INITIAL_ROWS = 10
 
 /** Shows the rules of a policy and, in shadow mode, the past calls that it would have changed. */
-export function PolicyBoard({ policy }: { policy: Policy }) {
+export function PolicyCard({ policy }: { policy: Policy }) {
   const { name = '', rules } = policy
   const shadow = policy.mode === 'shadow'
   return (
-    <Board title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
-      <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={() => got(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
-      <FormDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} send={(filled) => keep({ ...policy, rules: [...rules, ruleOf(filled)] })} />
-      <FormDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" fields={[]} send={() => keep({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
+    <Card title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
+      <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
+      <FormDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
+      <FormDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" fields={[]} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
     </>}>
       <Table label={`Rules of ${name}`} rows={rules} of={({ id, tools }) => id ?? tools.join()} empty="This policy has no rules." columns={[
-        { name: 'Tools', show: ({ tools }) => several(tools) },
-        { name: 'Effect', show: ({ effect, approvers }) => <><Aspect small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{several(approvers.map(person), 'or')}</p> : null}</> },
+        { name: 'Tools', show: ({ tools }) => joinWords(tools) },
+        { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{joinWords(approvers.map(formatPrincipal), 'or')}</p> : null}</> },
         { name: 'Condition', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
         { name: 'Actions', acts: true, show: (rule) => <>
-          <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} send={(filled) => keep({ ...policy, rules: rules.map((each) => (each === rule ? ruleOf(filled, rule.id) : each)) })} />
-          {rules.length > 1 && <FormDialog button="Remove …" title="Remove this rule?" act="Remove" stop fields={[]} send={() => keep({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
+          <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? ruleOf(filled, rule.id) : each)) })} />
+          {rules.length > 1 && <FormDialog button="Remove …" title="Remove this rule?" act="Remove" stop fields={[]} send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
         </> },
       ]} />
       {shadow && <Shadow policy={policy} />}
-    </Board>
+    </Card>
   )
 }
 
 /** Replays past calls as if the policy were enforced, including calls made before the policy existed. */
 function Shadow({ policy: { name, rules } }: { policy: Policy }) {
-  const [shown, show] = useState(AT_FIRST)
+  const [shown, show] = useState(INITIAL_ROWS)
   const { data, error } = useQuery({
     queryKey: ['/v1/policies/replay', name, rules], staleTime: 60_000, retry: false,
-    queryFn: ({ signal }) => got(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, rules, mode: 'enforce' } as never], runs: 1_000 }, signal })),
+    queryFn: ({ signal }) => unwrap(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, rules, mode: 'enforce' } as never], runs: 1_000 }, signal })),
   })
   if (!data) return <p role={error ? 'alert' : 'status'} className="quiet">{error?.message ?? 'Replaying past calls …'}</p>
   const own = data.changed.filter(({ would }) => would.rules?.some((rule) => rule.startsWith(`policy:${name}/`)))
-  const decided = (decision = '') => (decision in EFFECTS ? <Aspect small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
+  const decided = (decision = '') => (decision in EFFECTS ? <StatusBadge small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
   return (
     <>
       <h3>This policy would have changed {own.length || 'none'} of {data.calls.toLocaleString('en')} calls {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>

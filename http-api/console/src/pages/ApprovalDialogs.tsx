@@ -1,27 +1,27 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { fresh, gateway, got } from '../api/gateway'
-import { Ask } from '../ui/Ask'
+import { randomId, gateway, unwrap } from '../api/gateway'
+import { ActionDialog } from '../ui/ActionDialog'
 import dialog from '../ui/Dialog.module.css'
 import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
 import { agentOf, type Approval, type Arguments } from './decision'
 
 /** Delegates the decision to another user. The two users share one vote. */
-export function HandOn({ approval }: { approval: Approval }) {
+export function Delegate({ approval }: { approval: Approval }) {
   const cache = useQueryClient()
   const [to, setTo] = useState('')
   const [reason, setReason] = useState('')
   const hand = useMutation({
-    mutationFn: () => got(gateway.POST('/v1/approvals/{id}/delegations', { params: { path: { id: approval.id } }, body: { to: to.includes(':') ? to.trim() : `user:${to.trim()}`, ...(reason.trim() && { reason: reason.trim() }) } })),
+    mutationFn: () => unwrap(gateway.POST('/v1/approvals/{id}/delegations', { params: { path: { id: approval.id } }, body: { to: to.includes(':') ? to.trim() : `user:${to.trim()}`, ...(reason.trim() && { reason: reason.trim() }) } })),
     onSettled: () => cache.invalidateQueries(),
   })
   return (
-    <Ask button="Delegate …" title="Delegate this approval" act="Delegate" run={hand} ready={to.trim() !== ''}>
+    <ActionDialog button="Delegate …" title="Delegate this approval" act="Delegate" run={hand} ready={to.trim() !== ''}>
       <TextField value={to} onChange={setTo}><Label>User</Label><Input placeholder="carol" /></TextField>
       <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
-    </Ask>
+    </ActionDialog>
   )
 }
 
@@ -32,14 +32,14 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   const [days, setDays] = useState('7')
   const [reason, setReason] = useState('')
   const grant = useMutation({
-    mutationFn: () => got(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool}-${fresh().slice(0, 6)}` } }, body: {
+    mutationFn: () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool}-${randomId().slice(0, 6)}` } }, body: {
       tool: approval.tool!, until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
       agent: agentOf(approval),
       arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
     } })),
   })
   return (
-    <Ask button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
+    <ActionDialog button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
       <p className="quiet">Matching calls{agentOf(approval) && ` by ${agentOf(approval)}`} will not require approval until the grant expires. This request stays open.</p>
       <fieldset>
         <legend>Only with these arguments</legend>
@@ -52,6 +52,6 @@ export function StandingGrant({ approval }: { approval: Approval }) {
       </fieldset>
       <TextField value={days} onChange={setDays}><Label>Valid for (days)</Label><Input inputMode="numeric" /></TextField>
       <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
-    </Ask>
+    </ActionDialog>
   )
 }

@@ -2,26 +2,26 @@ import { useMutation, useQuery, useQueryClient, useSuspenseQuery } from '@tansta
 import { Link, useParams } from '@tanstack/react-router'
 import { useRef, useState } from 'react'
 import { Input, Label, TextArea, TextField } from 'react-aria-components'
-import { gateway, got, read, Refusal } from '../api/gateway'
-import { definition, mine } from '../api/reads'
-import { Aspect } from '../ui/Aspect'
+import { gateway, unwrap, read, ApiError } from '../api/gateway'
+import { definition, myApprovals } from '../api/reads'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button, ButtonLink } from '../ui/Button'
 import { Check, Note, Warning } from '../ui/icons'
-import { Junction } from '../ui/Junction'
+import { DecisionRoutes } from '../ui/DecisionRoutes'
 import { useNow } from '../ui/now'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
-import { heading, person, several } from '../workflow/names'
+import { heading, formatPrincipal, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { agentOf, changes, doubt, name, next, reasons, story, typed, votes, written, type Approval, type Arguments } from './decision'
-import { HandOn, StandingGrant } from './DecisionAsides'
+import { agentOf, changes, untrustedReason, name, next, reasons, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { Delegate, StandingGrant } from './ApprovalDialogs'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
-const LISTS = 1_500
+const LIST_REFRESH_DELAY_MS = 1_500
 
 export default function ApprovalsPage() {
-  const questions = useSuspenseQuery({ ...mine, refetchInterval: 10_000 }).data.items
+  const questions = useSuspenseQuery({ ...myApprovals, refetchInterval: 10_000 }).data.items
   const { id = questions[0]?.id } = useParams({ strict: false }) as { id?: string }
   const now = useNow()
   return (
@@ -40,16 +40,16 @@ export default function ApprovalsPage() {
               </li>
             ))}
           </ul>
-          <Decided />
+          <RecentDecisions />
         </nav>
-        {id && <Question key={id} id={id} />}
+        {id && <ApprovalDetails key={id} id={id} />}
       </div>
     </Page>
   )
 }
 
 /** Lists the most recent decisions of all approvers. */
-function Decided() {
+function RecentDecisions() {
   const approved = useQuery(read('/v1/approvals', { query: { status: 'approved', limit: 5 } })).data?.items ?? []
   const rejected = useQuery(read('/v1/approvals', { query: { status: 'rejected', limit: 5 } })).data?.items ?? []
   const at = ({ decisions }: Approval) => decisions.at(-1)?.at ?? ''
@@ -61,8 +61,8 @@ function Decided() {
       <ul className={css.was}>
         {last.map((approval) => (
           <li key={approval.id}>
-            <Aspect state={approval.status === 'approved' ? 'done' : 'failed'} word={false} small />
-            <p><Link to="/approvals/$id" params={{ id: approval.id }}>{approval.title}</Link><span>{said(approval)}</span></p>
+            <StatusBadge state={approval.status === 'approved' ? 'done' : 'failed'} word={false} small />
+            <p><Link to="/approvals/$id" params={{ id: approval.id }}>{approval.title}</Link><span>{describeDecision(approval)}</span></p>
           </li>
         ))}
       </ul>
@@ -70,12 +70,12 @@ function Decided() {
   )
 }
 
-function said({ decisions, status }: Approval): string {
+function describeDecision({ decisions, status }: Approval): string {
   const last = decisions.at(-1)
   return last ? `${name(last.by)} ${last.decision === 'approve' ? 'approved' : 'rejected'}, ${moment(last.at)}` : status
 }
 
-function Question({ id }: { id: string }) {
+function ApprovalDetails({ id }: { id: string }) {
   const question = read('/v1/approvals/{id}', { path: { id } })
   const approval = useSuspenseQuery({ ...question, refetchInterval: 10_000 }).data
   const cache = useQueryClient()
@@ -89,18 +89,18 @@ function Question({ id }: { id: string }) {
   const workflow = useQuery({ ...definition(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run }).data?.definition
 
   const given = (seen.arguments ?? {}) as Arguments
-  const values: Arguments = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, draft?.[key] === undefined ? value : typed(value, draft[key])]))
+  const values: Arguments = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, draft?.[key] === undefined ? value : parseArgument(value, draft[key])]))
   const faulty = Object.keys(values).filter((key) => values[key] === undefined && given[key] !== undefined)
   const edited = changes(given, values)
   const moved = approval.argumentsHash === seen.argumentsHash ? [] : changes(given, (approval.arguments ?? {}) as Arguments)
 
   const decide = useMutation({
-    mutationFn: (decision: 'approve' | 'reject') => got(gateway.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body: {
+    mutationFn: (decision: 'approve' | 'reject') => unwrap(gateway.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body: {
       decision, ...(reason.trim() && { reason: reason.trim() }), ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }), ...(decision === 'approve' && edited.length > 0 && { arguments: values as never }),
     } })),
     onSuccess: (after) => { cache.setQueryData(question.queryKey, after); look(after); write(null) },
     // The request may have changed whether or not the decision was accepted.
-    onSettled: () => { setTimeout(() => void cache.invalidateQueries(), LISTS); return cache.invalidateQueries() },
+    onSettled: () => { setTimeout(() => void cache.invalidateQueries(), LIST_REFRESH_DELAY_MS); return cache.invalidateQueries() },
   })
   function send(decision: 'approve' | 'reject') {
     const needed = decision === 'reject' || approval.terms?.reasonRequired
@@ -119,7 +119,7 @@ function Question({ id }: { id: string }) {
     <article className={css.question}>
       <header>
         <h2>{approval.title}</h2>
-        <p>{story(approval)}</p>
+        <p>{describeRequest(approval)}</p>
       </header>
 
       {approval.tool && <section aria-label="Arguments">
@@ -127,9 +127,9 @@ function Question({ id }: { id: string }) {
           <div className={css.values}>
             {Object.entries(given).map(([key, value]) => (
               <div key={key}>
-                <TextField value={draft[key] ?? written(value)} onChange={(text) => write({ ...draft, [key]: text })} isInvalid={faulty.includes(key)}>
+                <TextField value={draft[key] ?? formatArgument(value)} onChange={(text) => write({ ...draft, [key]: text })} isInvalid={faulty.includes(key)}>
                   <Label>{heading(key)}</Label>
-                  {written(value).length > 60 || typeof value === 'object' ? <TextArea rows={4} /> : <Input />}
+                  {formatArgument(value).length > 60 || typeof value === 'object' ? <TextArea rows={4} /> : <Input />}
                 </TextField>
               </div>
             ))}
@@ -137,15 +137,15 @@ function Question({ id }: { id: string }) {
         ) : (
           <dl className={css.values}>
             {Object.entries(given).map(([key, value]) => (
-              <div key={key} data-doubt={doubt(seen, key) !== '' || undefined}>
-                <dt>{heading(key)}</dt><dd><Value value={value} />{doubt(seen, key) && <p className={css.doubt}><Warning size={15} aria-hidden />{doubt(seen, key)}</p>}</dd>
+              <div key={key} data-doubt={untrustedReason(seen, key) !== '' || undefined}>
+                <dt>{heading(key)}</dt><dd><Value value={value} />{untrustedReason(seen, key) && <p className={css.doubt}><Warning size={15} aria-hidden />{untrustedReason(seen, key)}</p>}</dd>
               </div>
             ))}
           </dl>
         )}
         {open && !voted && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
-        {faulty.length > 0 && <p role="alert" className={css.changed}>{several(faulty.map(heading))}: the value has the wrong type.</p>}
-        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${several(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
+        {faulty.length > 0 && <p role="alert" className={css.changed}>{joinWords(faulty.map(heading))}: the value has the wrong type.</p>}
+        {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
@@ -165,7 +165,7 @@ function Question({ id }: { id: string }) {
         {!open || voted ? <p className={css.done} data-no={approval.status !== 'approved' && !open ? true : undefined} role="status"><Check size={18} aria-hidden />{outcome(approval)}</p> : (
           <>
             {!words && <h3>What happens next</h3>}
-            {!words && <Junction routes={[
+            {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [`${approval.tool} is called`] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
               { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['The tool is not called', `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
@@ -173,7 +173,7 @@ function Question({ id }: { id: string }) {
               <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />
             </TextField>
             {words && <p><Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>Send answer</Button></p>}
-            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof Refusal ? decide.error.message : 'The gateway did not respond. Try again.'}</p>}
+            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof ApiError ? decide.error.message : 'The gateway did not respond. Try again.'}</p>}
           </>
         )}
       </section>
@@ -182,7 +182,7 @@ function Question({ id }: { id: string }) {
         <p className="quiet">{open ? until(approval) : 'The decision and its arguments are recorded in the run history.'}</p>
         <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>
         {open && !voted && <>
-          {approval.terms?.delegable !== false && <HandOn approval={approval} />}
+          {approval.terms?.delegable !== false && <Delegate approval={approval} />}
           {approval.tool && <StandingGrant approval={approval} />}
         </>}
       </footer>
@@ -211,5 +211,5 @@ function outcome(approval: Approval): string {
 function until({ expires, escalate, escalated }: Approval): string {
   const open = expires ? `Open until ${moment(expires)}.` : 'The request does not expire.'
   const later = escalate[escalated]
-  return later?.at ? `${open} From ${moment(later.at)}, ${several((later.to ?? []).map(person), 'or')} can also decide.` : open
+  return later?.at ? `${open} From ${moment(later.at)}, ${joinWords((later.to ?? []).map(formatPrincipal), 'or')} can also decide.` : open
 }

@@ -1,8 +1,8 @@
 import { useQuery, useSuspenseQueries } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
-import { mine, summary, type Summary } from '../api/reads'
-import { Aspect } from '../ui/Aspect'
+import { myApprovals, summary, type Summary } from '../api/reads'
+import { StatusBadge } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
 import { RunLine } from '../ui/RunLine'
@@ -10,7 +10,7 @@ import { dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { heading } from '../workflow/names'
-import { name, gist, reasons, story } from './decision'
+import { name, summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
 
 const SOON = 3_600_000
@@ -20,7 +20,7 @@ const number = (count: number) => NUMBERS[count] ?? count.toLocaleString('en')
 export default function HomePage() {
   const counts = useQuery(summary).data
   const [approvals, running, waiting] = useSuspenseQueries({ queries: [
-    mine, read('/v1/runs', { query: { status: 'running', limit: 6 } }), read('/v1/runs', { query: { status: 'waiting', limit: 50 } }),
+    myApprovals, read('/v1/runs', { query: { status: 'running', limit: 6 } }), read('/v1/runs', { query: { status: 'waiting', limit: 50 } }),
   ] })
   const now = useNow()
   const questions = approvals.data.items
@@ -36,8 +36,8 @@ export default function HomePage() {
         <section className={css.mine} aria-label="Pending approvals">
           {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (
             <Link key={id} to="/approvals/$id" params={{ id }} className={css.question}>
-              <Aspect state="asks" word={false} />
-              <span><b>{title}</b><span className={css.why}>{gist(approval) || reasons(approval)[0] || story(approval)}</span></span>
+              <StatusBadge state="asks" word={false} />
+              <span><b>{title}</b><span className={css.why}>{summarizeArguments(approval) || reasons(approval)[0] || describeRequest(approval)}</span></span>
               {expires && <span className={css.left} data-soon={Date.parse(expires) - now < SOON || undefined}>{span(Date.parse(expires) - now)} left</span>}
             </Link>
           ) })}
@@ -46,7 +46,7 @@ export default function HomePage() {
       )}
       {doubts && lost.map((line) => (
         <section key={line.id} className={css.attention}>
-          <Aspect state="unknown" word={false} />
+          <StatusBadge state="unknown" word={false} />
           <div>
             <h2>Did “{heading(line.waitingFor.find((hold) => hold.startsWith('outcome'))?.split('/').at(-1) ?? '')}” take effect?</h2>
             <p>The response was lost. The call belongs to “{heading(line.workflow.name)}”, which started {span(now - Date.parse(line.startedAt))} ago. It is not retried until you resolve it.</p>
@@ -59,7 +59,7 @@ export default function HomePage() {
           <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
           {lines.length === 0 ? <p className={css.calm}>No active runs. <Link to="/workflows">Start a workflow</Link></p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
         </section>
-        {counts && <Spent spent={counts.spentToday} />}
+        {counts && <Spending spent={counts.spentToday} />}
       </div>
     </Page>
   )
@@ -72,7 +72,7 @@ function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Sum
   return <>{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!lost && !failed && 'No runs need attention.'}</>
 }
 
-function Spent({ spent }: { spent: Summary['spentToday'] }) {
+function Spending({ spent }: { spent: Summary['spentToday'] }) {
   const sum = spent.reduce((sum, { money }) => sum + money, 0)
   const budget = spent.flatMap(({ budget }) => (budget?.limits.money ? [budget] : []))[0]
   const part = budget ? Math.min(1, budget.used.money / budget.limits.money!) : 0

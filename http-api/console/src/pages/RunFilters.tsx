@@ -1,9 +1,9 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { fresh, gateway, got, read, type Schemas } from '../api/gateway'
+import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
-import { Bar } from '../ui/Table'
+import { Toolbar } from '../ui/Table'
 import { heading } from '../workflow/names'
 import { workflows } from '../workflows/list'
 
@@ -12,7 +12,7 @@ export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: 
 const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden'] as const
 
 /** Normalizes the filters in the URL to strings in a fixed order, because the router parses numeric values. */
-export const searched = (given: Search): Search => Object.fromEntries(KEYS.filter((key) => given[key] !== undefined && given[key] !== '').map((key) => [key, String(given[key])]))
+export const normalizeSearch = (given: Search): Search => Object.fromEntries(KEYS.filter((key) => given[key] !== undefined && given[key] !== '').map((key) => [key, String(given[key])]))
 
 /** Dates use the browser's time zone. */
 const day = (at?: string) => (at ? new Date(at).toLocaleDateString('sv') : '')
@@ -23,11 +23,11 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
   const cache = useQueryClient()
   const all = useQuery(workflows).data ?? []
   const saved = useQuery(read('/v1/searches')).data?.items ?? []
-  const now = saved.find(({ query }) => JSON.stringify(searched(query)) === JSON.stringify(search))
-  const forget = useMutation({ mutationFn: (name: string) => got(gateway.DELETE('/v1/searches/{name}', { params: { path: { name } } })), onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }) })
+  const now = saved.find(({ query }) => JSON.stringify(normalizeSearch(query)) === JSON.stringify(search))
+  const forget = useMutation({ mutationFn: (name: string) => unwrap(gateway.DELETE('/v1/searches/{name}', { params: { path: { name } } })), onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }) })
   const narrowed = Object.keys(search).length > 0
   return (
-    <Bar>
+    <Toolbar>
       {children}
       <div><label htmlFor="workflow">Workflow</label>
         <select id="workflow" value={search.workflow ? `${search.namespace}/${search.workflow}` : ''} onChange={({ target }) => { const [namespace, workflow] = target.value.split('/'); narrow({ namespace, workflow }) }}>
@@ -43,11 +43,11 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
       </div>}
       {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Delete saved search</Button> : narrowed && (
         <FormDialog button="Save search …" title="Save search" act="Save" fields={[{ name: 'title', needed: true, hint: 'Saved searches are private and available on all your devices' }]}
-          send={({ title }) => got(gateway.PUT('/v1/searches/{name}', { params: { path: { name: fresh() } }, body: { title: title!.trim(), query: { ...search } } }))} />
+          send={({ title }) => unwrap(gateway.PUT('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title: title!.trim(), query: { ...search } } }))} />
       )}
       {narrowed && <Button look="quiet" onPress={() => replace({})}>Clear filters</Button>}
       {forget.error && <p role="alert">{forget.error.message}</p>}
-    </Bar>
+    </Toolbar>
   )
 }
 

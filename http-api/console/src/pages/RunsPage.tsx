@@ -3,12 +3,12 @@ import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { Input, Label, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
-import { gateway, got, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
-import { Aspect, type State } from '../ui/Aspect'
+import { StatusBadge, type State } from '../ui/StatusBadge'
 import { RunLine } from '../ui/RunLine'
 import { Page } from '../ui/Shell'
-import { RunFilters, searched, type Search } from './RunFilters'
+import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
 
 type Status = Schemas['RunStatus']
@@ -19,13 +19,13 @@ const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; 
   { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
   { status: 'completed', state: 'done', name: 'Completed' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
 ]
-const PAUSE = 250
+const DEBOUNCE_MS = 250
 
 export default function RunsPage() {
-  const search = searched(useSearch({ strict: false }))
+  const search = normalizeSearch(useSearch({ strict: false }))
   const go = useNavigate()
-  const replace = (next: Search) => void go({ to: '/runs', search: searched(next) as never, replace: true })
-  const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => searched({ ...before, ...more })) as never, replace: true })
+  const replace = (next: Search) => void go({ to: '/runs', search: normalizeSearch(next) as never, replace: true })
+  const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => normalizeSearch({ ...before, ...more })) as never, replace: true })
   const { q = '', label } = search
   const chosen = search.waitingFor ?? search.status
   const choose = (id: unknown) => {
@@ -36,7 +36,7 @@ export default function RunsPage() {
   const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
   const pages = useInfiniteQuery({
     queryKey: ['/v1/runs', 'pages', search],
-    queryFn: ({ pageParam: cursor, signal }) => got(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: search.hidden === 'true', limit: 100, cursor } }, signal })),
+    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: search.hidden === 'true', limit: 100, cursor } }, signal })),
     initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, placeholderData: (before) => before,
   })
   const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
@@ -52,14 +52,14 @@ export default function RunsPage() {
 
   const way = counts && counts.running + counts.waiting + counts.suspended
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && troubles(counts)}>
+    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && describeProblems(counts)}>
       <div className={css.filter}>
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
-          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><Aspect state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
+          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
         {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
-      <RunFilters search={search} narrow={wanted} replace={replace}><Words words={q} find={(words) => wanted({ q: words })} /></RunFilters>
+      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox words={q} find={(words) => wanted({ q: words })} /></RunFilters>
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
         {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No runs match these filters.' : 'No runs yet. Start a workflow to create one.'}</p>}
@@ -74,15 +74,15 @@ export default function RunsPage() {
 }
 
 /** A search field that waits for a typing pause before it searches. */
-function Words({ words, find }: { words: string; find: (words: string) => void }) {
+function SearchBox({ words, find }: { words: string; find: (words: string) => void }) {
   const [typed, type] = useState<string>()
   const due = useRef(0)
   useEffect(() => () => clearTimeout(due.current), [])
-  const later = (next: string) => { type(next); clearTimeout(due.current); due.current = window.setTimeout(() => find(next.trim()), PAUSE) }
+  const later = (next: string) => { type(next); clearTimeout(due.current); due.current = window.setTimeout(() => find(next.trim()), DEBOUNCE_MS) }
   return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Search runs</Label><Input placeholder="Name, label or ID" /></SearchField>
 }
 
-function troubles({ faulted, unknownOutcomes, approvals }: Summary): string {
+function describeProblems({ faulted, unknownOutcomes, approvals }: Summary): string {
   const said = [
     faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
     unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,

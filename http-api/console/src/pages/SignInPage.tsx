@@ -1,11 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState, type FormEvent } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { AwayLink, Button } from '../ui/Button'
+import { ExternalLink, Button } from '../ui/Button'
 import { Logo } from '../ui/Logo'
 import css from './SignInPage.module.css'
 
-interface Ways { key: boolean; oidc: { name: string; label: string; start: string }[] }
+interface SignInMethods { key: boolean; oidc: { name: string; label: string; start: string }[] }
 
 /** Returns the page to open after sign-in. Other origins are ignored to prevent an open redirect. */
 const target = () => {
@@ -15,7 +15,7 @@ const target = () => {
 }
 
 export default function SignInPage() {
-  const { data: ways } = useQuery({ queryKey: ['/v1/session/ways'], queryFn: async () => (await fetch('/v1/session/ways')).json() as Promise<Ways> })
+  const { data: ways } = useQuery({ queryKey: ['/v1/session/ways'], queryFn: async () => (await fetch('/v1/session/ways')).json() as Promise<SignInMethods> })
   const [key, setKey] = useState('')
   const [fault, setFault] = useState('')
   async function enter(event: FormEvent) {
@@ -38,7 +38,7 @@ export default function SignInPage() {
       <div className={css.board}>
         <Logo size={44} />
         <h1>Signalbox</h1>
-        {others.map(({ name, label, start }) => <AwayLink key={name} look="main" href={start}>{label}</AwayLink>)}
+        {others.map(({ name, label, start }) => <ExternalLink key={name} look="main" href={start}>{label}</ExternalLink>)}
         {others.length === 0 ? form : ways?.key && <details><summary>Use an API key instead</summary>{form}</details>}
       </div>
     </main>

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { changes, next, typed } from './decision'
+import { changes, next, parseArgument } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
-    expect(typed(12, '13.5')).toBe(13.5)
-    expect(typed(12, 'twelve')).toBeUndefined()
-    expect(typed('12', '13')).toBe('13')
-    expect(typed([1], '[1, 2]')).toEqual([1, 2])
-    expect(typed([1], '{"a": 1}')).toBeUndefined()
-    expect(typed(true, 'No')).toBe(false)
+    expect(parseArgument(12, '13.5')).toBe(13.5)
+    expect(parseArgument(12, 'twelve')).toBeUndefined()
+    expect(parseArgument('12', '13')).toBe('13')
+    expect(parseArgument([1], '[1, 2]')).toEqual([1, 2])
+    expect(parseArgument([1], '{"a": 1}')).toBeUndefined()
+    expect(parseArgument(true, 'No')).toBe(false)
   })
 
   it('is reported when it is changed, added or removed', () => {

@@ -1,13 +1,13 @@
 import type { Schemas } from '../api/gateway'
 import type { Definition } from '../ui/runs'
-import { heading, person, several } from '../workflow/names'
+import { heading, formatPrincipal, joinWords } from '../workflow/names'
 import { brief } from '../workflow/sample'
 
 export type Approval = Schemas['Approval']
 export type Arguments = Record<string, unknown>
 
 /** Formats a requester for the start of a sentence: `agent:reviewer` becomes "The agent reviewer". */
-export function asker(by: string): string {
+export function formatRequester(by: string): string {
   const [kind, ...name] = by.split(':')
   if (kind === 'run') return 'The run'
   if (kind === 'event') return `An event from ${name.join(':')}`
@@ -21,21 +21,21 @@ export const agentOf = ({ tool, details }: Approval) => (tool && (details as { a
 export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
 
 /** Summarizes the first scalar arguments, which distinguish two calls of the same tool. */
-export const gist = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `).join('')
+export const summarizeArguments = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `).join('')
 
 /** Explains why an argument is untrusted, if content that the agent read has influenced it. */
-export function doubt({ details }: Approval, argument: string): string {
+export function untrustedReason({ details }: Approval, argument: string): string {
   const told = (details as { reasons?: { detail?: { steered?: { argument: string; sources: string[]; why: string }[] } }[] } | null)?.reasons ?? []
   const about = told.flatMap(({ detail }) => detail?.steered ?? []).filter((it) => it.argument.split('/')[1]?.replaceAll('~1', '/').replaceAll('~0', '~') === argument)
   return [...new Set(about.map(({ why, sources }) => `${why.charAt(0).toUpperCase()}${why.slice(1)} (${sources.join(', ')}).`))].join(' ')
 }
 
 /** Describes the request, its approvers and the votes so far. */
-export function story(approval: Approval): string {
+export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
   const agent = agentOf(approval)
-  const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${asker(requestedBy)} wants to call ${tool}.` : `${asker(requestedBy)} started the run that requests this approval.`
-  const who = `${several(approvers.map(person), 'or')} can decide`
+  const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${formatRequester(requestedBy)} wants to call ${tool}.` : `${formatRequester(requestedBy)} started the run that requests this approval.`
+  const who = `${joinWords(approvers.map(formatPrincipal), 'or')} can decide`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
   return [asks, `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
@@ -52,7 +52,7 @@ export function reasons({ terms, risk, tool, details }: Approval): string[] {
 export const name = (principal: string) => principal.slice(principal.indexOf(':') + 1)
 
 /** Parses edited text as the type of the previous value. Returns undefined if the text does not match that type. */
-export function typed(former: unknown, text: string): unknown {
+export function parseArgument(former: unknown, text: string): unknown {
   if (typeof former === 'string' || former === null || former === undefined) return text
   if (typeof former === 'number') return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : undefined
   if (typeof former === 'boolean') return { yes: true, true: true, no: false, false: false }[text.trim().toLowerCase()]
@@ -64,7 +64,7 @@ export function typed(former: unknown, text: string): unknown {
   }
 }
 
-export const written = (value: unknown) => (typeof value === 'string' ? value : typeof value === 'boolean' ? (value ? 'yes' : 'no') : value === null || value === undefined ? '' : JSON.stringify(value))
+export const formatArgument = (value: unknown) => (typeof value === 'string' ? value : typeof value === 'boolean' ? (value ? 'yes' : 'no') : value === null || value === undefined ? '' : JSON.stringify(value))
 
 /** Lists the arguments that differ from the ones that the user reviewed. */
 export function changes(then: Arguments, now: Arguments): { name: string; was: unknown; is: unknown }[] {

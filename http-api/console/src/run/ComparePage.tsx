@@ -2,20 +2,20 @@ import { useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { read } from '../api/gateway'
-import { Aspect, WORDS } from '../ui/Aspect'
+import { StatusBadge, STATE_LABELS } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
 import { about, dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
-import { Bar, Board, Table } from '../ui/Table'
+import { Toolbar, Card, Table } from '../ui/Table'
 import { moment, span } from '../ui/time'
 import { brief } from '../workflow/sample'
 import { differences, paired, type Difference } from './compare'
 import type { Step } from './history'
 import { useHistory } from './useHistory'
-import { fault, last, type Run } from './words'
+import { formatError, stepHeading, type Run } from './describe'
 
-const MOST = 8
+const MAX_DIFFERENCES = 8
 
 /** Compares two runs. By default, the other run is the origin of a fork, or else the latest completed run of the workflow. */
 export default function ComparePage() {
@@ -27,19 +27,19 @@ export default function ComparePage() {
   const other = String(to ?? run.forkedFrom?.run ?? (others.find(({ status }) => status === 'completed') ?? others[0])?.id ?? '')
   const choose = (next: string) => go({ to: '/runs/$id/compare', params: { id }, search: { to: next } as never })
   const actions = (
-    <Bar>
+    <Toolbar>
       {other && <select aria-label="Compare with" value={other} onChange={({ target }) => void choose(target.value)}>
         {!others.some((line) => line.id === other) && <option>{other}</option>}
-        {others.map((line) => <option key={line.id} value={line.id}>{about(line)}, {moment(line.startedAt)}: {WORDS[stateOf(line)]}</option>)}
+        {others.map((line) => <option key={line.id} value={line.id}>{about(line)}, {moment(line.startedAt)}: {STATE_LABELS[stateOf(line)]}</option>)}
       </select>}
       <FormDialog button="Other run …" title="Compare with another run" act="Compare" fields={[{ name: 'number', label: 'Run ID', needed: true }]} send={({ number }) => choose(number!.trim())} />
       <ButtonLink href={`/runs/${id}`}>Back to run</ButtonLink>
-    </Bar>
+    </Toolbar>
   )
-  return other ? <Both key={`${id} ${other}`} run={run} id={other} actions={actions} /> : <Page title="This workflow has no other runs" actions={actions}>{null}</Page>
+  return other ? <Comparison key={`${id} ${other}`} run={run} id={other} actions={actions} /> : <Page title="This workflow has no other runs" actions={actions}>{null}</Page>
 }
 
-function Both({ run, id, actions }: { run: Run; id: string; actions: ReactNode }) {
+function Comparison({ run, id, actions }: { run: Run; id: string; actions: ReactNode }) {
   const other = useSuspenseQuery(read('/v1/runs/{id}', { path: { id } })).data
   const here = useHistory(run.id, !run.endedAt)
   const there = useHistory(id, !other.endedAt)
@@ -56,37 +56,37 @@ function Both({ run, id, actions }: { run: Run; id: string; actions: ReactNode }
     ['Cost', ({ usage }) => dollars((usage.costMicros ?? 0) / 1e6)],
   ]
   return (
-    <Page title={reading ? 'Compare runs' : first ? `The runs diverge at “${last(first.task)}”` : 'Both runs took the same path'} lead="For a step that ran several times, the last execution is compared." actions={actions}>
-      <Board title="Input differences"><Differences one={run.input} other={other.input} /></Board>
-      <Board title="Steps">
+    <Page title={reading ? 'Compare runs' : first ? `The runs diverge at “${stepHeading(first.task)}”` : 'Both runs took the same path'} lead="For a step that ran several times, the last execution is compared." actions={actions}>
+      <Card title="Input differences"><Differences one={run.input} other={other.input} /></Card>
+      <Card title="Steps">
         <Table label="Steps" rows={pairs} of={(pair) => pairs.indexOf(pair)} empty="Neither run has executed a step." columns={[
-          { name: 'Step', show: ({ task }) => last(task) },
-          { name: 'This run', show: ({ one }) => <Standing step={one} /> },
-          { name: 'Other run', show: (pair) => <Standing step={pair.other} /> },
+          { name: 'Step', show: ({ task }) => stepHeading(task) },
+          { name: 'This run', show: ({ one }) => <StepStatus step={one} /> },
+          { name: 'Other run', show: (pair) => <StepStatus step={pair.other} /> },
           { name: 'Output differences', show: (pair) => pair.one?.state === 'done' && pair.other?.state === 'done' && <Differences one={pair.one.output} other={pair.other.output} /> },
         ]} />
-      </Board>
-      <Board title="Summary">
+      </Card>
+      <Card title="Summary">
         <Table label="Both runs" rows={facts} of={([name]) => name} empty="" columns={[{ name: 'Property', show: ([name]) => name }, { name: 'This run', show: ([, show]) => show(run) }, { name: 'Other run', show: ([, show]) => show(other) }]} />
-      </Board>
+      </Card>
     </Page>
   )
 }
 
-function Standing({ step }: { step?: Step }) {
+function StepStatus({ step }: { step?: Step }) {
   if (!step) return <span className="quiet">Not reached</span>
-  return <div><Aspect state={step.state} small /><p className="quiet">{step.error ? fault(step.error) : step.to !== undefined && span(step.to - step.from)}{step.times > 1 && ` (${step.times} times)`}</p></div>
+  return <div><StatusBadge state={step.state} small /><p className="quiet">{step.error ? formatError(step.error) : step.to !== undefined && span(step.to - step.from)}{step.times > 1 && ` (${step.times} times)`}</p></div>
 }
 
 function Differences({ one, other }: { one: unknown; other: unknown }) {
   const found: Difference[] = []
-  for (const each of differences(one, other)) if (found.push(each) > MOST) break
+  for (const each of differences(one, other)) if (found.push(each) > MAX_DIFFERENCES) break
   if (found.length === 0) return <span className="quiet">Identical</span>
   const said = (value: unknown) => <b>{typeof value === 'string' ? `“${brief(value, 80)}”` : brief(value, 80)}</b>
   return (
     <ul>
-      {found.slice(0, MOST).map((each) => <li key={each.at}>{each.at && <><code>{each.at}</code>: </>}{said(each.one)} in this run, {said(each.other)} in the other</li>)}
-      {found.length > MOST && <li className="quiet">and more</li>}
+      {found.slice(0, MAX_DIFFERENCES).map((each) => <li key={each.at}>{each.at && <><code>{each.at}</code>: </>}{said(each.one)} in this run, {said(each.other)} in the other</li>)}
+      {found.length > MAX_DIFFERENCES && <li className="quiet">and more</li>}
     </ul>
   )
 }

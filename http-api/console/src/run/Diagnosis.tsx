@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
 import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
-import { last, spoken } from './words'
+import { stepHeading, formatMessage } from './describe'
 
 const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', well: '' }
 
@@ -13,14 +13,14 @@ export function Diagnosis({ id, status, find }: { id: string; status: string; fi
   const found = useQuery({ ...read('/v1/runs/{id}/diagnosis', { path: { id } }), enabled: wanted, retry: false }).data
   const [first, ...others] = found?.causes ?? []
   if (!wanted || !found || found.state === 'well' || !first) return null
-  const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>{last(task)}</button> : null)
+  const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>{stepHeading(task)}</button> : null)
   return (
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>
-      <p className={css.cause}>{place(first.task)} {spoken(first.why)}</p>
-      {found.next && <p><b>Suggested action:</b> {spoken(found.next)}</p>}
-      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ul></details>}
-      {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {spoken(why)}</li>)}</ol></details>}
+      <p className={css.cause}>{place(first.task)} {formatMessage(first.why)}</p>
+      {found.next && <p><b>Suggested action:</b> {formatMessage(found.next)}</p>}
+      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ul></details>}
+      {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
       {found.alike.count > 0 && <p className="quiet">{found.alike.count === 1 ? 'One other run' : `${found.alike.count} other runs`} ended the same way{found.alike.runs[0] && <>, such as <Link to="/runs/$id" params={{ id: found.alike.runs[0] }}>{found.alike.runs[0]}</Link></>}.</p>}
     </section>

@@ -1,5 +1,5 @@
 import type { CSSProperties } from 'react'
-import { Aspect, type State } from '../ui/Aspect'
+import { StatusBadge, type State } from '../ui/StatusBadge'
 import { useNow } from '../ui/now'
 import { dollars } from '../ui/runs'
 import { clock, span } from '../ui/time'
@@ -9,23 +9,23 @@ import type { Block } from '../workflow/tree'
 import type { Call } from './history'
 import css from './RunPage.module.css'
 import type { useHistory } from './useHistory'
-import { last, pointer, sentence, type Run } from './words'
+import { stepHeading, pointer, sentence, type Run } from './describe'
 
-const MOST = 60
+const MAX_ROWS = 60
 
 /** Lists the calls that the run made to external systems. */
-export function Outside({ calls }: { calls: Call[] }) {
+export function ExternalCalls({ calls }: { calls: Call[] }) {
   const tools = calls.filter(({ agent }) => !agent)
   if (tools.length === 0) return null
   return (
     <section className={css.panel}>
       <h2>External calls</h2>
       <ul className={css.outside}>
-        {tools.slice(-MOST).map((call) => (
+        {tools.slice(-MAX_ROWS).map((call) => (
           <li key={call.key}>
-            <Aspect state={call.state} word={false} small />
+            <StatusBadge state={call.state} word={false} small />
             <details>
-              <summary><b>{last(call.task)}</b><span>{call.target}, {clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
+              <summary><b>{stepHeading(call.task)}</b><span>{call.target}, {clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
               {call.fault && <p className={css.fault}>{sentence(call.fault)}</p>}
               <p className="quiet">Arguments</p><Value value={call.what} />
               {call.answer !== undefined && <><p className="quiet">Result</p><Value value={call.answer} /></>}
@@ -34,13 +34,13 @@ export function Outside({ calls }: { calls: Call[] }) {
           </li>
         ))}
       </ul>
-      {tools.length > MOST && <p className="quiet">Showing the last {MOST} of {tools.length.toLocaleString('en')} calls.</p>}
+      {tools.length > MAX_ROWS && <p className="quiet">Showing the last {MAX_ROWS} of {tools.length.toLocaleString('en')} calls.</p>}
     </section>
   )
 }
 
 /** Shows the messages between agents as a sequence diagram. */
-export function Between({ calls, workflow }: { calls: Call[]; workflow: string }) {
+export function AgentMessages({ calls, workflow }: { calls: Call[]; workflow: string }) {
   const talks = calls.filter(({ agent }) => agent)
   if (talks.length === 0) return null
   const agents = [...new Set(talks.map(({ target }) => target))].slice(0, 3)
@@ -51,7 +51,7 @@ export function Between({ calls, workflow }: { calls: Call[]; workflow: string }
     const answer = (call.answer as { message?: unknown } | undefined)?.message ?? call.answer ?? call.fault
     return [{ key: `${call.key}>`, at: call.at, from, to, text: short((call.what as { message?: unknown } | undefined)?.message ?? call.what) },
       ...(call.ended ? [{ key: `${call.key}<`, at: call.ended, from: to, to: from, text: short(answer) }] : [])]
-  }).sort((a, b) => a.at.localeCompare(b.at)).slice(-MOST)
+  }).sort((a, b) => a.at.localeCompare(b.at)).slice(-MAX_ROWS)
   const names = [workflow, ...agents]
   return (
     <section className={css.panel}>
@@ -71,17 +71,17 @@ export function Between({ calls, workflow }: { calls: Call[]; workflow: string }
 }
 
 /** Returns the text of a message. For a JSON object, it returns the longest string value. */
-const words = (value: unknown): string => {
+const messageText = (value: unknown): string => {
   try {
     const data: unknown = typeof value === 'string' && value.startsWith('{') ? JSON.parse(value) : value
     if (typeof data === 'object' && data !== null) return Object.values(data).filter((part) => typeof part === 'string').sort((a, b) => b.length - a.length)[0] ?? JSON.stringify(data)
   } catch { /* The text is not valid JSON, so it is shown unchanged. */ }
   return String(value ?? '')
 }
-const short = (value: unknown) => { const text = words(value); return text.length > 110 ? `${text.slice(0, 110)} …` : text }
+const short = (value: unknown) => { const text = messageText(value); return text.length > 110 ? `${text.slice(0, 110)} …` : text }
 
 /** Shows the duration of each step and the model cost. */
-export function Times({ blocks, history, run, state }: { blocks: Block[]; history: ReturnType<typeof useHistory>; run: Run; state: (block: Block) => State }) {
+export function Timeline({ blocks, history, run, state }: { blocks: Block[]; history: ReturnType<typeof useHistory>; run: Run; state: (block: Block) => State }) {
   const now = useNow()
   const start = Date.parse(run.startedAt)
   const end = run.endedAt ? Date.parse(run.endedAt) : Math.max(now, start + 1)

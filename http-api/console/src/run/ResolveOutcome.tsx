@@ -1,29 +1,29 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { gateway, got, type Schemas } from '../api/gateway'
-import { Aspect } from '../ui/Aspect'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import css from './RunPage.module.css'
-import { last, type Run } from './words'
+import { stepHeading, type Run } from './describe'
 
 type Outcome = Schemas['Resolution']['outcome']
 
 /** Lets a user resolve a call with an unknown outcome after checking the target system. */
-export function Settle({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] }) {
+export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
   const settle = useMutation({
-    mutationFn: (outcome: Outcome) => got(gateway.POST('/v1/runs/{id}/resolve', { params: { path: { id: run.id } }, body: { task: hold.task, ...(hold.id && { call: hold.id }), outcome, reason: reason.trim() } })),
+    mutationFn: (outcome: Outcome) => unwrap(gateway.POST('/v1/runs/{id}/resolve', { params: { path: { id: run.id } }, body: { task: hold.task, ...(hold.id && { call: hold.id }), outcome, reason: reason.trim() } })),
     onSettled: () => cache.invalidateQueries(),
   })
   const say = (outcome: Outcome) => (reason.trim() === '' ? ask(true) : settle.mutate(outcome))
   return (
     <section className={css.lost}>
-      <Aspect state="unknown" word={false} />
+      <StatusBadge state="unknown" word={false} />
       <div>
-        <h2>Did “{last(hold.task)}” take effect?</h2>
+        <h2>Did “{stepHeading(hold.task)}” take effect?</h2>
         <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.id}</code></>}.</p>
         <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
         <div className={css.acts}>

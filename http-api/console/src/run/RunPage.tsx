@@ -2,13 +2,13 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { useMemo, useState, type ReactNode } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { gateway, got, read } from '../api/gateway'
-import { written } from '../api/reads'
+import { gateway, unwrap, read } from '../api/gateway'
+import { workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
 import { Conversation } from '../crews/Conversation'
-import { asker } from '../pages/decision'
-import { Ask } from '../ui/Ask'
-import { Failed, Pending } from '../ui/Between'
+import { formatRequester } from '../pages/decision'
+import { ActionDialog } from '../ui/ActionDialog'
+import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
 import { about } from '../ui/runs'
@@ -16,35 +16,35 @@ import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
 import { Diagnosis } from './Diagnosis'
-import { Between, Outside, Times } from './Panels'
+import { AgentMessages, ExternalCalls, Timeline } from './Panels'
 import css from './RunPage.module.css'
-import { Settle } from './Settle'
+import { ResolveOutcome } from './ResolveOutcome'
 import { states } from './states'
 import { StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
-import { pointer, standing, type Run } from './words'
+import { pointer, describeStatus, type Run } from './describe'
 
-const by = (starter: string) => { const who = asker(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
+const by = (starter: string) => { const who = formatRequester(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
 const ENDED = ['completed', 'faulted', 'cancelled']
 
 export default function RunPage() {
   const { id } = useParams({ strict: false }) as { id: string }
-  return <Follow key={id} id={id} />
+  return <RunLoader key={id} id={id} />
 }
 
 /** Loads the run without Suspense, which would delay both the page and the history request by 300 ms. */
-function Follow({ id }: { id: string }) {
+function RunLoader({ id }: { id: string }) {
   const cache = useQueryClient()
   const query = read('/v1/runs/{id}', { path: { id } })
   const { data: run, error } = useQuery(query)
-  const source = useQuery({ ...written(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run })
+  const source = useQuery({ ...workflowYaml(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run })
   const history = useHistory(id, !!run && !ENDED.includes(run.status), () => void cache.invalidateQueries({ queryKey: query.queryKey }))
-  if (run && source.data !== undefined) return <Shown run={run} text={source.data} history={history} />
+  if (run && source.data !== undefined) return <RunView run={run} text={source.data} history={history} />
   const failure = error ?? source.error
-  return failure ? <Failed error={failure} reset={() => void cache.invalidateQueries()} /> : <Pending />
+  return failure ? <ErrorPage error={failure} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />
 }
 
-function Shown({ run, text, history }: { run: Run; text: string; history: ReturnType<typeof useHistory> }) {
+function RunView({ run, text, history }: { run: Run; text: string; history: ReturnType<typeof useHistory> }) {
   const now = useNow()
   const workflow = useMemo(() => parse(text), [text])
   const asks = run.waitingFor.find(({ kind }) => kind === 'approval')
@@ -56,7 +56,7 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
   // By default, select the step that the page title refers to.
   const here = run.error?.instance ?? run.waitingFor[0]?.task ?? run.currentTasks.at(-1) ?? ''
   const selected = blocks.find(({ path }) => key(path) === chosen) ?? blocks.filter((block) => here.startsWith(pointer(block))).at(-1) ?? blocks.at(-1)
-  const { title, lead } = standing(run, approval, now)
+  const { title, lead } = describeStatus(run, approval, now)
   const lost = run.waitingFor.filter(({ kind }) => kind === 'outcome')
   const started = history.started
   const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
@@ -65,9 +65,9 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
   }
   return (
-    <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<Steer run={run} approval={asks?.id} />}>
+    <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<RunActions run={run} approval={asks?.id} />}>
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
-      {lost.map((hold) => <Settle key={hold.id ?? hold.task} run={run} hold={hold} />)}
+      {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
       {conversations.map((name) => <Conversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} />)}
       <div className={css.layout}>
         <section className={css.board} aria-label="Steps" data-theme="dark">
@@ -77,10 +77,10 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
         <div className={css.side}>
           <Diagnosis id={run.id} status={run.status} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
-          <Outside calls={history.calls.filter(({ target }) => !target.startsWith('conversation.'))} />
-          {conversations.length === 0 && <Between calls={history.calls} workflow={run.workflow.name} />}
-          <Times blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
-          <About run={run} />
+          <ExternalCalls calls={history.calls.filter(({ target }) => !target.startsWith('conversation.'))} />
+          {conversations.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
+          <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
+          <RunDetails run={run} />
         </div>
       </div>
     </Page>
@@ -88,16 +88,16 @@ function Shown({ run, text, history }: { run: Run; text: string; history: Return
 }
 
 /** The actions that are available in the run's current state. */
-function Steer({ run, approval }: { run: Run; approval?: string }) {
+function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
   const path = { path: { id: run.id } }
   const body = reason.trim() ? { reason: reason.trim() } : {}
   const onSettled = () => cache.invalidateQueries()
-  const suspend = useMutation({ mutationFn: () => got(gateway.POST('/v1/runs/{id}/suspend', { params: path, body: {} })), onSettled })
-  const resume = useMutation({ mutationFn: () => got(gateway.POST('/v1/runs/{id}/resume', { params: path, body: {} })), onSettled })
-  const cancel = useMutation({ mutationFn: () => got(gateway.POST('/v1/runs/{id}/cancel', { params: path, body })), onSettled })
-  const retry = useMutation({ mutationFn: () => got(gateway.POST('/v1/runs/{id}/retry', { params: path, body: {} })), onSettled })
+  const suspend = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/suspend', { params: path, body: {} })), onSettled })
+  const resume = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/resume', { params: path, body: {} })), onSettled })
+  const cancel = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body })), onSettled })
+  const retry = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: {} })), onSettled })
   const error = suspend.error ?? resume.error ?? retry.error
   const ended = ENDED.includes(run.status)
   return (
@@ -106,10 +106,10 @@ function Steer({ run, approval }: { run: Run; approval?: string }) {
       <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
       {run.status === 'suspended' ? <Button look="main" onPress={() => resume.mutate()}>Resume</Button> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
-        <Ask button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
+        <ActionDialog button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
           <p>Completed steps are not undone unless the workflow defines compensation. A cancelled run cannot be resumed.</p>
           <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
-        </Ask>
+        </ActionDialog>
       )}
       {run.status === 'faulted' && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
@@ -117,7 +117,7 @@ function Steer({ run, approval }: { run: Run; approval?: string }) {
   )
 }
 
-function About({ run }: { run: Run }) {
+function RunDetails({ run }: { run: Run }) {
   const row = (name: string, value: ReactNode) => <div><dt>{name}</dt><dd>{value}</dd></div>
   return (
     <section className={css.panel}>

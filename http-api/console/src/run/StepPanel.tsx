@@ -2,45 +2,45 @@ import { useMutation } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { Input, Label, Tab, TabList, TabPanel, Tabs, TextField } from 'react-aria-components'
-import { gateway, got } from '../api/gateway'
-import { Ask } from '../ui/Ask'
-import { Aspect, type State } from '../ui/Aspect'
+import { gateway, unwrap } from '../api/gateway'
+import { ActionDialog } from '../ui/ActionDialog'
+import { StatusBadge, type State } from '../ui/StatusBadge'
 import { clock } from '../ui/time'
 import { Raw, Value } from '../ui/Value'
 import { heading } from '../workflow/names'
 import type { Block } from '../workflow/tree'
-import type { Happening } from './history'
+import type { HistoryEvent } from './history'
 import css from './RunPage.module.css'
 import type { useHistory } from './useHistory'
-import { fault, line, pointer, type Run } from './words'
+import { formatError, describeEvent, pointer, type Run } from './describe'
 
-const MOST = 200
+const MAX_EVENTS = 200
 
 /** Shows the history, input, output and raw events of one step. */
 export function StepPanel({ run, block, state, history }: { run: Run; block: Block; state: State; history: ReturnType<typeof useHistory> }) {
   const at = pointer(block)
   const step = history.steps.get(at)
   const events = history.events.filter(({ task }) => task === at || task.startsWith(`${at}/`))
-  const story = events.slice(-MOST * 3).flatMap((event) => { const said = line(event); return said ? [{ event, ...said }] : [] })
+  const story = events.slice(-MAX_EVENTS * 3).flatMap((event) => { const said = describeEvent(event); return said ? [{ event, ...said }] : [] })
   return (
     <section className={css.panel}>
-      <header><h2>{heading(block.name)}</h2><Aspect state={state} small /></header>
+      <header><h2>{heading(block.name)}</h2><StatusBadge state={state} small /></header>
       <Tabs>
         <TabList aria-label="Step details" className={css.tabs!}><Tab id="story">History</Tab><Tab id="values">Input and output</Tab><Tab id="raw">Raw events</Tab></TabList>
         <TabPanel id="story" className={css.tab!}>
           {story.length === 0 ? <p className="quiet">The run has not reached this step.</p> : (
             <ol className={css.story}>
-              {story.slice(-MOST).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
+              {story.slice(-MAX_EVENTS).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
             </ol>
           )}
-          {(story.length > MOST || events.length > MOST * 3) && <p className="quiet">Showing the most recent of {events.length.toLocaleString('en')} events.</p>}
+          {(story.length > MAX_EVENTS || events.length > MAX_EVENTS * 3) && <p className="quiet">Showing the most recent of {events.length.toLocaleString('en')} events.</p>}
         </TabPanel>
         <TabPanel id="values" className={css.tab!}>
-          {step?.error && <p className={css.fault}>{fault(step.error)}</p>}
+          {step?.error && <p className={css.fault}>{formatError(step.error)}</p>}
           <h3>Input</h3><Value value={step?.input} />
           <h3>Output</h3><Value value={step?.output} />
         </TabPanel>
-        <TabPanel id="raw" className={css.tab!}><Raw value={events.slice(-MOST)} /></TabPanel>
+        <TabPanel id="raw" className={css.tab!}><Raw value={events.slice(-MAX_EVENTS)} /></TabPanel>
       </Tabs>
       {step && <Fork run={run} before={history.events.findLast(({ seq, time }) => seq < events[0]!.seq && time !== events[0]!.time)} />}
     </section>
@@ -48,18 +48,18 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
 }
 
 /** Starts a new run that shares this run's history up to the step. */
-function Fork({ run, before }: { run: Run; before?: Happening }) {
+function Fork({ run, before }: { run: Run; before?: HistoryEvent }) {
   const go = useNavigate()
   const [version, setVersion] = useState('')
   const fork = useMutation({
-    mutationFn: () => got(gateway.POST('/v1/runs/{id}/fork', { params: { path: { id: run.id } }, body: { atSeq: before!.seq, ...(version.trim() && { workflowVersion: version.trim() }) } })),
+    mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/fork', { params: { path: { id: run.id } }, body: { atSeq: before!.seq, ...(version.trim() && { workflowVersion: version.trim() }) } })),
     onSuccess: ({ id }) => go({ to: '/runs/$id', params: { id } }),
   })
   if (!before) return null
   return (
-    <Ask button="Fork from here …" title="Fork a new run from this step?" act="Fork run" run={fork}>
+    <ActionDialog button="Fork from here …" title="Fork a new run from this step?" act="Fork run" run={fork}>
       <p>The new run shares the history before this step. Later calls are executed again, and later approvals are requested again.</p>
       <TextField value={version} onChange={setVersion}><Label>Workflow version <span>optional</span></Label><Input placeholder={run.workflow.version} /></TextField>
-    </Ask>
+    </ActionDialog>
   )
 }

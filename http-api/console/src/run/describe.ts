@@ -1,8 +1,8 @@
 import type { Schemas } from '../api/gateway'
-import { asker, name, votes } from '../pages/decision'
+import { formatRequester, name, votes } from '../pages/decision'
 import { moment, span } from '../ui/time'
-import { heading, person, several } from '../workflow/names'
-import type { Fault, Happening } from './history'
+import { heading, formatPrincipal, joinWords } from '../workflow/names'
+import type { Fault, HistoryEvent } from './history'
 
 export type Run = Schemas['Run']
 type Approval = Schemas['Approval']
@@ -10,31 +10,31 @@ type Approval = Schemas['Approval']
 /** Returns the JSON pointer of a step. */
 export const pointer = ({ path }: { path: readonly (string | number)[] }) => path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
 
-export const last = (pointer: string) => heading(pointer.split('/').at(-1)?.replaceAll('~1', '/').replaceAll('~0', '~') ?? '')
+export const stepHeading = (pointer: string) => heading(pointer.split('/').at(-1)?.replaceAll('~1', '/').replaceAll('~0', '~') ?? '')
 
 /** Describes the status of a run as a page title and an explanatory sentence. */
-export function standing(run: Run, approval: Approval | undefined, now: number): { title: string; lead: string } {
+export function describeStatus(run: Run, approval: Approval | undefined, now: number): { title: string; lead: string } {
   const took = run.endedAt ? span(Date.parse(run.endedAt) - Date.parse(run.startedAt)) : ''
   const hold = run.waitingFor.find(({ kind }) => kind === 'outcome') ?? run.waitingFor.find(({ kind }) => kind === 'approval') ?? run.waitingFor[0]
   switch (run.status) {
     case 'completed': return { title: 'Completed', lead: `The run took ${took} and ended ${at(run.endedAt!)}.` }
-    case 'cancelled': return { title: 'Cancelled', lead: `The run was cancelled after ${took}, ${at(run.endedAt!)}.${undone(run)}` }
-    case 'faulted': return { title: run.error ? `Failed at “${last(run.error.instance)}”` : 'Failed', lead: `${fault(run.error)}${undone(run)}` }
+    case 'cancelled': return { title: 'Cancelled', lead: `The run was cancelled after ${took}, ${at(run.endedAt!)}.${describeCompensation(run)}` }
+    case 'faulted': return { title: run.error ? `Failed at “${stepHeading(run.error.instance)}”` : 'Failed', lead: `${formatError(run.error)}${describeCompensation(run)}` }
     case 'suspended': return { title: 'Paused', lead: hold?.kind === 'freeze' ? hold.what : 'The run is paused until a user resumes it.' }
     case 'pending': return { title: 'Starting', lead: '' }
     case 'running': case 'waiting': break
   }
-  if (!hold) return { title: run.currentTasks.length ? `Running “${several(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(last))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. No action is needed.` }
+  if (!hold) return { title: run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. No action is needed.` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
     case 'approval': {
       if (!approval) return { title: 'Waiting for approval', lead: `${hold.what}${until && `, open${until}`}.` }
       const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
-      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${several(approval.approvers.map(person), 'or')}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${several(yes)} approved.` : ''} ${until ? `The request is open${until}.` : 'The request does not expire.'}` }
+      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${joinWords(approval.approvers.map(formatPrincipal), 'or')}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `The request is open${until}.` : 'The request does not expire.'}` }
     }
-    case 'outcome': return { title: `The outcome of “${last(hold.task)}” is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
-    case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${last(hold.task)}”. The run continues automatically.` }
-    case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${last(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
+    case 'outcome': return { title: `The outcome of “${stepHeading(hold.task)}” is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
+    case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
+    case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${stepHeading(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
     case 'run': return { title: 'Waiting for another run', lead: sentence(hold.what) }
     case 'quota': return { title: 'Waiting for budget', lead: `${sentence(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
@@ -43,19 +43,19 @@ export function standing(run: Run, approval: Approval | undefined, now: number):
 
 const at = (time: string) => { const said = moment(time); return /^\d/.test(said) && said.includes(':') ? `at ${said}` : /^\d/.test(said) ? `on ${said}` : said }
 /** Formats the timestamps and principals in a gateway message for display. */
-export const spoken = (text: string) => sentence(text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, person))
+export const formatMessage = (text: string) => sentence(text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
 export const sentence = (text: string) => (text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?”]$/.test(text) ? '' : '.'}`)
-export const fault = (error: Fault | undefined) => (error ? sentence([error.title, error.detail].filter(Boolean).join(': ')) : '')
-function undone({ compensation: it }: Run): string {
+export const formatError = (error: Fault | undefined) => (error ? sentence([error.title, error.detail].filter(Boolean).join(': ')) : '')
+function describeCompensation({ compensation: it }: Run): string {
   if (!it) return ''
-  if (it.failed.length > 0) return ` ${several(it.failed.map(({ task }) => `“${last(task)}”`))} could not be undone.`
+  if (it.failed.length > 0) return ` ${joinWords(it.failed.map(({ task }) => `“${stepHeading(task)}”`))} could not be undone.`
   return it.open > 0 ? ` Compensation is in progress: ${it.completed} completed, ${it.open} remaining.` : ` Compensation is complete (steps undone: ${it.completed}).`
 }
 
 /** Describes a history event in one line. Returns null for events that are not shown. */
-export function line({ type, task, data }: Happening): { who: string; what: string } | null {
+export function describeEvent({ type, task, data }: HistoryEvent): { who: string; what: string } | null {
   const text = (key: string) => (data[key] === undefined || data[key] === null ? '' : String(data[key]))
-  const who = (by: string) => (by.startsWith('user:') || by.startsWith('service:') ? name(by) : by.startsWith('agent:') ? name(by) : by === '' ? 'Signalbox' : asker(by))
+  const who = (by: string) => (by.startsWith('user:') || by.startsWith('service:') ? name(by) : by.startsWith('agent:') ? name(by) : by === '' ? 'Signalbox' : formatRequester(by))
   const say = (what: string, by = 'Signalbox') => ({ who: by, what })
   const error = data.error as Fault | undefined
   const outcome = data.outcome as { outcome?: string; detail?: string; status?: number } | undefined
@@ -65,19 +65,19 @@ export function line({ type, task, data }: Happening): { who: string; what: stri
     case 'workflow.resumed': return say('resumed the run', who(text('by')))
     case 'workflow.cancelled': return say(`cancelled the run${because(text('reason'))}`, who(text('by')))
     case 'workflow.retried': return say('retried the run from the failed step', who(text('by')))
-    case 'workflow.faulted': return say(`ended the run with an error. ${fault(error)}`)
+    case 'workflow.faulted': return say(`ended the run with an error. ${formatError(error)}`)
     case 'workflow.completed': return say('completed the run')
     case 'workflow.forked': return say(`forked this run from ${text('run')}`, who(text('by')))
     case 'workflow.migrated': return say('migrated the run to another version', who(text('by')))
     case 'workflow.frozen': return say(`froze the run${because(text('reason'))}`, who(text('by')))
     case 'workflow.thawed': return say('unfroze the run')
-    case 'task.started': return say(`started “${last(task)}”`)
-    case 'task.completed': return say(`completed “${last(task)}”`)
-    case 'task.skipped': return say(`skipped “${last(task)}”`)
-    case 'task.faulted': return say(`marked “${last(task)}” as failed. ${fault(error)}`)
-    case 'task.cancelled': return say(`cancelled “${last(task)}”${because(text('reason'))}`)
-    case 'error.caught': return say(`caught an error. ${fault(error)}`)
-    case 'retry.scheduled': return say(`scheduled a retry for ${new Date(text('at')).toLocaleTimeString('en-GB')}. ${fault(error)}`)
+    case 'task.started': return say(`started “${stepHeading(task)}”`)
+    case 'task.completed': return say(`completed “${stepHeading(task)}”`)
+    case 'task.skipped': return say(`skipped “${stepHeading(task)}”`)
+    case 'task.faulted': return say(`marked “${stepHeading(task)}” as failed. ${formatError(error)}`)
+    case 'task.cancelled': return say(`cancelled “${stepHeading(task)}”${because(text('reason'))}`)
+    case 'error.caught': return say(`caught an error. ${formatError(error)}`)
+    case 'retry.scheduled': return say(`scheduled a retry for ${new Date(text('at')).toLocaleTimeString('en-GB')}. ${formatError(error)}`)
     case 'wait.started': return say(`started waiting until ${moment(text('until'))}`)
     case 'event.awaited': return say('started waiting for an event')
     case 'event.received': return say(`received ${String((data.event as { type?: string })?.type ?? 'an event')}`)
@@ -98,8 +98,8 @@ export function line({ type, task, data }: Happening): { who: string; what: stri
     case 'model.called': return say(`called the model ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'model.returned': case 'tool.returned': return say('received the result')
     case 'model.failed': case 'tool.failed': return say(`received an error. ${sentence([outcome?.status, outcome?.detail].filter(Boolean).join(' '))}`)
-    case 'approval.requested': return say(`requested approval from ${several(((data.approvers as string[] | undefined) ?? []).map(person), 'or')}: “${text('title')}”`, who(text('requestedBy')))
-    case 'approval.escalated': return say(`escalated the request to ${several(((data.to as string[] | undefined) ?? []).map(person), 'or')}`)
+    case 'approval.requested': return say(`requested approval from ${joinWords(((data.approvers as string[] | undefined) ?? []).map(formatPrincipal), 'or')}: “${text('title')}”`, who(text('requestedBy')))
+    case 'approval.escalated': return say(`escalated the request to ${joinWords(((data.to as string[] | undefined) ?? []).map(formatPrincipal), 'or')}`)
     case 'approval.claimed': return say('claimed the request', who(text('by')))
     case 'approval.delegated': return say(`delegated the request to ${name(text('to'))}${because(text('reason'))}`, who(text('by')))
     case 'approval.granted': return say(`applied a standing grant from ${name(text('grantedBy'))}`)

@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest'
-import { isOver, tell, type Happening } from './history'
-import { line } from './words'
+import { isOver, summarize, type HistoryEvent } from './history'
+import { describeEvent } from './describe'
 
 const at = (second: number) => new Date(Date.UTC(2026, 11, 22, 9, 0, second)).toISOString()
-const events = (...given: [string, string, Record<string, unknown>?][]): Happening[] => given.map(([type, task, data = {}], i) => ({ seq: i + 1, time: at(i), type, task, data }))
+const events = (...given: [string, string, Record<string, unknown>?][]): HistoryEvent[] => given.map(([type, task, data = {}], i) => ({ seq: i + 1, time: at(i), type, task, data }))
 
 describe('a history summarized as steps', () => {
   it('shows a step as awaiting approval until the quorum is reached', () => {
     const asked = events(['task.started', '/do/0/ask'], ['approval.requested', '/do/0/ask', { approvalId: 'a' }], ['approval.decided', '/do/0/ask', { approvalId: 'a', settled: false }])
-    expect(tell(asked).steps.get('/do/0/ask')?.state).toBe('asks')
+    expect(summarize(asked).steps.get('/do/0/ask')?.state).toBe('asks')
     const agreed = [...asked, { ...events(['approval.decided', '/do/0/ask', { approvalId: 'a', settled: true }])[0]!, time: at(9) }]
-    expect(tell(agreed).steps.get('/do/0/ask')?.state).toBe('running')
-    expect(tell(agreed).people).toBe(8_000)
+    expect(summarize(agreed).steps.get('/do/0/ask')?.state).toBe('running')
+    expect(summarize(agreed).people).toBe(8_000)
   })
 
   it('ignores a late result for a step that has ended', () => {
-    const { steps } = tell(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }]))
+    const { steps } = summarize(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }]))
     expect(steps.get('/do/0/pay')?.state).toBe('skipped')
   })
 
   it('shows a retried call once, with its outcome', () => {
-    const { calls } = tell(events(
+    const { calls } = summarize(events(
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 1 }], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'no answer' }],
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 2 }], ['tool.returned', '/do/0/pay', { key: 'k', outcome: { outcome: 'succeeded', result: { id: 7 } } }],
     ))
@@ -34,6 +34,6 @@ describe('a history summarized as steps', () => {
   })
 
   it('reports the approver, the channel and the reason', () => {
-    expect(line(events(['approval.decided', '/do/0/ask', { vote: { by: 'user:jana', decision: 'approve', via: 'slack:finance', reason: 'Matches the order.' } }])[0]!)).toEqual({ who: 'jana', what: 'approved, through slack: “Matches the order.”' })
+    expect(describeEvent(events(['approval.decided', '/do/0/ask', { vote: { by: 'user:jana', decision: 'approve', via: 'slack:finance', reason: 'Matches the order.' } }])[0]!)).toEqual({ who: 'jana', what: 'approved, through slack: “Matches the order.”' })
   })
 })

@@ -1,8 +1,8 @@
 import type { Schemas } from '../api/gateway'
-import type { State } from '../ui/Aspect'
+import type { State } from '../ui/StatusBadge'
 import { Flow } from './flow'
 
-export type Happening = Omit<Schemas['HistoryEvent'], 'data'> & { data: Record<string, unknown> }
+export type HistoryEvent = Omit<Schemas['HistoryEvent'], 'data'> & { data: Record<string, unknown> }
 
 /** The state of a step. Steps are keyed by JSON pointer. */
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
@@ -11,10 +11,10 @@ export interface Fault { title?: string; detail?: string; status?: number }
 /** An external call, identified by its idempotency key. */
 export interface Call { key: string; task: string; target: string; agent: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
-export interface Told { steps: Map<string, Step>; calls: Call[]; people: number; started?: Happening; ended?: Happening }
+export interface HistorySummary { steps: Map<string, Step>; calls: Call[]; people: number; started?: HistoryEvent; ended?: HistoryEvent }
 
 const ENDS = ['workflow.completed', 'workflow.faulted', 'workflow.cancelled', 'workflow.deleted']
-export const isOver = (events: Happening[]) => ENDS.includes(events.findLast(({ type }) => type.startsWith('workflow.'))?.type ?? '')
+export const isOver = (events: HistoryEvent[]) => ENDS.includes(events.findLast(({ type }) => type.startsWith('workflow.'))?.type ?? '')
 
 const STATES: Record<string, State> = {
   'task.started': 'running', 'task.entered': 'running', 'task.iterated': 'running', 'task.retried': 'running', 'task.completed': 'done', 'task.faulted': 'failed', 'task.cancelled': 'skipped', 'task.skipped': 'skipped',
@@ -23,8 +23,8 @@ const STATES: Record<string, State> = {
 }
 
 /** Reduces a run's history to the current state of each step and the list of external calls. */
-export function tell(events: Happening[]): Told {
-  const told: Told = { steps: new Map(), calls: [], people: 0 }
+export function summarize(events: HistoryEvent[]): HistorySummary {
+  const told: HistorySummary = { steps: new Map(), calls: [], people: 0 }
   const calls = new Map<string, Call>()
   const asked = new Map<string, number>()
   const flow = new Flow()
@@ -36,7 +36,7 @@ export function tell(events: Happening[]): Told {
     if (type === 'workflow.retried' || type === 'workflow.forked') told.ended = undefined
     if (type === 'approval.requested') asked.set(String(data.approvalId), at)
     if ((type === 'approval.decided' && data.settled) || type === 'approval.expired') told.people += at - (asked.get(String(data.approvalId)) ?? at)
-    outside(event, calls)
+    trackCall(event, calls)
     const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
@@ -58,7 +58,7 @@ export function tell(events: Happening[]): Told {
   return told
 }
 
-function outside({ type, task, time, data }: Happening, calls: Map<string, Call>) {
+function trackCall({ type, task, time, data }: HistoryEvent, calls: Map<string, Call>) {
   const key = data.key as string | undefined
   if (!key) return
   const call = calls.get(key)

@@ -1,8 +1,8 @@
 import { key } from '../blocks/Blocks'
-import type { State } from '../ui/Aspect'
+import type { State } from '../ui/StatusBadge'
 import { retried, type Block, type List, type Workflow } from '../workflow/tree'
 import type { Step } from './history'
-import { pointer } from './words'
+import { pointer } from './describe'
 
 /** Returns the state of each block. The state of a block without events is inferred from its position. */
 export function states(workflow: Workflow, steps: Map<string, Step>): (block: Block) => State {

@@ -1,14 +1,14 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { follow } from '../api/stream'
-import { isOver, tell, type Happening } from './history'
+import { isOver, summarize, type HistoryEvent } from './history'
 
 const SHORT = 150
 
 /** Streams a run's history from the start. `live` means that more events may arrive, and `changed` is called when they do. */
 export function useHistory(id: string, live: boolean, changed?: () => void) {
-  const [events, setEvents] = useState<Happening[]>([])
+  const [events, setEvents] = useState<HistoryEvent[]>([])
   const [up, setUp] = useState(true)
-  const heard = useRef<Happening[]>([])
+  const heard = useRef<HistoryEvent[]>([])
   const tellOthers = useRef(changed)
   useEffect(() => { tellOthers.current = changed })
   useEffect(() => {
@@ -17,15 +17,15 @@ export function useHistory(id: string, live: boolean, changed?: () => void) {
     // A long history arrives in hundreds of chunks, so it is rendered less often. The final event is rendered immediately.
     const draw = () => { due = 0; setEvents([...heard.current]); tellOthers.current?.() }
     void follow(`/v1/runs/${encodeURIComponent(id)}/history`, {
-      last: String(heard.current.at(-1)?.seq ?? ''), signal: stop.signal, line: setUp, done: () => isOver(heard.current),
-      hear: (sent) => {
+      last: String(heard.current.at(-1)?.seq ?? ''), signal: stop.signal, onConnection: setUp, done: () => isOver(heard.current),
+      onEvents: (sent) => {
         const seen = heard.current.at(-1)?.seq ?? 0
-        for (const event of sent.map(({ data }) => JSON.parse(data) as Happening)) if (event.seq > seen) heard.current.push(event)
+        for (const event of sent.map(({ data }) => JSON.parse(data) as HistoryEvent)) if (event.seq > seen) heard.current.push(event)
         if (isOver(heard.current.slice(-1))) { clearTimeout(due); draw() }
         else due ||= window.setTimeout(draw, heard.current.length < SHORT ? 100 : 700)
       },
     })
     return () => { stop.abort(); if (due) { clearTimeout(due); draw() } }
   }, [id, live])
-  return { events, up, ...useMemo(() => tell(events), [events]) }
+  return { events, up, ...useMemo(() => summarize(events), [events]) }
 }

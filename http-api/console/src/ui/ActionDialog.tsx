@@ -6,7 +6,7 @@ import dialog from './Dialog.module.css'
 interface Act { mutate: (_: void, then: { onSuccess: () => void }) => void; isPending: boolean; error: Error | null; reset: () => void }
 
 /** A button that opens a dialog with a small form and a confirmation. */
-export function Ask({ button, title, act, run, ready = true, look = 'quiet', stop, children }: { button: string; title: string; act: string; run: Act; ready?: boolean; look?: 'quiet' | 'plain' | 'main' | 'stop'; stop?: boolean; children?: ReactNode }) {
+export function ActionDialog({ button, title, act, run, ready = true, look = 'quiet', stop, children }: { button: string; title: string; act: string; run: Act; ready?: boolean; look?: 'quiet' | 'plain' | 'main' | 'stop'; stop?: boolean; children?: ReactNode }) {
   return (
     <DialogTrigger onOpenChange={() => run.reset()}>
       <Button look={look}>{button}</Button>

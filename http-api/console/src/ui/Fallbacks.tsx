@@ -1,12 +1,12 @@
 import { useQueryErrorResetBoundary } from '@tanstack/react-query'
-import { Refusal } from '../api/gateway'
+import { ApiError } from '../api/gateway'
 import { Button, ButtonLink } from './Button'
 import { Page } from './Shell'
 
 /** Replaces a page that failed to load with the error and a retry button. */
-export function Failed({ error, reset }: { error: unknown; reset: () => void }) {
+export function ErrorPage({ error, reset }: { error: unknown; reset: () => void }) {
   const { reset: forget } = useQueryErrorResetBoundary()
-  const { title, lead } = told(error)
+  const { title, lead } = describeError(error)
   return (
     <Page title={title} lead={lead} actions={<><Button look="main" onPress={() => { forget(); reset() }}>Try again</Button><ButtonLink href="/">Home</ButtonLink></>}>
       {null}
@@ -14,8 +14,8 @@ export function Failed({ error, reset }: { error: unknown; reset: () => void }) 
   )
 }
 
-function told(error: unknown): { title: string; lead: string } {
-  if (!(error instanceof Refusal)) return error instanceof TypeError && /fetch|network|load/i.test(error.message)
+function describeError(error: unknown): { title: string; lead: string } {
+  if (!(error instanceof ApiError)) return error instanceof TypeError && /fetch|network|load/i.test(error.message)
     ? { title: 'The gateway is not responding', lead: 'It may be restarting. Try again in a moment.' }
     : { title: 'This page failed to load', lead: error instanceof Error ? error.message : String(error) }
   const { status, title, detail } = error.problem
@@ -24,10 +24,10 @@ function told(error: unknown): { title: string; lead: string } {
   return { title: title, lead: detail }
 }
 
-export function Lost() {
+export function NotFoundPage() {
   return <Page title="Page not found" actions={<ButtonLink look="main" href="/">Home</ButtonLink>}>{null}</Page>
 }
 
-export function Pending() {
+export function LoadingPage() {
   return <Page><p className="quiet" role="status">Loading …</p></Page>
 }

@@ -1,25 +1,25 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { Input, Label, Text, TextArea, TextField } from 'react-aria-components'
-import { Refusal } from '../api/gateway'
+import { ApiError } from '../api/gateway'
 import { heading } from '../workflow/names'
-import { Ask } from './Ask'
+import { ActionDialog } from './ActionDialog'
 import css from './Dialog.module.css'
 
 export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Marks a multi-line field as prose instead of code. */ prose?: boolean; options?: string[] }
-export type Filled = Record<string, string>
+export type FormValues = Record<string, string>
 
 /** A dialog that edits a resource. The gateway's validation errors appear beside the fields. */
-export function FormDialog({ button, title, act, fields, send, look, stop, children, done }: { button: string; title: string; act: string; fields: Field[]; send: (filled: Filled) => Promise<unknown>; look?: 'quiet' | 'plain' | 'main'; stop?: boolean; children?: ReactNode; done?: (answer: unknown) => void }) {
+export function FormDialog({ button, title, act, fields, send, look, stop, children, done }: { button: string; title: string; act: string; fields: Field[]; send: (filled: FormValues) => Promise<unknown>; look?: 'quiet' | 'plain' | 'main'; stop?: boolean; children?: ReactNode; done?: (answer: unknown) => void }) {
   const cache = useQueryClient()
-  const [filled, fill] = useState<Filled>({})
+  const [filled, fill] = useState<FormValues>({})
   const values = Object.fromEntries(fields.map(({ name, value = '' }) => [name, filled[name] ?? value]))
   const run = useMutation({ mutationFn: () => send(values), onSuccess: (answer) => { fill({}); done?.(answer); return cache.invalidateQueries() } })
-  const faults = run.error instanceof Refusal ? (run.error.problem.errors ?? []) : []
+  const faults = run.error instanceof ApiError ? (run.error.problem.errors ?? []) : []
   const about = (name: string) => faults.filter(({ pointer }) => pointer.split('/')[1] === name).map(({ pointer, message }) => (pointer.split('/').length > 2 ? `${pointer}: ${message}` : message)).join('; ')
   const rest = faults.filter(({ pointer }) => !fields.some(({ name }) => pointer.split('/')[1] === name))
   return (
-    <Ask button={button} title={title} act={act} run={{ ...run, error: faults.length > 0 ? null : run.error }} ready={fields.every(({ name, needed }) => !needed || values[name]!.trim() !== '')} look={look} stop={stop}>
+    <ActionDialog button={button} title={title} act={act} run={{ ...run, error: faults.length > 0 ? null : run.error }} ready={fields.every(({ name, needed }) => !needed || values[name]!.trim() !== '')} look={look} stop={stop}>
       {children}
       {fields.map(({ name, label = heading(name), hint, needed, lines, prose, options }) => options ? (
         <div key={name}><label htmlFor={`field-${name}`}>{label}</label><select id={`field-${name}`} value={values[name]} onChange={(event) => fill({ ...filled, [name]: event.target.value })}>{options.map((option) => <option key={option}>{option}</option>)}</select></div>
@@ -32,7 +32,7 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
         </TextField>
       ))}
       {rest.length > 0 && <ul className={css.fault}>{rest.map(({ pointer, message }) => <li key={pointer + message}>{pointer}: {message}</li>)}</ul>}
-    </Ask>
+    </ActionDialog>
   )
 }
 
@@ -46,7 +46,7 @@ export function json(text: string): unknown {
   }
 }
 
-export const listed = (text: string) => text.split(/[\n,]/).map((part) => part.trim()).filter(Boolean)
+export const splitList = (text: string) => text.split(/[\n,]/).map((part) => part.trim()).filter(Boolean)
 
 const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
 

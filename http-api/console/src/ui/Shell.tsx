@@ -2,14 +2,14 @@ import { useQuery } from '@tanstack/react-query'
 import { Link, Outlet } from '@tanstack/react-router'
 import { useEffect, useState, type ReactNode } from 'react'
 import { useLive } from '../api/live'
-import { me, mine } from '../api/reads'
+import { me, myApprovals } from '../api/reads'
 import { Button } from './Button'
 import { Agent, Approvals, Cluster, Crew, Home, Key, Letter, Limits, Memory, Moon, More, Policies, Runs, Seal, SignOut, Sun, Tool, Workflows } from './icons'
 import { Logo } from './Logo'
-import { said } from '../workflow/condition'
+import { toWords } from '../workflow/condition'
 import css from './Shell.module.css'
 
-const PLACES = [
+const MAIN_PAGES = [
   { to: '/', label: 'Home', icon: Home },
   { to: '/approvals', label: 'Approvals', icon: Approvals },
   { to: '/runs', label: 'Runs', icon: Runs },
@@ -19,7 +19,7 @@ const PLACES = [
 ]
 
 /** The administration pages. */
-export const ROOMS = [
+export const ADMIN_PAGES = [
   { to: '/memory', label: 'Memory', icon: Memory },
   { to: '/tools', label: 'Tools', icon: Tool },
   { to: '/policies', label: 'Policies', icon: Policies },
@@ -31,7 +31,7 @@ export const ROOMS = [
 ]
 
 export function Shell() {
-  const waiting = useQuery(mine).data?.items.length ?? 0
+  const waiting = useQuery(myApprovals).data?.items.length ?? 0
   const who = useQuery(me).data
   const up = useLive()
   return (
@@ -40,7 +40,7 @@ export function Shell() {
       <header className={css.bar}>
         <Link to="/" className={css.name}><Logo />Signalbox</Link>
         <nav aria-label="Main">
-          {PLACES.map(({ to, label, icon: Icon }) => (
+          {MAIN_PAGES.map(({ to, label, icon: Icon }) => (
             <Link key={to} to={to} activeOptions={{ exact: to === '/', includeSearch: false }} className={css.place}>
               <Icon size={18} strokeWidth={1.9} aria-hidden />
               <span>{label}</span>
@@ -49,13 +49,13 @@ export function Shell() {
           ))}
         </nav>
         <nav aria-label="Administration" className={css.admin}>
-          {ROOMS.map(({ to, label, icon: Icon }) => <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place}><Icon size={16} strokeWidth={1.9} aria-hidden /><span>{label}</span></Link>)}
+          {ADMIN_PAGES.map(({ to, label, icon: Icon }) => <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place}><Icon size={16} strokeWidth={1.9} aria-hidden /><span>{label}</span></Link>)}
         </nav>
         <div className={css.me}>
-          {who && <span className={css.who}><b>{who.name}</b><span className="quiet">{who.roles.map(said).join(', ') || (who.localAdmin ? 'administrator' : who.principal)}</span></span>}
+          {who && <span className={css.who}><b>{who.name}</b><span className="quiet">{who.roles.map(toWords).join(', ') || (who.localAdmin ? 'administrator' : who.principal)}</span></span>}
           <Link to="/more" className={css.more} aria-label="More"><More size={18} /></Link>
           <Theme />
-          <Button look="quiet" icon aria-label="Sign out" onPress={() => void leave()}><SignOut size={17} /></Button>
+          <Button look="quiet" icon aria-label="Sign out" onPress={() => void signOut()}><SignOut size={17} /></Button>
         </div>
       </header>
       <main id="content" className={css.content} tabIndex={-1}>
@@ -66,7 +66,7 @@ export function Shell() {
   )
 }
 
-async function leave() {
+async function signOut() {
   await fetch('/v1/session', { method: 'DELETE' }).catch(() => null)
   location.assign('/signin')
 }

@@ -26,7 +26,7 @@ export function Table<T>({ label, columns, rows, of, empty, more }: { label: str
 }
 
 /** A titled section of a page. */
-export function Board({ title, lead, actions, children }: { title: ReactNode; lead?: ReactNode; actions?: ReactNode; children: ReactNode }) {
+export function Card({ title, lead, actions, children }: { title: ReactNode; lead?: ReactNode; actions?: ReactNode; children: ReactNode }) {
   return (
     <section className={css.board}>
       <header><div><h2>{title}</h2>{lead && <p className="quiet">{lead}</p>}</div>{actions && <div className={css.actions}>{actions}</div>}</header>
@@ -36,6 +36,6 @@ export function Board({ title, lead, actions, children }: { title: ReactNode; le
 }
 
 /** A row of filters or inputs above a table. */
-export function Bar({ children }: { children: ReactNode }) {
+export function Toolbar({ children }: { children: ReactNode }) {
   return <div className={css.bar}>{children}</div>
 }

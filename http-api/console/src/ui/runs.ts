@@ -1,6 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { heading } from '../workflow/names'
-import { WORDS, type State } from './Aspect'
+import { STATE_LABELS, type State } from './StatusBadge'
 import type { Section } from './Track'
 
 export type Line = Schemas['RunLine']
@@ -24,7 +24,7 @@ export function stateOf(line: Line): State {
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
   const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
   const state = stateOf(line)
-  if (at.length === 0 && state !== 'done') return [{ name: line.status === 'cancelled' ? 'Cancelled' : WORDS[state], state }]
+  if (at.length === 0 && state !== 'done') return [{ name: line.status === 'cancelled' ? 'Cancelled' : STATE_LABELS[state], state }]
   if (state === 'done') return steps.map((name) => ({ name, state: 'done' }))
   const now = Math.max(...at.map((pointer) => Number(/^\/do\/(\d+)/.exec(pointer)?.[1] ?? 0)), 0)
   return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))

@@ -1,5 +1,5 @@
 import { isMap, type YAMLSeq } from 'yaml'
-import { into, need, outOf, Refused } from './edit'
+import { into, need, outOf, EditError } from './edit'
 import { write } from './scalar'
 import type { Changes } from './text'
 import { blockAt, listOf, type Path, type Workflow } from './tree'
@@ -16,15 +16,15 @@ export function addCase(workflow: Workflow, path: Path, name: string, when: stri
 
 export function removeCase(workflow: Workflow, path: Path, index: number): Changes {
   const list = switchOf(workflow, path)
-  if (list.blocks.length < 2) throw new Refused('A switch needs at least one branch. Delete the step instead.')
+  if (list.blocks.length < 2) throw new EditError('A switch needs at least one branch. Delete the step instead.')
   return outOf(workflow.text, list, index).changes
 }
 
 export function renameCase(workflow: Workflow, path: Path, index: number, name: string): Changes {
   const list = switchOf(workflow, path)
   const { nameAt, nameStyle } = need(list.blocks[index])
-  if (name.trim() === '') throw new Refused('Enter a name for the branch.')
-  if (list.blocks.some((other, i) => i !== index && other.name === name)) throw new Refused(`A branch named ${name} already exists.`)
+  if (name.trim() === '') throw new EditError('Enter a name for the branch.')
+  if (list.blocks.some((other, i) => i !== index && other.name === name)) throw new EditError(`A branch named ${name} already exists.`)
   return [{ from: nameAt.from, to: nameAt.to, insert: write(name, true, nameStyle) }]
 }
 

@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, type Node, type Scalar } from 'yaml'
-import { said } from './condition'
+import { toWords } from './condition'
 import type { Keys } from './edit'
 import { heading } from './names'
 import { value, type Block } from './tree'
@@ -105,7 +105,7 @@ function others(node: unknown, known: Field[], keys: Keys = []): Field[] {
   if (ELSEWHERE.includes(here) || known.some((one) => one.keys.join('.') === here)) return []
   const around = keys.length === 0 || [...known.map((one) => one.keys.join('.')), ...ELSEWHERE].some((one) => one.startsWith(`${here}.`))
   if (isMap(node) && around) return node.items.flatMap((pair) => others(pair.value, known, [...keys, String((pair.key as Scalar).value)]))
-  return [{ keys, label: heading(keys.map(String).map(said).slice(-2).join(' ')), as: isScalar(node) ? 'long' : isMap(node) ? 'values' : 'parts' }]
+  return [{ keys, label: heading(keys.map(String).map(toWords).slice(-2).join(' ')), as: isScalar(node) ? 'long' : isMap(node) ? 'values' : 'parts' }]
 }
 
 /** Returns the YAML node of a field. */

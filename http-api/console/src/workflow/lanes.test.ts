@@ -7,7 +7,7 @@ import { addStep, deleteStep, lanesOf, moveStep } from './lanes'
 import { apply } from './text'
 import { read } from './tree'
 import { duration, heading } from './names'
-import { condition, deed } from './words'
+import { condition, describeStep } from './describe'
 
 const text = readFileSync(new URL('./invoice.yaml', import.meta.url), 'utf8')
 const workflow = read(text)
@@ -61,7 +61,7 @@ it('parses simple conditions and leaves others as expressions', () => {
 })
 
 it('describes a step in words', () => {
-  expect(main.blocks.map(deed)).toEqual([
+  expect(main.blocks.map(describeStep)).toEqual([
     'Ask the agent bookkeeper', 'At the same time', 'Which way?', 'Note decided by and reason', 'Ask a buyer', 'Ask a treasurer',
     'Wait 4 hours', 'Use bank.transfer', 'For each line in invoice lines', 'Wait until bank.transfer.settled arrives'])
   expect(heading('checkSupplier')).toBe('Check supplier')

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { check } from './check'
-import { Refused } from './edit'
+import { EditError } from './edit'
 import { addStep, beside, deleteStep, lanesOf, moveStep, thenOf, type Spot } from './lanes'
 import { apply, type Changes } from './text'
 import { every, listAt, read, type Block, type List, type Workflow } from './tree'
@@ -70,7 +70,7 @@ function tried(workflow: Workflow, edit: () => Changes): Workflow | null {
   try {
     return read(apply(workflow.text, edit()))
   } catch (refusal) {
-    if (refusal instanceof Refused) return null
+    if (refusal instanceof EditError) return null
     throw refusal
   }
 }
@@ -119,5 +119,5 @@ for (const [what, text] of Object.entries(TEXTS)) {
 
 it('refuses to delete a switch whose branches contain steps', () => {
   const workflow = read(text)
-  expect(() => deleteStep(workflow, [...every(workflow.main)].find(({ name }) => name === 'howMuch')!.path)).toThrow(Refused)
+  expect(() => deleteStep(workflow, [...every(workflow.main)].find(({ name }) => name === 'howMuch')!.path)).toThrow(EditError)
 })

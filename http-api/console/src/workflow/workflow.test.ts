@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { describe, expect, it } from 'vitest'
-import { insert, move, put, Refused, remove, rename, thens } from './edit'
+import { insert, move, put, EditError, remove, rename, thens } from './edit'
 import { begin, record, redo, TYPING, undo } from './history'
 import { source } from './scalar'
 import { apply, invert, type Changes } from './text'
@@ -132,7 +132,7 @@ function tried(edit: () => Changes): Changes | null {
   try {
     return edit()
   } catch (refusal) {
-    if (refusal instanceof Refused) return null
+    if (refusal instanceof EditError) return null
     throw refusal
   }
 }

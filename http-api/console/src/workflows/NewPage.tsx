@@ -2,11 +2,11 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { versions } from '../editor/calls'
-import { draftOf, keep } from '../editor/draft'
+import { draftOf, saveDraft } from '../editor/draft'
 import { Button } from '../ui/Button'
 import { Page } from '../ui/Shell'
 import css from './Lists.module.css'
-import { begun, named, TEMPLATES } from './templates'
+import { instantiate, slug, TEMPLATES } from './templates'
 
 /** Creates a draft from a name and a template. Nothing is published. */
 export default function NewPage() {
@@ -16,7 +16,7 @@ export default function NewPage() {
   const [fault, setFault] = useState('')
   const queries = useQueryClient()
   const navigate = useNavigate()
-  const name = named(title)
+  const name = slug(title)
   async function begin() {
     if (name === '') return setFault('The name must contain letters or digits.')
     try {
@@ -25,7 +25,7 @@ export default function NewPage() {
     } catch (error) {
       return setFault((error as Error).message)
     }
-    keep(namespace, name, { text: begun(TEMPLATES[chosen]!, { title: title.trim(), name, namespace }), base: null, at: new Date().toISOString() })
+    saveDraft(namespace, name, { text: instantiate(TEMPLATES[chosen]!, { title: title.trim(), name, namespace }), base: null, at: new Date().toISOString() })
     await navigate({ to: `/workflows/${namespace}/${name}` })
   }
   return (

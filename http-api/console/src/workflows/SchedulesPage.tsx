@@ -6,7 +6,7 @@ import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
 import css from './Lists.module.css'
 import { schedules } from './list'
-import { rhythm } from './schedule'
+import { describeSchedule } from './schedule'
 
 /** Lists the scheduled workflows, ordered by their next start. */
 export default function SchedulesPage() {
@@ -23,7 +23,7 @@ export default function SchedulesPage() {
             return (
               <div key={`${namespace}/${name}/${one.kind}`} className={css.line}>
                 <Link to="/workflows/$namespace/$name" params={{ namespace, name }} className={css.name}><b>{heading(name)}</b><span>{namespace}, version {version}</span></Link>
-                <span>{rhythm(one)}</span>
+                <span>{describeSchedule(one)}</span>
                 <span className={css.when}>{one.nextAt ? `next ${moment(one.nextAt)}` : 'after the previous run ends'}</span>
                 {one.lastRun ? <Link to="/runs/$id" params={{ id: one.lastRun }}>last {one.lastAt ? moment(one.lastAt) : 'run'}</Link> : <span className={css.when}>no runs yet</span>}
               </div>

@@ -2,8 +2,8 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { source, versions } from '../editor/calls'
-import { Diff, Words } from '../editor/Diff'
-import { keep } from '../editor/draft'
+import { Diff, ChangeList } from '../editor/Diff'
+import { saveDraft } from '../editor/draft'
 import { Button, ButtonLink } from '../ui/Button'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
@@ -22,7 +22,7 @@ export default function VersionsPage() {
   const old = useQuery(source(namespace, name, before)).data
   const navigate = useNavigate()
   const back = () => {
-    keep(namespace, name, { text: now!, base: all[0]!.version, at: new Date().toISOString() })
+    saveDraft(namespace, name, { text: now!, base: all[0]!.version, at: new Date().toISOString() })
     void navigate({ to: `/workflows/${namespace}/${name}` })
   }
   return (
@@ -34,7 +34,7 @@ export default function VersionsPage() {
           </nav>
           <section className={css.detail} aria-label={`Version ${chosen}`}>
             <header><h2>{before ? `From ${before} to ${chosen}` : `Version ${chosen} (first version)`}</h2>{at > 0 && now !== undefined && <Button onPress={back}>Restore as draft …</Button>}</header>
-            {now === undefined || old === undefined ? <p className="quiet">Loading …</p> : <>{before && <Words changes={changes(old, now)} />}<Diff before={old} after={now} /></>}
+            {now === undefined || old === undefined ? <p className="quiet">Loading …</p> : <>{before && <ChangeList changes={changes(old, now)} />}<Diff before={old} after={now} /></>}
           </section>
         </div>
       )}

@@ -2,7 +2,7 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { drafts } from '../editor/draft'
-import { Aspect, WORDS } from '../ui/Aspect'
+import { StatusBadge, STATE_LABELS } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
@@ -10,7 +10,7 @@ import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
 import css from './Lists.module.css'
 import { recent, schedules, workflows } from './list'
-import { rhythm } from './schedule'
+import { describeSchedule } from './schedule'
 
 /** Lists the workflows with their schedules and recent runs. */
 export default function WorkflowsPage() {
@@ -43,9 +43,9 @@ export default function WorkflowsPage() {
               <Link to="/workflows/$namespace/$name" params={{ namespace, name }} className={css.name}>
                 <b>{heading(name)}</b><span>{namespace}, version {version}{versions > 1 && ` of ${versions}`}{createdAt && `, ${moment(createdAt)}`}</span>
               </Link>
-              <span className={css.when}>{clock ? <>{rhythm(clock)}{clock.nextAt && <span>next {moment(clock.nextAt)}</span>}</> : begun.some((draft) => draft.name === name && draft.namespace === namespace) ? <span className={css.draft}>Your draft</span> : null}</span>
+              <span className={css.when}>{clock ? <>{describeSchedule(clock)}{clock.nextAt && <span>next {moment(clock.nextAt)}</span>}</> : begun.some((draft) => draft.name === name && draft.namespace === namespace) ? <span className={css.draft}>Your draft</span> : null}</span>
               <span className={css.runs}>
-                {runs.filter(of(one)).slice(0, 5).map((run) => <Link key={run.id} to="/runs/$id" params={{ id: run.id }} title={`${WORDS[stateOf(run)]}, ${moment(run.startedAt)}`}><Aspect state={stateOf(run)} small word={false} /></Link>)}
+                {runs.filter(of(one)).slice(0, 5).map((run) => <Link key={run.id} to="/runs/$id" params={{ id: run.id }} title={`${STATE_LABELS[stateOf(run)]}, ${moment(run.startedAt)}`}><StatusBadge state={stateOf(run)} small word={false} /></Link>)}
               </span>
               <ButtonLink href={`/workflows/${namespace}/${name}/start`} aria-label={`Start ${heading(name)}`}>Start …</ButtonLink>
             </div>

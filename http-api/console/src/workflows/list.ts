@@ -1,5 +1,5 @@
 import { queryOptions } from '@tanstack/react-query'
-import { gateway, got, read, type Schemas } from '../api/gateway'
+import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 
 export interface Listed { namespace: string; name: string; version: string; versions: number; createdAt: string }
 
@@ -13,7 +13,7 @@ export const workflows = queryOptions({
     const found = new Map<string, Listed>()
     let cursor: string | undefined
     for (let page = 0; page < PAGES; page++) {
-      const { items, nextCursor } = await got<Schemas['WorkflowPage']>(gateway.GET('/v1/workflows', { params: { query: { limit: 500, ...(cursor && { cursor }) } }, signal }))
+      const { items, nextCursor } = await unwrap<Schemas['WorkflowPage']>(gateway.GET('/v1/workflows', { params: { query: { limit: 500, ...(cursor && { cursor }) } }, signal }))
       for (const { namespace, name, version, createdAt = '' } of items) {
         const key = `${namespace}/${name}`
         const known = found.get(key)

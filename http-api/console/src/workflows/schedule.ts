@@ -3,7 +3,7 @@ import { duration } from '../workflow/names'
 const DAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday']
 
 /** Describes a schedule in words. A complex cron expression is shown unchanged. */
-export function rhythm({ kind, expression }: { kind: string; expression: string }): string {
+export function describeSchedule({ kind, expression }: { kind: string; expression: string }): string {
   if (kind === 'every') return `Every ${duration(expression).replace(/^1 /, '')}`
   if (kind === 'after') return `${duration(expression)} after the previous run ends`.replace(/^./, (letter) => letter.toUpperCase())
   const [, zone, fields = expression] = /^(?:CRON_TZ=(\S+) )?(.*)$/.exec(expression) ?? []

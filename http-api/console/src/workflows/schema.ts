@@ -41,11 +41,11 @@ export function shape(schema: Schema): Shape {
 }
 
 /** Returns the initial value of a form, using only the defaults and constants in the schema. */
-export function beginning(given: Schema, root = given, depth = 0): unknown {
+export function initialValue(given: Schema, root = given, depth = 0): unknown {
   const schema = resolved(given, root)
   if (schema.default !== undefined) return schema.default
   if (schema.const !== undefined) return schema.const
   if (shape(schema) !== 'group' || depth > 8) return undefined
-  const parts = Object.entries(schema.properties!).map(([key, part]) => [key, beginning(part, root, depth + 1)] as const).filter(([, value]) => value !== undefined)
+  const parts = Object.entries(schema.properties!).map(([key, part]) => [key, initialValue(part, root, depth + 1)] as const).filter(([, value]) => value !== undefined)
   return parts.length > 0 || depth === 0 ? Object.fromEntries(parts) : undefined
 }

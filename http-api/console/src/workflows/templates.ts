@@ -16,10 +16,10 @@ export const TEMPLATES: Template[] = [empty, askFirst, agentAnswers, watchAnAddr
 })
 
 /** Derives a workflow name from a title: `Pay an invoice` becomes `pay-an-invoice`. */
-export const named = (title: string) => title.normalize('NFKD').toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 60).replace(/-+$/, '')
+export const slug = (title: string) => title.normalize('NFKD').toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 60).replace(/-+$/, '')
 
 /** Returns the text of a template with the given title, name and namespace. */
-export function begun(template: Template, given: { title: string; name: string; namespace: string }): string {
+export function instantiate(template: Template, given: { title: string; name: string; namespace: string }): string {
   let text = template.text.replace(/^ {2}summary: .*\n/m, '')
   for (const [key, word] of Object.entries(given)) text = apply(text, put(read(text), [], ['document', key], word))
   return text

@@ -2,13 +2,13 @@ import { expect, it } from 'vitest'
 import { check } from '../workflow/check'
 import { known, sampleAt } from '../workflow/sample'
 import { read } from '../workflow/tree'
-import { rhythm } from './schedule'
-import { beginning, shape } from './schema'
-import { begun, named, TEMPLATES } from './templates'
+import { describeSchedule } from './schedule'
+import { initialValue, shape } from './schema'
+import { instantiate, slug, TEMPLATES } from './templates'
 
 it('has templates that are valid under any name', () => {
   for (const template of TEMPLATES) {
-    const text = begun(template, { title: 'Größe: 5, "so"', name: named('Größe: 5, "so"'), namespace: 'billing' })
+    const text = instantiate(template, { title: 'Größe: 5, "so"', name: slug('Größe: 5, "so"'), namespace: 'billing' })
     expect(check(text)).toEqual([])
     expect(read(text).document.toJS()).toMatchObject({ document: { title: 'Größe: 5, "so"', name: 'gro-e-5-so', namespace: 'billing', version: '1.0.0' } })
   }
@@ -17,11 +17,11 @@ it('has templates that are valid under any name', () => {
 it('derives form fields from a schema', () => {
   expect([{ type: 'string' }, { type: ['integer', 'null'] }, { enum: [1, 2] }, { type: 'array', items: { type: 'string' } }, { properties: {} }, {}, { type: 'array' }].map(shape))
     .toEqual(['text', 'whole', 'choice', 'texts', 'group', 'json', 'json'])
-  expect(beginning({ properties: { a: { default: 3 }, b: { type: 'string' }, c: { $ref: '#/$defs/c' } }, $defs: { c: { properties: { d: { const: 'x' } } } } })).toEqual({ a: 3, c: { d: 'x' } })
+  expect(initialValue({ properties: { a: { default: 3 }, b: { type: 'string' }, c: { $ref: '#/$defs/c' } }, $defs: { c: { properties: { d: { const: 'x' } } } } })).toEqual({ a: 3, c: { d: 'x' } })
 })
 
 it('describes a schedule', () => {
-  expect([['every', 'PT1H'], ['every', 'PT15M'], ['after', 'P1D'], ['cron', '0 9 * * 1-5'], ['cron', '5 * * * *'], ['cron', 'CRON_TZ=Europe/Zurich 30 7 * * 1'], ['cron', '*/5 * * * *']].map(([kind, expression]) => rhythm({ kind: kind!, expression: expression! })))
+  expect([['every', 'PT1H'], ['every', 'PT15M'], ['after', 'P1D'], ['cron', '0 9 * * 1-5'], ['cron', '5 * * * *'], ['cron', 'CRON_TZ=Europe/Zurich 30 7 * * 1'], ['cron', '*/5 * * * *']].map(([kind, expression]) => describeSchedule({ kind: kind!, expression: expression! })))
     .toEqual(['Every hour', 'Every 15 minutes', '1 day after the one before has ended', 'On weekdays at 9:00 UTC', 'Every hour, 5 minutes past', 'Every Monday at 7:30 (Europe/Zurich)', 'By the clock: */5 * * * *'])
 })
 
