@@ -34,6 +34,6 @@ describe('a history summarized as steps', () => {
   })
 
   it('reports the approver, the channel and the reason', () => {
-    expect(describeEvent(events(['approval.decided', '/do/0/ask', { vote: { by: 'user:jana', decision: 'approve', via: 'slack:finance', reason: 'Matches the order.' } }])[0]!)).toEqual({ who: 'jana', what: 'approved, through slack: “Matches the order.”' })
+    expect(describeEvent(events(['approval.decided', '/do/0/ask', { vote: { by: 'user:jana', decision: 'approve', via: 'slack:finance', reason: 'Matches the order.' } }])[0]!)).toEqual({ who: 'jana', what: 'approved via slack: “Matches the order.”' })
   })
 })

@@ -32,7 +32,7 @@ it('rewrites a structured field and nothing else', () => {
   expect(edit((now) => clear(now, path, ['with', 'details']), changed)).toBe(text)
   const people = edit((now) => rewrite(now, path, ['with', 'approvers'], "['role:treasurer', 'user:mira']"))
   expect(task(people, 'askTreasurer').with).toMatchObject({ approvers: ['role:treasurer', 'user:mira'] })
-  expect(() => edit((now) => rewrite(now, path, ['with', 'details'], 'a: [1'))).toThrow('cannot be read')
+  expect(() => edit((now) => rewrite(now, path, ['with', 'details'], 'a: [1'))).toThrow('Invalid YAML')
 })
 
 it('preserves the bytes of an unchanged structured field', () => {

@@ -62,15 +62,15 @@ it('parses simple conditions and leaves others as expressions', () => {
 
 it('describes a step in words', () => {
   expect(main.blocks.map(describeStep)).toEqual([
-    'Ask the agent bookkeeper', 'At the same time', 'Which way?', 'Note decided by and reason', 'Ask a buyer', 'Ask a treasurer',
-    'Wait 4 hours', 'Use bank.transfer', 'For each line in invoice lines', 'Wait until bank.transfer.settled arrives'])
+    'Call the agent bookkeeper', 'In parallel', 'Branch on a condition', 'Set decided by and reason', 'Request approval from a buyer', 'Request approval from a treasurer',
+    'Wait 4 hours', 'Call bank.transfer', 'For each line in invoice lines', 'Wait until bank.transfer.settled arrives'])
   expect(heading('checkSupplier')).toBe('Check supplier')
   expect(duration('PT24H')).toBe('24 hours')
 })
 
 it('reports a missing target', () => {
   expect(check(text)).toEqual([])
-  expect(check(text.replaceAll('then: pay', 'then: pai'))[0]!.message).toBe('Note small leads to pai, which is not in this list.')
+  expect(check(text.replaceAll('then: pay', 'then: pai'))[0]!.message).toBe('Note small continues with pai, which is not in the same list.')
 })
 
 it('shows changed lines with a little context', () => {

@@ -22,7 +22,7 @@ it('derives form fields from a schema', () => {
 
 it('describes a schedule', () => {
   expect([['every', 'PT1H'], ['every', 'PT15M'], ['after', 'P1D'], ['cron', '0 9 * * 1-5'], ['cron', '5 * * * *'], ['cron', 'CRON_TZ=Europe/Zurich 30 7 * * 1'], ['cron', '*/5 * * * *']].map(([kind, expression]) => describeSchedule({ kind: kind!, expression: expression! })))
-    .toEqual(['Every hour', 'Every 15 minutes', '1 day after the one before has ended', 'On weekdays at 9:00 UTC', 'Every hour, 5 minutes past', 'Every Monday at 7:30 (Europe/Zurich)', 'By the clock: */5 * * * *'])
+    .toEqual(['Every hour', 'Every 15 minutes', '1 day after the previous run ends', 'On weekdays at 9:00 UTC', 'Every hour, 5 minutes past', 'Every Monday at 7:30 (Europe/Zurich)', 'Cron: */5 * * * *'])
 })
 
 it('finds the values that a step saw in a history', () => {
