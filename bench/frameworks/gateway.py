@@ -1,4 +1,4 @@
-"""Nodes of a gateway behind one address, with the desk's model and tools."""
+"""Runs gateway nodes behind one address, configured with the mock model and tools."""
 
 import json
 import os
@@ -15,24 +15,24 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from desk import PARAMETERS, TOOLS, Desk
 from packages import HOME
+from shop import PARAMETERS, TOOLS, MockShop
 
 
 class Gateway(socketserver.ThreadingTCPServer):
-    """A balancer that gives each connection to a node that is ready."""
+    """A load balancer that forwards each connection to a ready node."""
 
     daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, data: Path, nodes: int, desk: Desk) -> None:
-        super().__init__(("127.0.0.1", 0), _Passage)
+    def __init__(self, data: Path, nodes: int, shop: MockShop) -> None:
+        super().__init__(("127.0.0.1", 0), _Proxy)
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.data = data
         self.port = random.randrange(13_000, 14_990)
         self.ready = set(range(1, nodes + 1))
         self.options = ["--port", str(self.port), "--nodes", str(nodes)]
-        self.environment = {**os.environ, "OPENAI_BASE_URL": desk.url + "/v1", "OPENAI_API_KEY": ""}
+        self.environment = {**os.environ, "OPENAI_BASE_URL": shop.url + "/v1", "OPENAI_API_KEY": ""}
         self.admin = self.key = ""
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -49,14 +49,14 @@ class Gateway(socketserver.ThreadingTCPServer):
             raise RuntimeError(done.stdout + done.stderr)
 
     def ask(self, method: str, path: str, body: object = None) -> Any:
-        """As the administrator; raises OSError for any failure."""
+        """Sends a request as the administrator. Raises OSError for any failure."""
         headers = {"Authorization": f"Bearer {self.admin}", "Content-Type": "application/json"}
         request = urllib.request.Request(self.url + path, None if body is None else json.dumps(body).encode(), headers, method=method)
         with urllib.request.urlopen(request, timeout=60) as response:
             return json.loads(response.read() or "null")
 
     def kill(self, node: int) -> None:
-        """SIGKILL; returns once the node is back."""
+        """Kills a node with SIGKILL and returns when it has restarted."""
         self.ready.remove(node)
         os.kill(int((self.data / f"node-{node}.pid").read_text()), signal.SIGKILL)
         threading.Event().wait(1)
@@ -64,7 +64,7 @@ class Gateway(socketserver.ThreadingTCPServer):
         self.ready.add(node)
 
 
-class _Passage(socketserver.BaseRequestHandler):
+class _Proxy(socketserver.BaseRequestHandler):
     server: Gateway
 
     def handle(self) -> None:
@@ -85,11 +85,11 @@ def _copy(source: socket.socket, target: socket.socket) -> None:
 
 
 @contextmanager
-def running(desk: Desk, nodes: int = 1) -> Iterator[Gateway]:
-    """Its `key` may call the shop's tools and any model, and nothing else."""
+def running(shop: MockShop, nodes: int = 1) -> Iterator[Gateway]:
+    """Starts a gateway. Its `key` may call only the shop's tools and the models."""
     with tempfile.TemporaryDirectory(prefix="signalbox-frameworks") as folder:
         Path(folder).chmod(0o711)  # the database may run as another user
-        it = Gateway(Path(folder), nodes, desk)
+        it = Gateway(Path(folder), nodes, shop)
         try:
             it.launcher("start", *it.options)
             it.admin = (it.data / "admin.key").read_text().strip()
@@ -99,11 +99,11 @@ def running(desk: Desk, nodes: int = 1) -> Iterator[Gateway]:
                     "description": about,
                     "risk": "write",
                     "parameters": PARAMETERS,
-                    "config": {"method": "post", "url": f"{desk.url}/shop/{name}"},
+                    "config": {"method": "post", "url": f"{shop.url}/shop/{name}"},
                 }
                 it.ask("PUT", f"/v1/tools/shop.{name}", {**tool, "approvers": ["role:admin"] if name == "refund" else []})
-            it.ask("PUT", "/v1/roles/desk", {"permissions": ["tool:shop.*:call", "model:*:call"]})
-            it.key = it.ask("POST", "/v1/keys", {"principal": "service:desk", "roles": ["desk"]})["secret"]
+            it.ask("PUT", "/v1/roles/shop", {"permissions": ["tool:shop.*:call", "model:*:call"]})
+            it.key = it.ask("POST", "/v1/keys", {"principal": "service:shop", "roles": ["shop"]})["secret"]
             yield it
         finally:
             it.launcher("stop")

@@ -1,4 +1,4 @@
-"""Environments with pinned packages, in target/python. As a program: prints the Python for a folder's requirements.txt."""
+"""Creates virtual environments in target/python. As a script, prints the interpreter for a folder's requirements.txt."""
 
 import subprocess
 import sys
@@ -8,7 +8,7 @@ HOME = Path(__file__).resolve().parents[2]
 MADE = HOME / "target/python"
 EXAMPLES = HOME / "examples/frameworks"
 FRAMEWORKS = ("langgraph", "crewai", "autogen", "agent-framework", "openai-agents")
-#: no framework is to report to its makers
+#: Disables the telemetry of the frameworks.
 QUIET = {
     "CREWAI_DISABLE_TELEMETRY": "true",
     "CREWAI_TRACING_ENABLED": "false",
@@ -27,7 +27,7 @@ def uv(*arguments: str | Path) -> None:
 
 
 def python(folder: Path, *more: str | Path) -> Path:
-    """One that has what the folder requires."""
+    """Returns an interpreter with the packages in the folder's requirements.txt."""
     place = MADE / folder.name
     uv("venv", "--allow-existing", "--python", sys.executable, place)
     uv("pip", "install", "--python", place, "-r", folder / "requirements.txt", *more)

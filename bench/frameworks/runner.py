@@ -1,6 +1,6 @@
-"""Lives of an example agent, each a process of its own.
+"""Runs an example agent repeatedly, each time in a new process.
 
-Each is forked from one that has imported the framework and done nothing else, so that no kill is spent on the imports.
+Each process is forked from a parent that has only imported the framework, so that no kill lands during the imports.
 """
 
 import asyncio
@@ -24,14 +24,14 @@ OVER = "\n-- over --\n"
 LONGEST = 120
 
 
-class Lives:
+class AgentRunner:
     def __init__(self, framework: str) -> None:
         command = [python(EXAMPLES / framework), Path(__file__), EXAMPLES / framework / "agent.py"]
         self.parent = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env={**os.environ, **QUIET})
         self.asking = threading.Lock()
 
-    def live(self, environment: dict[str, str], dies: Callable[[], bool]) -> str | None:
-        """What the agent printed, or None where it got SIGKILL because `dies` said so."""
+    def run(self, environment: dict[str, str], dies: Callable[[], bool]) -> str | None:
+        """Runs the agent and returns its output, or None if it was killed because `dies` returned true."""
         assert self.parent.stdin and self.parent.stdout
         with tempfile.NamedTemporaryFile() as output:
             with self.asking:
@@ -55,7 +55,7 @@ def serve(example: str) -> None:
     main = runpy.run_path(example)["main"]
     for late in ("openai.resources", "mcp"):
         importlib.import_module(late)
-    # no child is waited for, so its number stays its own until it is killed
+    # Children are never reaped, so a child's PID cannot be reused before it is killed.
     for line in sys.stdin:
         output, environment = json.loads(line)
         if child := os.fork():

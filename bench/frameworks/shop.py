@@ -1,6 +1,6 @@
-"""Stand-ins on loopback: a scripted model in OpenAI's wire format, and a shop's three tools, over HTTP and over MCP.
+"""Mock services on loopback: a scripted model in OpenAI's format, and three shop tools over HTTP and MCP.
 
-The shop knows no idempotency keys: each request that arrives takes effect.
+The shop ignores idempotency keys, so every request takes effect.
 """
 
 import json
@@ -23,8 +23,8 @@ def receipt(tool: str) -> dict[str, str]:
     return {"receipt": f"{tool}-done"}
 
 
-class Desk(ThreadingHTTPServer):
-    """`slow` and `thinking` are seconds."""
+class MockShop(ThreadingHTTPServer):
+    """Serves the model and the shop. `slow` is the delay of slow tools and `thinking` that of the model, in seconds."""
 
     request_queue_size = 128
 
@@ -33,9 +33,9 @@ class Desk(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.slow = slow
         self.thinking = thinking
-        #: order and tool
+        #: The order and tool of each executed call.
         self.effects: list[tuple[str, str]] = []
-        #: order, and how far its agent had come
+        #: The order and the agent's progress at each model reply.
         self.replies: list[tuple[str, tuple[object, ...]]] = []
         self.last: dict[str, Any] = {}
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -49,7 +49,7 @@ class Desk(ThreadingHTTPServer):
         return receipt(tool)
 
     def think(self, request: dict[str, Any]) -> dict[str, Any]:
-        """Wants note and collect at once, then refund, each until it has seen the receipt."""
+        """Requests note and collect together and then refund, repeating each until it sees the receipt."""
         self.last = request
         order = re.search(r"order (\w+)", json.dumps(request["messages"]))
         if not order or not request.get("tools"):
@@ -78,7 +78,7 @@ class Desk(ThreadingHTTPServer):
 
 
 class _Requests(BaseHTTPRequestHandler):
-    server: Desk
+    server: MockShop
 
     def log_message(self, format: str, *args: Any) -> None:
         pass
@@ -87,7 +87,7 @@ class _Requests(BaseHTTPRequestHandler):
         self.send({}, 405)
 
     def do_POST(self) -> None:
-        with suppress(ConnectionError, json.JSONDecodeError):  # of a caller that was killed
+        with suppress(ConnectionError, json.JSONDecodeError):  # The caller was killed.
             request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             match self.path.split("/")[1:]:
                 case ["v1", "chat", "completions"]:
@@ -139,7 +139,7 @@ class _Requests(BaseHTTPRequestHandler):
                     "result": {"tools": [{"name": name, "description": about, "inputSchema": PARAMETERS} for name, about in TOOLS.items()]}
                 }
             case "tools/call":
-                time.sleep(self.server.slow if params["name"] == "refund" else 0)  # the person, who is asked each time
+                time.sleep(self.server.slow if params["name"] == "refund" else 0)  # Simulates an approval for each call.
                 return {
                     "result": {
                         "content": [{"type": "text", "text": json.dumps(self.server.act(params["name"], params["arguments"]["order"]))}]

@@ -1,6 +1,6 @@
-# Reviews every pull request that is opened: a policy scan and an agent look at its diff, an internal
-# database says whose repository it is and which data it holds, and where there is risk a compliance
-# officer decides before the commit gets its status.
+# Reviews each new pull request. A policy scan and an agent examine the diff, and an internal database
+# supplies the repository's owner and data class. If there is a risk, a compliance officer must decide
+# before the commit status is set.
 document:
   dsl: '1.0.3'
   namespace: compliance
@@ -8,14 +8,14 @@ document:
   version: '1.0.0'
   title: Compliance review of a pull request
 
-# A signed GitHub delivery at POST /v1/hooks/github becomes this event; the same delivery acts once.
+# A signed GitHub delivery at POST /v1/hooks/github becomes this event; repeated deliveries are ignored.
 schedule:
   on:
     one:
       with:
         type: com.github.pull_request.opened
 
-# The input is the list of the events that started the run; of GitHub's long payload only this is needed.
+# The input is the list of events that started the run. Only these fields of GitHub's payload are kept.
 input:
   from: >-
     ${ .[0].data | {
@@ -25,8 +25,8 @@ input:
 
 use:
   retries:
-    # Waits 1, 2, 4, ... seconds, or as long as the other side asks; gives up after four minutes.
-    # What GitHub, Jira or Slack refuse for good is not tried again.
+    # Waits 1, 2, 4, ... seconds between attempts, or as long as the server asks, for up to four minutes.
+    # Permanent errors from GitHub, Jira or Slack are not retried.
     outage:
       when: ${ $error.status == 429 or $error.status >= 500 }
       delay: { seconds: 1 }
@@ -189,7 +189,7 @@ do:
         expires: PT24H
         escalate:
           - { after: PT1H, to: ['role:security-lead'] }
-      # an expired question counts as a no
+      # An expired approval request counts as a rejection.
       output:
         as: '${ { approved: (.decision == "approve"), decision: .decision, by: .by, reason: (.reason // "") } }'
       export: { as: '${ $context + { verdict: . } }' }

@@ -62,7 +62,7 @@ class Generation(BuildHookInterface):
         source = Path(self.root, "../../http-api/src/main/resources/io/signalbox/http/openapi.yaml").resolve()
         package = Path(self.root, "src/signalbox")
         if not source.exists() and (package / "operations.py").exists():
-            return  # a source distribution brings them along
+            return  # A source distribution already contains the generated files.
         options = "--input-file-type openapi --output-model-type typing.TypedDict --target-python-version 3.11 --disable-timestamp --formatters builtin --no-use-closed-typed-dict"
         subprocess.run(
             [sys.executable, "-m", "datamodel_code_generator", *options.split(), "--input", source, "--output", package / "models.py"],

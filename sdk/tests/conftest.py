@@ -2,26 +2,26 @@ import os
 import subprocess
 
 import pytest
-from desk import Desk
 from gateway import running
 from packages import HOME, QUIET
+from shop import MockShop
 from signalbox import Client
 
 ASKS = """
-document: {dsl: '1.0.3', namespace: desk, name: asks, version: '1.0.0'}
+document: {dsl: '1.0.3', namespace: shop, name: asks, version: '1.0.0'}
 do:
   - which: {call: approval, with: {title: 'Which track?', question: true, approvers: ['role:admin']}, output: {as: '"Track " + .reason'}}
 """
 
 
 @pytest.fixture(scope="session")
-def desk():
-    return Desk(slow=0.5, thinking=0.2)
+def shop():
+    return MockShop(slow=0.5, thinking=0.2)
 
 
 @pytest.fixture(scope="session")
-def gateway(desk):
-    with running(desk) as it:
+def gateway(shop):
+    with running(shop) as it:
         admin = Client(it.url, it.admin)
         admin.put_agent("porter", {"model": "openai/m"})
         admin.deploy_workflow(ASKS)

@@ -52,17 +52,17 @@ def test_an_agents_answer_is_streamed(connect):
     asyncio.run(scenario())
 
 
-def test_a_question_is_answered_followed_or_cancelled(connect, desk, version):
+def test_a_question_is_answered_followed_or_cancelled(connect, shop, version):
     async def scenario():
-        client = await connect("workflow.desk.asks", False)
+        client = await connect("workflow.shop.asks", False)
         task, other = (await send(client, "Go"))[0].task, (await send(client, "Go"))[0].task
         assert (task.status.state, task.status.message.parts[0].text) == (State.TASK_STATE_INPUT_REQUIRED, "Which track?")
-        await client.create_task_push_notification_config(types.TaskPushNotificationConfig(task_id=task.id, id="r", url=desk.url))
+        await client.create_task_push_notification_config(types.TaskPushNotificationConfig(task_id=task.id, id="r", url=shop.url))
         assert (
             await client.get_task_push_notification_config(types.GetTaskPushNotificationConfigRequest(task_id=task.id, id="r"))
-        ).url == desk.url
+        ).url == shop.url
         await client.delete_task_push_notification_config(types.DeleteTaskPushNotificationConfigRequest(task_id=task.id, id="r"))
-        news = (await connect("workflow.desk.asks", True)).subscribe(types.SubscribeToTaskRequest(id=task.id))
+        news = (await connect("workflow.shop.asks", True)).subscribe(types.SubscribeToTaskRequest(id=task.id))
         assert (await anext(news)).task.id == task.id
         assert (await send(client, "9", task_id=task.id))[0].task.artifacts[0].parts[0].text == "Track 9"
         assert [it async for it in news][-1].status_update.status.state == State.TASK_STATE_COMPLETED
@@ -130,7 +130,7 @@ def test_a_remote_agent_is_a_tool_and_a_member_of_a_crew(admin, remote):
 
 def test_a_workflow_calls_it_by_card_or_by_address(admin, remote):
     admin.deploy_workflow("""
-document: {dsl: '1.0.3', namespace: desk, name: calls, version: '1.0.0'}
+document: {dsl: '1.0.3', namespace: shop, name: calls, version: '1.0.0'}
 do:
   - send:
       call: a2a
@@ -145,5 +145,5 @@ do:
         server: '${ $workflow.input.url + "/rpc" }'
         parameters: {message: {parts: [{kind: text, text: '${ .artifacts[0].parts[0].text + " aboard" }'}]}}
 """)
-    events = output(admin, "desk", "calls", {"url": remote})
+    events = output(admin, "shop", "calls", {"url": remote})
     assert (events[-2]["artifact"]["parts"][0]["text"], events[-1]["status"]["state"]) == ("ALL ABOARD", "completed")

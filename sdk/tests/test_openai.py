@@ -5,9 +5,9 @@ import uuid
 
 import openai
 import pytest
-from desk import PARAMETERS, TOOLS
 from langchain_mcp_adapters.client import MultiServerMCPClient
 from pydantic import BaseModel
+from shop import PARAMETERS, TOOLS
 
 FUNCTIONS = [{"name": name, "description": about, "parameters": PARAMETERS, "strict": True} for name, about in TOOLS.items()]
 HELLO = [{"role": "user", "content": "Hello"}]
@@ -18,13 +18,13 @@ class Signal(BaseModel):
 
 
 @pytest.fixture(params=["alone", "in a job"])
-def door(request, gateway):
+def base_url(request, gateway):
     return gateway.url + ("" if request.param == "alone" else f"/jobs/{uuid.uuid4()}")
 
 
 @pytest.fixture
-def client(door, gateway):
-    return openai.OpenAI(base_url=door + "/v1", api_key=gateway.admin, max_retries=0, _strict_response_validation=True)
+def client(base_url, gateway):
+    return openai.OpenAI(base_url=base_url + "/v1", api_key=gateway.admin, max_retries=0, _strict_response_validation=True)
 
 
 @pytest.mark.parametrize("model", ["gpt-4o", "agent:porter"])
@@ -73,8 +73,8 @@ def test_errors_are_the_clients_own(client):
         client.with_options(api_key="wrong").models.list()
 
 
-def test_langchain_sees_and_calls_what_the_key_may(door, gateway):
-    server = {"transport": "streamable_http", "url": door + "/mcp", "headers": {"Authorization": "Bearer " + gateway.key}}
-    tools = {it.name: it for it in asyncio.run(MultiServerMCPClient({"desk": server}).get_tools())}
+def test_langchain_sees_and_calls_what_the_key_may(base_url, gateway):
+    server = {"transport": "streamable_http", "url": base_url + "/mcp", "headers": {"Authorization": "Bearer " + gateway.key}}
+    tools = {it.name: it for it in asyncio.run(MultiServerMCPClient({"shop": server}).get_tools())}
     assert set(tools) == {"shop_note", "shop_collect", "shop_refund"}
     assert "note-done" in str(asyncio.run(tools["shop_note"].ainvoke({"order": "9"})))

@@ -18,14 +18,14 @@ def test_the_python_is_formatted_linted_and_typed(succeeds):
     )
 
 
-def test_a_job_outlives_a_failure_and_ends_with_its_block(admin, desk):
+def test_a_job_outlives_a_failure_and_ends_with_its_block(admin, shop):
     with pytest.raises(ZeroDivisionError), job("a job/ü", client=admin) as it:
         it.call("shop.note", {"order": "plain\u2028"})
         raise ZeroDivisionError
     with job("a job/ü", client=admin) as it:
         assert "note-done" in it.call("shop_note", {"order": "plain\u2028"}).text
         it.call("shop_note", {"order": "plain\u2028"}, key="once more")
-    assert desk.done("plain\u2028") == {"note": 2}
+    assert shop.done("plain\u2028") == {"note": 2}
     events = list(it.events())
     assert [event["seq"] for event in events] == list(range(1, len(events) + 1))
     assert events[-1]["type"] == "workflow.completed"
@@ -33,10 +33,10 @@ def test_a_job_outlives_a_failure_and_ends_with_its_block(admin, desk):
         pass
 
 
-def test_typescript_and_the_official_clients_for_node(succeeds, desk, tmp_path):
+def test_typescript_and_the_official_clients_for_node(succeeds, shop, tmp_path):
     here, quiet = Path(__file__).parent / "node", ("--no-audit", "--no-fund", "--ignore-scripts")
     for command in (["ci", *quiet], ["run", "lint"], ["pack", "--pack-destination", tmp_path]):
         succeeds("npm", *command, folder=HOME / "sdk/typescript")
     succeeds("npm", "install", "--no-save", *quiet, *tmp_path.glob("*.tgz"), folder=here)
     succeeds("node", "--test", "--test-reporter=spec", "clients.test.mjs", folder=here)
-    assert desk.done("vercel") == {"note": 1, "collect": 1, "refund": 1}
+    assert shop.done("vercel") == {"note": 1, "collect": 1, "refund": 1}

@@ -1,5 +1,5 @@
-# A train and a hotel are held while an agent checks the trip. If it says no, both are released, the last one first.
-# The tool echo stands in for the booking systems.
+# A train and a hotel are reserved while an agent checks the trip. If it rejects the trip, both are released in reverse order.
+# The echo tool simulates the booking systems.
 document: {dsl: '1.0.3', namespace: crews, name: saga, version: '1.0.0', title: A saga with compensation}
 do:
   - train:

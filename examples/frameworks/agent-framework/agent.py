@@ -1,4 +1,4 @@
-"""An agent of Microsoft Agent Framework. MODEL_URL, TOOLS_URL and KEY say where it works."""
+"""A Microsoft Agent Framework agent. It reads its endpoints and API key from MODEL_URL, TOOLS_URL and KEY."""
 
 import asyncio
 from os import environ
@@ -8,7 +8,7 @@ from agent_framework.openai import OpenAIChatCompletionClient
 
 
 async def main() -> None:
-    server = MCPStreamableHTTPTool("desk", environ["TOOLS_URL"], static_headers={"Authorization": "Bearer " + environ["KEY"]})
+    server = MCPStreamableHTTPTool("support", environ["TOOLS_URL"], static_headers={"Authorization": "Bearer " + environ["KEY"]})
     model = OpenAIChatCompletionClient("gpt-4o", base_url=environ["MODEL_URL"], api_key=environ["KEY"])
     async with Agent(client=model, tools=server) as agent:
         print((await agent.run(environ["TASK"])).text)

@@ -1,4 +1,4 @@
-"""An AutoGen agent. MODEL_URL, TOOLS_URL and KEY say where it works."""
+"""An AutoGen agent. It reads its endpoints and API key from MODEL_URL, TOOLS_URL and KEY."""
 
 import asyncio
 from os import environ
@@ -12,7 +12,7 @@ async def main() -> None:
     server = StreamableHttpServerParams(url=environ["TOOLS_URL"], headers={"Authorization": "Bearer " + environ["KEY"]})
     model = OpenAIChatCompletionClient(model="gpt-4o", base_url=environ["MODEL_URL"], api_key=environ["KEY"])
     async with McpWorkbench(server) as tools:
-        agent = AssistantAgent("desk", model, workbench=tools, max_tool_iterations=40)
+        agent = AssistantAgent("support", model, workbench=tools, max_tool_iterations=40)
         print((await agent.run(task=environ["TASK"])).messages[-1].to_text())
 
 

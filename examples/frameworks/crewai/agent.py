@@ -1,4 +1,4 @@
-"""A CrewAI crew. MODEL_URL, TOOLS_URL and KEY say where it works."""
+"""A CrewAI crew. It reads its endpoints and API key from MODEL_URL, TOOLS_URL and KEY."""
 
 import asyncio
 from os import environ
@@ -11,7 +11,7 @@ async def main() -> None:
     server = {"transport": "streamable-http", "url": environ["TOOLS_URL"], "headers": {"Authorization": "Bearer " + environ["KEY"]}}
     model = LLM(model="gpt-4o", base_url=environ["MODEL_URL"], api_key=environ["KEY"])
     with MCPServerAdapter(server) as tools:
-        agent = Agent(role="Desk", goal="Settle returns", backstory="Careful", llm=model, tools=tools)
+        agent = Agent(role="Support", goal="Settle returns", backstory="Careful", llm=model, tools=tools)
         task = Task(description=environ["TASK"], expected_output="What was done", agent=agent)
         print(await Crew(agents=[agent], tasks=[task]).kickoff_async())
 

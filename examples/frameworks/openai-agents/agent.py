@@ -1,4 +1,4 @@
-"""An agent of the OpenAI Agents SDK. MODEL_URL, TOOLS_URL and KEY say where it works."""
+"""An OpenAI Agents SDK agent. It reads its endpoints and API key from MODEL_URL, TOOLS_URL and KEY."""
 
 import asyncio
 from os import environ
@@ -13,7 +13,7 @@ async def main() -> None:
     server = MCPServerStreamableHttp({"url": environ["TOOLS_URL"], "headers": {"Authorization": "Bearer " + environ["KEY"]}})
     model = OpenAIChatCompletionsModel("gpt-4o", AsyncOpenAI(base_url=environ["MODEL_URL"], api_key=environ["KEY"]))
     async with server:
-        agent = Agent(name="desk", model=model, mcp_servers=[server])
+        agent = Agent(name="support", model=model, mcp_servers=[server])
         print((await Runner.run(agent, environ["TASK"], max_turns=40, run_config=RunConfig(tracing_disabled=True))).final_output)
 
 

@@ -56,7 +56,7 @@ test('an approval is a request of the AI SDK, and the job waits for it', async (
 test('@a2a-js/sdk asks, answers, streams and cancels', async () => {
   const fetchImpl = (to, init) => fetch(to, { ...init, headers: { ...init?.headers, Authorization: `Bearer ${key}` } })
   const clients = new ClientFactory({ transports: [new JsonRpcTransportFactory({ fetchImpl })], cardResolver: new DefaultAgentCardResolver({ fetchImpl }) })
-  const client = await clients.createFromUrl(`${url}/a2a/workflow.desk.asks/`)
+  const client = await clients.createFromUrl(`${url}/a2a/workflow.shop.asks/`)
   const said = (text, taskId) => ({ message: Message.fromJSON({ messageId: crypto.randomUUID(), role: 'ROLE_USER', taskId, parts: [{ text }] }) })
   const task = await client.sendMessage(said('Go'))
   assert.equal(task.status.state, TaskState.TASK_STATE_INPUT_REQUIRED)

@@ -10,7 +10,7 @@ from signalbox.autogen import approval_needed, tools
 
 
 async def main(it):
-    agent = AssistantAgent("desk", OpenAIChatCompletionClient(model="gpt-4o", **it.model), tools=tools(it, interrupt=True))
+    agent = AssistantAgent("shop", OpenAIChatCompletionClient(model="gpt-4o", **it.model), tools=tools(it, interrupt=True))
     team = RoundRobinGroupChat([agent], termination_condition=approval_needed(it) | TextMentionTermination("settled"))
     await team.run(task=TASK)
     approve(*it.interrupted)

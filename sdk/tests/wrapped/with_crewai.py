@@ -9,7 +9,7 @@ from signalbox.crewai import pausing, tools
 
 def settle():
     agent = Agent(
-        role="Desk", goal="Settle returns", backstory="Careful", llm=LLM(model="gpt-4o", **it.model), tools=tools(it, interrupt=True)
+        role="Support", goal="Settle returns", backstory="Careful", llm=LLM(model="gpt-4o", **it.model), tools=tools(it, interrupt=True)
     )
     return Crew(agents=[agent], tasks=[Task(description=TASK, expected_output="What was done", agent=agent)]).kickoff().raw
 

@@ -9,7 +9,7 @@ from agents import Agent, OpenAIResponsesModel, Runner
 
 
 async def main(it):
-    agent = Agent(name="desk", model=OpenAIResponsesModel("gpt-4o", AsyncOpenAI(**it.model)), tools=tools(it, interrupt=True))
+    agent = Agent(name="shop", model=OpenAIResponsesModel("gpt-4o", AsyncOpenAI(**it.model)), tools=tools(it, interrupt=True))
     paused = await Runner.run(agent, TASK)
     approve(*it.interrupted)
     state = paused.to_state()

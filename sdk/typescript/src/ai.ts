@@ -2,17 +2,17 @@ import { jsonSchema, tool, type ToolSet } from 'ai'
 import type { Job } from './jobs.js'
 
 /**
- * A job's tools for Vercel's AI SDK. With `interrupt` an approval is a `tool-approval-request`.
- * Approving that only goes on: Signalbox has the decision.
+ * Returns the job's tools for the Vercel AI SDK. With `interrupt`, a pending approval appears as a `tool-approval-request`.
+ * Approving that request only resumes the run. The approval itself is decided in Signalbox.
  */
 export async function tools(job: Job, { interrupt = false }: { interrupt?: boolean } = {}): Promise<ToolSet> {
   const done = new Map<string, string>()
   return Object.fromEntries((await job.tools()).map(({ name, description, inputSchema }) => [name, tool({
     description,
     inputSchema: jsonSchema({ properties: {}, ...inputSchema }),
-    // only the call itself shows whether policies want a person
+    // Only making the call reveals whether a policy requires approval.
     needsApproval: async (input, { toolCallId, messages }) => {
-      // asked once more when the answer comes, and a no would then count as a refusal
+      // The AI SDK calls this again when the approval response arrives, and would treat `false` as a denial.
       if (!interrupt || messages.some(({ content }) => Array.isArray(content) && content.some((it) => it.type === 'tool-approval-request' && it.toolCallId === toolCallId))) return interrupt
       const { text, approval } = await job.call(name, input, { interrupt })
       if (!approval) done.set(toolCallId, text)

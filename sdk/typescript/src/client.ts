@@ -5,31 +5,31 @@ import type { components, paths } from './schema.js'
 export type HistoryEvent = components['schemas']['HistoryEvent']
 
 export interface Options {
-  /** SIGNALBOX_URL unless given. */
+  /** The URL of the gateway. The default is SIGNALBOX_URL. */
   url?: string
-  /** SIGNALBOX_KEY unless given. */
+  /** The API key. The default is SIGNALBOX_KEY. */
   key?: string
-  /** Milliseconds for which the gateway may be away; a minute unless given. */
+  /** How long to retry while the gateway is unavailable, in milliseconds. The default is one minute. */
   patience?: number
 }
 
-/** The gateway said no. `problem` is its document (RFC 9457), or an error of JSON-RPC. */
+/** An error response from the gateway. `problem` is an RFC 9457 problem document or a JSON-RPC error. */
 export class SignalboxError extends Error {
   constructor(readonly status: number, readonly problem: { detail?: string; message?: string }) {
-    super(problem.detail ?? problem.message ?? `the gateway answered ${status}`)
+    super(problem.detail ?? problem.message ?? `The gateway returned HTTP ${status}.`)
   }
 }
 
-/** What a request of `Client.api` gave; throws a SignalboxError for a status other than 2xx. */
+/** Returns the body of a `Client.api` response. Throws a SignalboxError for a status other than 2xx. */
 export function data<T>(reply: { data?: T; error?: unknown; response: Response }): T {
   if (!reply.response.ok) throw new SignalboxError(reply.response.status, reply.error ?? {})
   return reply.data as T
 }
 
-const LONGEST = 120_000
+const REQUEST_TIMEOUT_MS = 120_000
 const pause = (): Promise<void> => new Promise((go) => setTimeout(go, 1000))
 
-/** Requests are sent again while the gateway is away. A POST acts once however often it is sent. */
+/** The API client. It retries requests while the gateway is unavailable. A retried POST takes effect only once. */
 export class Client {
   readonly url: string
   readonly key: string
@@ -38,14 +38,14 @@ export class Client {
   readonly #patience: number
 
   constructor({ url = process.env.SIGNALBOX_URL ?? 'http://127.0.0.1:7420', key = process.env.SIGNALBOX_KEY, patience = 60_000 }: Options = {}) {
-    if (!key) throw new Error('give a key, or set SIGNALBOX_KEY')
+    if (!key) throw new Error('No API key was provided. Pass the `key` option or set SIGNALBOX_KEY.')
     this.url = url.replace(/\/$/, '')
     this.key = key
     this.#patience = patience
     this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#send(request) })
   }
 
-  /** Each event of the run's history once, live until the run ends, across restarts of the gateway. */
+  /** Yields each event of the run's history once, until the run ends. Reconnects if the gateway restarts. */
   async *events(id: string, after = 0): AsyncGenerator<HistoryEvent> {
     for (;;) {
       const headers = { Accept: 'text/event-stream', 'Last-Event-ID': String(after) }
@@ -72,11 +72,11 @@ export class Client {
     }
     for (const end = Date.now() + this.#patience; ; await pause()) {
       try {
-        const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, AbortSignal.timeout(LONGEST)]) })
+        const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]) })
         if (response.status !== 503 || Date.now() > end) return response
         await response.body?.cancel()
-      } catch (away) {
-        if (request.signal.aborted || Date.now() > end) throw away
+      } catch (error) {
+        if (request.signal.aborted || Date.now() > end) throw error
       }
     }
   }

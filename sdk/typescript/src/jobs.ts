@@ -6,7 +6,7 @@ export interface Tool {
   inputSchema: Record<string, unknown>
 }
 
-/** What a model is to be told. With `approval`, its id, the call has not been made yet. */
+/** The result of a tool call, as text for the model. If `approval` is set, the call is still waiting for that approval. */
 export interface Result {
   text: string
   failed: boolean
@@ -19,33 +19,36 @@ interface Called {
   _meta?: { 'io.signalbox/pending'?: { kind?: string; id: string } }
 }
 
-const LIFE = { 'Signalbox-Process': crypto.randomUUID() }
+const PROCESS_HEADER = { 'Signalbox-Process': crypto.randomUUID() }
 
-/** An open job; `run` is the id of its run. */
+/** An open job. `run` is the ID of its run. */
 export class Job {
   /** Options for OpenAI's client, and for `createOpenAI`. */
   readonly model: { baseURL: string; apiKey: string; defaultHeaders: Record<string, string>; headers: Record<string, string> }
-  /** For an MCP client. */
+  /** The URL and headers for an MCP client. */
   readonly mcp: { url: string; headers: Record<string, string> }
-  /** Approvals whose calls have not been come back for, by call. */
+  /** The approval IDs of interrupted calls that have not been repeated yet, keyed by call. */
   readonly interrupted = new Map<string, string>()
 
   constructor(readonly client: Client, readonly name: string, readonly run: string) {
-    const door = `${client.url}/jobs/${encodeURIComponent(name)}`
-    this.model = { baseURL: `${door}/v1`, apiKey: client.key, defaultHeaders: LIFE, headers: LIFE }
-    this.mcp = { url: `${door}/mcp`, headers: { ...LIFE, Authorization: `Bearer ${client.key}` } }
+    const base = `${client.url}/jobs/${encodeURIComponent(name)}`
+    this.model = { baseURL: `${base}/v1`, apiKey: client.key, defaultHeaders: PROCESS_HEADER, headers: PROCESS_HEADER }
+    this.mcp = { url: `${base}/mcp`, headers: { ...PROCESS_HEADER, Authorization: `Bearer ${client.key}` } }
   }
 
-  /** All that the key may call. */
+  /** Lists the tools that the API key may call. */
   async tools(): Promise<Tool[]> {
-    return (await this.#ask<{ tools: Tool[] }>('tools/list', {})).tools
+    return (await this.#rpc<{ tools: Tool[] }>('tools/list', {})).tools
   }
 
-  /** Waits for the result, with `interrupt` not for a person. `key` tells apart calls that are otherwise the same. */
+  /**
+   * Calls a tool and waits for its result. With `interrupt`, returns early if the call needs approval.
+   * `key` distinguishes calls that are otherwise identical.
+   */
   async call(name: string, input: unknown, { interrupt, key }: { interrupt?: boolean; key?: string } = {}): Promise<Result> {
     const params = { name, arguments: input, _meta: { 'io.signalbox/key': key } }
     for (;;) {
-      const { content, isError, _meta: meta } = await this.#ask<Called>('tools/call', params, interrupt ? '1' : undefined)
+      const { content, isError, _meta: meta } = await this.#rpc<Called>('tools/call', params, interrupt ? '1' : undefined)
       const text = content.flatMap((part) => part.text ?? []).join('\n')
       const pending = meta?.['io.signalbox/pending']
       if (!pending) {
@@ -59,22 +62,23 @@ export class Job {
     }
   }
 
-  /** The job's history, live until it ends. */
+  /** Yields the events of the job's history until the job ends. */
   events(): AsyncGenerator<HistoryEvent> {
     return this.client.events(this.run)
   }
 
-  async #ask<T>(method: string, params: object, hold?: string): Promise<T> {
+  async #rpc<T>(method: string, params: object, hold?: string): Promise<T> {
     const body = { jsonrpc: '2.0', id: 1, method, params }
-    const reply = data(await this.client.api.POST('/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: LIFE }, body })) as { result: T; error?: { message: string } }
+    const reply = data(await this.client.api.POST('/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: PROCESS_HEADER }, body })) as { result: T; error?: { message: string } }
     if (reply.error) throw new SignalboxError(200, reply.error)
     return reply.result
   }
 }
 
 /**
- * Opens the job or goes on in it; throws a SignalboxError (409) where it has ended.
- * It ends with `work`, unless that throws or leaves a call open; then after `idle` seconds without requests.
+ * Opens or resumes a job. Throws a SignalboxError (409) if the job has already ended.
+ * The job ends when `work` returns. If `work` throws or leaves a call pending, the job stays open
+ * until it has received no requests for `idle` seconds.
  */
 export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle }: { client?: Client; idle?: number } = {}): Promise<T> {
   const path = { job: name }

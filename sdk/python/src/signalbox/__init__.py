@@ -1,4 +1,4 @@
-"""Client of the Signalbox agent gateway."""
+"""Client for the Signalbox agent gateway."""
 
 from .client import Client
 from .jobs import Job, Result, Tool, job

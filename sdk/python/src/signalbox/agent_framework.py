@@ -1,4 +1,4 @@
-"""A job's tools for Microsoft Agent Framework."""
+"""Adapts the tools of a job for Microsoft Agent Framework."""
 
 import asyncio
 from typing import Any
@@ -10,7 +10,11 @@ from .jobs import Job, Tool
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
-    """With `interrupt` an approval is one of the response's `user_input_requests`. Run the agent again once it is decided in Signalbox."""
+    """Returns the job's tools.
+
+    With `interrupt`, a pending approval appears in the response's `user_input_requests`.
+    Run the agent again after the approval is decided in Signalbox.
+    """
 
     def wrapped(tool: Tool) -> FunctionTool:
         async def call(**arguments: Any) -> str:

@@ -1,4 +1,4 @@
-"""A job's tools for AutoGen."""
+"""Adapts the tools of a job for AutoGen."""
 
 import asyncio
 
@@ -23,10 +23,10 @@ class _Wrapped(BaseTool):
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:
-    """With `interrupt` a call that waits for a person returns at once; see `approval_needed`."""
+    """Returns the job's tools. With `interrupt`, a call that needs approval returns immediately; see `approval_needed`."""
     return [_Wrapped(job, it, interrupt) for it in job.tools()]
 
 
 def approval_needed(job: Job) -> FunctionalTermination:
-    """Stops a team while a call waits for a person. Run it on once `job.interrupted` are decided in Signalbox."""
+    """Stops a team while a call needs approval. Run the team again after the approvals in `job.interrupted` are decided."""
     return FunctionalTermination(lambda messages: bool(messages and job.interrupted))

@@ -1,4 +1,4 @@
-"""The HTTP API, and what no generator gives."""
+"""The API client: the generated operations and a resumable event stream."""
 
 import json
 import time
@@ -14,26 +14,26 @@ ENDED = ("completed", "faulted", "cancelled")
 
 
 class Client(Operations):
-    """One typed method for each operation of the API, named after it: `start_run`, `decide_approval`."""
+    """Provides one typed method for each API operation, such as `start_run` and `decide_approval`."""
 
     def events(self, run: str, after: int = 0) -> Iterator[HistoryEvent]:
-        """Each event of the run's history once, live until the run ends, across restarts of the gateway."""
-        heard = time.monotonic()
+        """Yields each event of the run's history once, until the run ends. Reconnects if the gateway restarts."""
+        last_seen = time.monotonic()
         while True:
             headers = {"Accept": "text/event-stream", "Last-Event-ID": str(after)}
             try:
                 with self.http.stream("GET", f"/v1/runs/{segment(run)}/history", headers=headers) as response:
                     if response.status_code == 200:
                         for line in _lines(response):
-                            heard = time.monotonic()
+                            last_seen = time.monotonic()
                             if line.startswith("data:"):
                                 event: HistoryEvent = json.loads(line.removeprefix("data:"))
                                 after = event["seq"]
                                 yield event
-                    elif response.status_code < 500 or time.monotonic() > heard + self.patience:
+                    elif response.status_code < 500 or time.monotonic() > last_seen + self.patience:
                         content(response)
             except httpx.TransportError:
-                if time.monotonic() > heard + self.patience:
+                if time.monotonic() > last_seen + self.patience:
                     raise
             if self.get_run(run)["status"] in ENDED and not self.history(run, after=after, limit=1)["items"]:
                 return
@@ -41,7 +41,7 @@ class Client(Operations):
 
 
 def _lines(response: httpx.Response) -> Iterator[str]:
-    # httpx would also break at U+2028, which JSON may hold
+    # httpx's iter_lines also splits at U+2028, which JSON strings may contain.
     rest = ""
     for text in response.iter_text():
         *whole, rest = (rest + text).split("\n")

@@ -1,4 +1,4 @@
-"""A job's tools for CrewAI."""
+"""Adapts the tools of a job for CrewAI."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -12,7 +12,7 @@ from .jobs import Job, Tool
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:
-    """With `interrupt` an approval ends the crew's `kickoff`, which is then to stand within `pausing`."""
+    """Returns the job's tools. With `interrupt`, a pending approval aborts the crew's `kickoff`, so call that inside `pausing`."""
 
     def wrapped(tool: Tool) -> BaseTool:
         class Wrapped(BaseTool):
@@ -33,15 +33,15 @@ def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:
 
 
 class ApprovalNeeded(BaseException):
-    """Has the approval's id. No Exception, since a crew would tell that to its model and go on."""
+    """Carries the approval ID. It extends BaseException because CrewAI would pass an Exception to the model and continue."""
 
 
 @contextmanager
 def pausing(flow: Flow[Any], method: str) -> Iterator[None]:
-    """Pauses the flow for human feedback where a crew needs an approval. Kick the crew off again once it is decided in Signalbox."""
+    """Pauses the flow for human feedback when a crew needs approval. Call `kickoff` again after it is decided in Signalbox."""
     try:
         yield
     except ApprovalNeeded as needed:
         kind = f"{type(flow).__module__}.{type(flow).__name__}"
-        context = PendingFeedbackContext(flow.flow_id, kind, method, None, f"Waits for approval {needed}")
+        context = PendingFeedbackContext(flow.flow_id, kind, method, None, f"Waiting for approval {needed}")
         raise HumanFeedbackPending(context, {"approval": str(needed)}) from None

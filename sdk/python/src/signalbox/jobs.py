@@ -1,4 +1,4 @@
-"""A piece of work that may be begun again, and repeats nothing then."""
+"""Durable jobs. When a job is restarted, its completed calls are replayed from the journal."""
 
 import os
 import uuid
@@ -11,12 +11,12 @@ from .client import Client
 from .models import HistoryEvent
 from .wire import SignalboxError, segment
 
-_LIFE = uuid.uuid4().hex
+_PROCESS_ID = uuid.uuid4().hex
 
 
 @dataclass(frozen=True)
 class Tool:
-    """`parameters` is a JSON Schema."""
+    """A tool that the job can call. `parameters` is the JSON Schema of its arguments."""
 
     name: str
     description: str
@@ -25,7 +25,7 @@ class Tool:
 
 @dataclass(frozen=True)
 class Result:
-    """What a model is to be told. With `approval`, its id, the call has not been made yet."""
+    """The result of a tool call, as text for the model. If `approval` is set, the call is still waiting for that approval."""
 
     text: str
     failed: bool
@@ -33,7 +33,7 @@ class Result:
 
 
 class Job:
-    """An open job. A model client takes `base_url`, `key` and `headers`; an MCP client `mcp_url` and `headers`."""
+    """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
     def __init__(self, client: Client, name: str, idle: int | None = None) -> None:
         self.client = client
@@ -42,27 +42,30 @@ class Job:
         self.base_url = f"{client.url}/jobs/{segment(name)}/v1"
         self.mcp_url = f"{client.url}/jobs/{segment(name)}/mcp"
         self.key = client.key
-        self.headers = {"Authorization": f"Bearer {client.key}", "Signalbox-Process": f"{_LIFE}-{os.getpid()}"}
-        #: approvals whose calls have not been come back for
+        self.headers = {"Authorization": f"Bearer {client.key}", "Signalbox-Process": f"{_PROCESS_ID}-{os.getpid()}"}
+        #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
 
     @property
     def model(self) -> dict[str, Any]:
-        """Keyword arguments for OpenAI's client, and for those built on it."""
+        """Keyword arguments for the OpenAI client and for clients that are built on it."""
         return {"base_url": self.base_url, "api_key": self.key, "default_headers": {"Signalbox-Process": self.headers["Signalbox-Process"]}}
 
     def tools(self) -> list[Tool]:
-        """All that the key may call."""
+        """Lists the tools that the API key may call."""
         return [
             Tool(it["name"], it.get("description", ""), {"properties": {}, **it["inputSchema"]})
-            for it in self._ask("tools/list", {})["tools"]
+            for it in self._rpc("tools/list", {})["tools"]
         ]
 
     def call(self, tool: str, arguments: Mapping[str, Any], *, interrupt: bool = False, key: str | None = None) -> Result:
-        """Waits for the result, with `interrupt` not for a person. `key` tells apart calls that are otherwise the same."""
+        """Calls a tool and waits for its result.
+
+        With `interrupt`, returns early if the call needs approval. `key` distinguishes calls that are otherwise identical.
+        """
         params = {"name": tool, "arguments": dict(arguments), "_meta": {"io.signalbox/key": key}}
         while True:
-            result = self._ask("tools/call", params, "1" if interrupt else None)
+            result = self._rpc("tools/call", params, "1" if interrupt else None)
             text = "\n".join(part["text"] for part in result["content"] if "text" in part)
             pending = result.get("_meta", {}).get("io.signalbox/pending")
             if pending is None:
@@ -75,10 +78,10 @@ class Job:
                 return Result(text, False, pending["id"])
 
     def events(self) -> Iterator[HistoryEvent]:
-        """The job's history, live until it ends."""
+        """Yields the events of the job's history until the job ends."""
         return self.client.events(self.run)
 
-    def _ask(self, method: str, params: dict[str, Any], hold: str | None = None) -> Any:
+    def _rpc(self, method: str, params: dict[str, Any], hold: str | None = None) -> Any:
         reply = self.client.job_mcp(
             self.name, {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}, hold=hold, headers=self.headers
         )
@@ -89,9 +92,10 @@ class Job:
 
 @contextmanager
 def job(name: str, *, client: Client | None = None, idle: int | None = None) -> Iterator[Job]:
-    """Opens the job or goes on in it; raises SignalboxError (409) where it has ended.
+    """Opens or resumes a job. Raises SignalboxError (409) if the job has already ended.
 
-    It ends with the block, unless that raises or leaves a call open; then after `idle` seconds without requests.
+    The job ends when the block exits. If the block raises or leaves a call pending, the job stays open
+    until it has received no requests for `idle` seconds.
     """
     own = client or Client()
     try:

@@ -1,4 +1,4 @@
-"""A job's tools for LangChain and LangGraph."""
+"""Adapts the tools of a job for LangChain and LangGraph."""
 
 from typing import Any
 
@@ -9,7 +9,10 @@ from .jobs import Job, Tool
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[StructuredTool]:
-    """With `interrupt` an approval is the graph's interrupt. Resume with any value once it is decided in Signalbox."""
+    """Returns the job's tools.
+
+    With `interrupt`, a pending approval interrupts the graph. Resume with any value after the approval is decided in Signalbox.
+    """
 
     def wrapped(tool: Tool) -> StructuredTool:
         def call(**arguments: Any) -> str:

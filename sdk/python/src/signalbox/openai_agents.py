@@ -1,4 +1,4 @@
-"""A job's tools for the OpenAI Agents SDK."""
+"""Adapts the tools of a job for the OpenAI Agents SDK."""
 
 import asyncio
 import json
@@ -12,13 +12,17 @@ from .jobs import Job, Tool
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
-    """With `interrupt` an approval is one of the run's `interruptions`. Approving that only goes on: Signalbox has the decision."""
+    """Returns the job's tools.
+
+    With `interrupt`, a pending approval appears in the run's `interruptions`.
+    Approving the interruption only resumes the run. The approval itself is decided in Signalbox.
+    """
 
     def wrapped(tool: Tool) -> FunctionTool:
         done: dict[str, str] = {}
 
         async def waits(_: object, arguments: dict[str, Any], call_id: str) -> bool:
-            # only the call itself shows whether policies want a person
+            # Only making the call reveals whether a policy requires approval.
             result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=True)
             if not result.approval:
                 done[call_id] = result.text

@@ -1,4 +1,4 @@
-"""Requests to a gateway, sent again while it is away."""
+"""The HTTP transport, which retries requests while the gateway is unavailable."""
 
 import os
 import time
@@ -10,7 +10,7 @@ import httpx
 
 
 class SignalboxError(Exception):
-    """The gateway said no. `problem` is its document (RFC 9457), or an error of JSON-RPC."""
+    """An error response from the gateway. `problem` is an RFC 9457 problem document or a JSON-RPC error."""
 
     def __init__(self, status: int, problem: dict[str, Any]) -> None:
         super().__init__(problem.get("detail") or problem.get("message") or str(problem))
@@ -19,14 +19,14 @@ class SignalboxError(Exception):
 
 
 def segment(name: str) -> str:
-    """A name as one segment of a path."""
+    """Encodes a name as one URL path segment."""
     if not name.strip("."):
-        raise ValueError(f"{name!r} is no name")
+        raise ValueError(f"The name {name!r} is invalid. It must contain a character other than a dot.")
     return quote(name, safe="")
 
 
 def content(response: httpx.Response) -> Any:
-    """JSON or text; raises SignalboxError for a status other than 2xx."""
+    """Returns the body as JSON or text. Raises SignalboxError for a status other than 2xx."""
     response.read()
     is_json = response.headers.get("content-type", "").split(";")[0].endswith(("/json", "+json"))
     if not response.is_success:
@@ -35,7 +35,11 @@ def content(response: httpx.Response) -> Any:
 
 
 class Wire:
-    """`url` and `key` default to SIGNALBOX_URL and SIGNALBOX_KEY. The gateway may be away for `patience` seconds."""
+    """Sends requests to a gateway.
+
+    `url` and `key` default to SIGNALBOX_URL and SIGNALBOX_KEY. `patience` is the number of seconds
+    for which a request is retried while the gateway is unavailable.
+    """
 
     def __init__(self, url: str | None = None, key: str | None = None, patience: float = 60) -> None:
         self.url = (url or os.environ.get("SIGNALBOX_URL", "http://127.0.0.1:7420")).rstrip("/")
@@ -46,7 +50,10 @@ class Wire:
     def request(
         self, method: str, path: str, body: Any = None, query: dict[str, Any] | None = None, headers: dict[str, str] | None = None
     ) -> Any:
-        """Text and bytes are sent as they are, as YAML unless `headers` say otherwise. A POST acts once however often it is sent."""
+        """Sends a request. A retried POST takes effect only once.
+
+        A text or bytes body is sent unchanged, as YAML unless `headers` sets another content type.
+        """
         raw = isinstance(body, str | bytes)
         own = httpx.Headers({"Content-Type": "application/yaml"} if raw else {})
         if method == "POST" and not path.startswith("/jobs/"):

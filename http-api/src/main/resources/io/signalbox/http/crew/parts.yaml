@@ -1,7 +1,7 @@
-# The parts that a crew's workflow is made of; Parts.java fills them in.
-#   ^name       the value of that name; left out where there is none, and spliced into a list
-#   «name»      the same within an expression
-#   only: name  this item of a list is left out where there is no such value
+# The templates from which a crew's workflow is assembled. CrewTemplate.java fills them in.
+#   ^name       Inserts the named value. It is omitted if there is no value, and spliced if it is inside a list.
+#   «name»      Inserts the named value inside an expression.
+#   only: name  Omits this list item if the named value is absent.
 
 workflow:
   document:
@@ -86,7 +86,7 @@ anybody:
         then: exit
     - agent: ^agent
 
-# Takes what a turn gave, and gives {accepted, why}.
+# Checks the result of a turn and returns {accepted, why}.
 check:
   do:
     - read:
@@ -230,7 +230,7 @@ orchestrator:
             call: turn
             with: {member: '${ .data.to }', message: '${ .data.task }'}
 
-# -- talks: round robin, selector, swarm ----------------------------------------------------------------------------
+# -- conversations: round robin, selector, swarm --------------------------------------------------------------------
 
 talk:
   - talk:
@@ -260,7 +260,7 @@ talk:
                   call: say
                   with: {conversation: main, by: crew, to: '${ $context.last.by }', text: '${ "The result is not accepted: \(.why)" }'}
 
-# Who has the matter in a swarm: people and crews give it back to the agent that they had it from.
+# Selects the active member of a swarm. People and crews return control to the agent that handed off to them.
 holding:
   as: '${ $context + if .by | IN(«agents»[]) then {holder: .by} else {} end }'
 

@@ -1,4 +1,4 @@
-# Functions that are short in jq itself; the others are in the classes beside Builtins.
+# Built-in functions that are defined in jq. The others are implemented in Java, next to JqBuiltins.
 
 def map(f): [.[] | f];
 def map_values(f): .[] |= f;
