@@ -54,13 +54,13 @@ const look = EditorView.theme({
 
 interface Props { text: string; step: Range | null; change: (changes: Changes) => void; undo: () => void; redo: () => void }
 
-export default function TextView({ text, step, ...hands }: Props) {
+export default function TextView({ text, step, ...callbacks }: Props) {
   const [begun] = useState(text)
   const [from, to] = [step?.from, step?.to]
   const host = useRef<HTMLDivElement>(null)
   const view = useRef<EditorView>(null)
-  const latest = useRef(hands)
-  useEffect(() => void (latest.current = hands))
+  const latest = useRef(callbacks)
+  useEffect(() => void (latest.current = callbacks))
   useEffect(() => {
     const run = (what: 'undo' | 'redo') => () => { latest.current[what](); return true }
     // In a shadow root, CodeMirror uses constructed style sheets, which a strict content security policy allows.
