@@ -14,7 +14,7 @@ class MainTest {
   void wrongUsageExitsWithTwoAndSaysWhatIsThere() {
     var nothing = Answering.plain();
     assertThat(nothing.exit()).isEqualTo(2);
-    assertThat(nothing.err()).contains("say what to do").contains("approvals");
+    assertThat(nothing.err()).contains("Specify a command").contains("approvals");
     assertThat(Answering.plain("frobnicate").exit()).isEqualTo(2);
     assertThat(Answering.plain("watch").exit()).isEqualTo(2);
     assertThat(Answering.plain("runs", "--help").exit()).isZero();
@@ -25,7 +25,7 @@ class MainTest {
     var result = Answering.plain("runs", "--url", "http://127.0.0.1:1");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
-    assertThat(result.err()).contains("no server answers").contains("signalbox start");
+    assertThat(result.err()).contains("No server is reachable").contains("signalbox start");
   }
 
   @Test
@@ -44,7 +44,7 @@ class MainTest {
           .contains("the definition has faults")
           .contains("at /do/0/a  unknown call")
           .contains("at /do/1/b  jq does not compile")
-          .contains("what to do: mend");
+          .contains("hint: Fix");
       assertThat(result.out()).isEmpty();
     }
   }
@@ -139,7 +139,7 @@ class MainTest {
         new Answering()
             .at("/v1/approvals", 200, "{\"items\": [%s], \"nextCursor\": \"c2\"}".formatted(one))
             .at("/v1/approvals/a1", 200, one)) {
-      assertThat(server.run("approvals", "--limit", "1").out()).contains("more: --cursor c2");
+      assertThat(server.run("approvals", "--limit", "1").out()).contains("Next page: --cursor c2");
       assertThat(server.run("approvals", "a1").out()).contains("Pay?", "\"amount\" : 40");
     }
   }

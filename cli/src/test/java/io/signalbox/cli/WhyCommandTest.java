@@ -28,8 +28,12 @@ class WhyCommandTest {
       var plain = server.run("why", "r1");
       assertThat(plain.exit()).isZero();
       assertThat(plain.out())
-          .contains("It failed.", "bank.pay failed with 500", "/do/0/pay", "was 1.0.0 and is 1.1.0")
-          .contains("3 other runs failed alike.", "Next: Retry.");
+          .contains(
+              "The run failed.",
+              "bank.pay failed with 500",
+              "/do/0/pay",
+              "was 1.0.0 and is now 1.1.0")
+          .contains("3 other runs failed in the same way.", "Next: Retry.");
       assertThat(
               CliJson.parseLenient(server.run("why", "r1", "--json").out()).path("state").asText())
           .isEqualTo("failed");

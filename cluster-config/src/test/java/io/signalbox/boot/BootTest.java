@@ -103,7 +103,7 @@ class BootTest {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       assertThatThrownBy(() -> start(List.of("--data", data.toString())).close())
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("another gateway runs on the data folder");
+          .hasMessageContaining("Another gateway runs on the data folder");
       assertThat(get(gateway, "/health/ready")).isEqualTo(200);
     }
   }

@@ -93,7 +93,7 @@ class ConnectorTrustJourney {
     Authority.Issued both =
         BANK.authority().issue("both", victim + "," + NAMES.formatted("other", "victim"));
     assertThatThrownBy(() -> BANK.call(both)).hasCauseInstanceOf(WebSocketHandshakeException.class);
-    assertThat(refused("one of two names", subject("both")).toString()).contains("further URIs");
+    assertThat(refused("one of two names", subject("both")).toString()).contains("exactly one URI");
   }
 
   @Test

@@ -71,7 +71,7 @@ class DeadlyRunJourney {
               () -> last.run("endless"),
               it -> it.path("status").asText().equals("suspended"));
       assertThat(run.at("/waitingFor/0/kind").asText()).isEqualTo("resume");
-      assertThat(run.at("/waitingFor/0/what").asText()).contains("twice the node");
+      assertThat(run.at("/waitingFor/0/what").asText()).contains("Twice the node");
     }
     Folder.delete(data);
   }

@@ -141,7 +141,7 @@ class FuseJourney {
                   .formatted(outside.url()))
           .expect(201);
       assertThat(call("liar").problem(502).path("detail").asText())
-          .contains("does not fit what the tool declares");
+          .contains("does not fit its declared schema");
       client
           .put(
               "/v1/tools/mute",

@@ -221,7 +221,7 @@ class HomesJourney {
   void aHomeThatIsAwayIs503AndNobodyElseNotices() throws Exception {
     for (int again = 0; again < 3; again++) {
       Client.Reply reply = here("lost").post("/v1/runs", "{text: %s}".formatted(MARKER));
-      assertThat(reply.problem(503).path("detail").asText()).contains("does not answer now");
+      assertThat(reply.problem(503).path("detail").asText()).contains("is not responding");
       assertThat(reply.header("Retry-After")).isEqualTo("5");
     }
     here("any").get("/v1/runs").expect(200);

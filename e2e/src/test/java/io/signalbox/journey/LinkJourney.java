@@ -135,7 +135,7 @@ class LinkJourney {
         .expect(404);
 
     assertThat(form(link, "decision=approve&reason=read+it").expect(200).response().body())
-        .contains("Others have to agree");
+        .contains("Further approvals are required");
     assertThat(form(link, "decision=approve&reason=again").expect(410).response().body())
         .contains("has been used");
     assertThat(anybody.get(link).expect(410).response().body()).contains("has been used");

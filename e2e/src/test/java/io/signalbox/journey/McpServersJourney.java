@@ -174,7 +174,7 @@ class McpServersJourney {
             + " transport: {http: {endpoint: 'http://127.0.0.1:9/mcp'}}}}}]");
     JsonNode no = client.ended(client.start("elsewhere", ""));
     assertThat(no.at("/error/status").asInt()).as(no.toString()).isEqualTo(404);
-    assertThat(no.toString()).contains("no federated server");
+    assertThat(no.toString()).contains("No federated server");
   }
 
   @Test

@@ -180,7 +180,7 @@ class ModelFaultsJourney {
         "{circuit: {failures: 2}, models: [{model: bad/500}, {model: bad/429}, {model: openai/m}]}");
     for (int spared = 0; spared < 3; spared++) {
       assertThat(ask("tired", false).expect(200).json().findValuesAsText("error"))
-          .filteredOn(it -> it.contains("left alone"))
+          .filteredOn(it -> it.contains("circuit is open"))
           .hasSize(spared);
     }
   }

@@ -339,7 +339,7 @@ final class Seeds {
     }
     return rest.replaceAll("\"run\":\"[0-9a-f-]{36}\"", "\"run\":\"?\"")
         // an approval's id begins with its run's
-        .replaceAll("there is no run (~|[0-9a-f-]{36})", "there is no run ?");
+        .replaceAll("There is no run (~|[0-9a-f-]{36})", "There is no run ?");
   }
 
   static String json(String yaml) throws Exception {

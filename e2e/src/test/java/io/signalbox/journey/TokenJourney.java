@@ -105,7 +105,7 @@ class TokenJourney {
     whole("ada", "ops").get("/v1/roles/of-globex").problem(404);
     String stranger =
         SHARED.token(SHARED.claims("svc").claim("scope", "ops").claim("org", "default").build());
-    refused(stranger, "claim that names a tenant");
+    refused(stranger, "tenant claim maps to no tenant");
     // a claim of that name means nothing where the issuer has its tenant
     String acme =
         ISSUER.token(

@@ -61,7 +61,7 @@ class ApiDocumentTest {
       assertThat(told.status()).as(operation.line()).isNotEqualTo(405);
       assertThat(told.body().path("detail").asText())
           .as(operation.line())
-          .isNotEqualTo("there is nothing at this path");
+          .isNotEqualTo("No endpoint exists at this path.");
     }
   }
 

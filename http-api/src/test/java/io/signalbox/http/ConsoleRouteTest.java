@@ -87,7 +87,7 @@ class ConsoleRouteTest {
           .contains("/openapi.json", "Authorization: Bearer KEY");
       assertThatThrownBy(() -> get("/runs/01K8-7F3K", "Accept", accept))
           .isInstanceOf(ProblemException.class)
-          .hasMessage("there is nothing at this path");
+          .hasMessage("No endpoint exists at this path.");
     }
   }
 

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 class WorkflowRoutesTest {
   @Test
   void aDefinitionIsDeployedOnceAndGivenBack() {
+    // The fake catalog is shared between test classes and gives every deployment this name.
+    Served.WORLD.catalog.remove("default|workflow|acme|sent|1.0.0");
     Told made = Served.post("/v1/workflows", "document: {}\n", "Content-Type", "application/yaml");
     assertThat(made.status()).isEqualTo(201);
     assertThat(made.body().path("digest").asText()).startsWith("sha256:");

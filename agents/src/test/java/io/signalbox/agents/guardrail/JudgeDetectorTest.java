@@ -89,6 +89,6 @@ class JudgeDetectorTest {
     answer = "{\"score\": 7}";
     assertThatThrownBy(() -> judges(true).find(options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class)
-        .hasMessageContaining("from 0 to 1");
+        .hasMessageContaining("between 0 and 1");
   }
 }

@@ -63,7 +63,8 @@ class ActedTest {
       var given = call("post", server.url()).replace("}", ", \"redirect\": true}");
       assertThat(bench.http(given))
           .isInstanceOfSatisfying(
-              Outcome.Unknown.class, it -> assertThat(it.detail()).startsWith("done, but"));
+              Outcome.Unknown.class,
+              it -> assertThat(it.detail()).startsWith("The call was done, but"));
       assertThat(server.received()).filteredOn(it -> it.method().equals("POST")).hasSize(1);
     }
   }

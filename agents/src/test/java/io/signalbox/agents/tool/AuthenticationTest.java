@@ -210,7 +210,7 @@ class AuthenticationTest {
       assertThat(server.at("/realm/token")).hasSize(2);
       var stranger = failure(bench.http(discovered(server.url() + "/stranger", "")));
       assertThat(stranger.kind()).isEqualTo("authentication");
-      assertThat(stranger.detail()).contains("is of the issuer 'https://elsewhere.example'");
+      assertThat(stranger.detail()).contains("belongs to the issuer 'https://elsewhere.example'");
     }
   }
 
@@ -224,7 +224,7 @@ class AuthenticationTest {
                       server.url(),
                       "client_credentials",
                       "\"issuers\": [\"https://i.example\"],")));
-      assertThat(failed.detail()).contains("does not tell its issuer");
+      assertThat(failed.detail()).contains("does not state its issuer");
       server.issueJwtOf("https://i.example/");
       assertThat(
               bench.http(

@@ -61,7 +61,7 @@ class OpenApiDocumentsTest {
               .formatted(i, i, String.join(", ", alias.repeat(9).split("(?<=\\d)(?=\\*)"))));
     }
     try (var service = new OpenApiCall("openapi.max-bytes = 64 KiB")) {
-      assertThat(service.call(bomb.toString(), "{}").target()).contains("it comes to more than");
+      assertThat(service.call(bomb.toString(), "{}").target()).contains("it expands to more than");
     }
   }
 

@@ -124,10 +124,10 @@ class OpenApiStylesTest {
         new String[][] {
           {"query", "form", "true", "[[1]]", "plain values only"},
           {"query", "pipeDelimited", "false", "{\"a\": {\"b\": 1}}", "plain values only"},
-          {"query", "deepObject", "true", "{\"state\": []}", "holds something empty"},
-          {"query", "deepObject", "true", "{\"state\": null}", "holds something empty"},
+          {"query", "deepObject", "true", "{\"state\": []}", "contains an empty value"},
+          {"query", "deepObject", "true", "{\"state\": null}", "contains an empty value"},
           {"query", "form", "true", "[]", "is empty"},
-          {"header", "simple", "false", "[{}]", "holds something empty"},
+          {"header", "simple", "false", "[{}]", "contains an empty value"},
         }) {
       assertThat(
               service.call(parameter("delete", "/", row), "{\"color\": " + row[3] + "}").target())

@@ -191,8 +191,8 @@ class OpenApiTest {
 
   @Test
   void documentsThatCannotBeUsedAreToldApart() {
-    refused("<html>", "neither JSON nor YAML|no OpenAPI document");
-    refused("{\"a\": 1}", "no OpenAPI document");
+    refused("<html>", "neither JSON nor YAML|not an OpenAPI document");
+    refused("{\"a\": 1}", "not an OpenAPI document");
     refused("{\"openapi\": \"4.0.0\"}", "version '4.0.0' is not supported");
     refused(
         "{\"openapi\": \"3.0.0\", \"paths\": {\"/x\": {\"get\": {\"operationId\": \"o\","

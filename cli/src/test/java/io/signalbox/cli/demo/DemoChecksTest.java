@@ -23,7 +23,7 @@ class DemoChecksTest {
     List<String> twice = new ArrayList<>(ONCE);
     twice.add("jira.issue");
     assertThat(DemoChecks.checkEffects(received(twice, "success"), DemoDecision.APPROVE))
-        .containsExactly("jira.issue happened 2 times and not 1");
+        .containsExactly("jira.issue happened 2 times instead of 1.");
   }
 
   @Test
@@ -31,8 +31,8 @@ class DemoChecksTest {
     assertThat(
             DemoChecks.checkEffects(received(ONCE.subList(0, 4), "success"), DemoDecision.REJECT))
         .containsExactlyInAnyOrder(
-            "slack.update happened 0 times and not 1",
-            "the commit's status is success and not failure");
+            "slack.update happened 0 times instead of 1.",
+            "The commit status is success instead of failure.");
   }
 
   @Test

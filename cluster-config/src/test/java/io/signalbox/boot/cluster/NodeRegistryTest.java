@@ -73,7 +73,7 @@ class NodeRegistryTest {
     }
     assertThatThrownBy(() -> enter("b:1", "b:1"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("another cluster works on this database: a:1");
+        .hasMessageContaining("Another cluster works on this database: a:1");
     CompletableFuture<NodeRegistry> waits = new CompletableFuture<>();
     Thread.ofVirtual()
         .start(

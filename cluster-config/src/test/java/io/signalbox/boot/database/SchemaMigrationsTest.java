@@ -30,7 +30,7 @@ class SchemaMigrationsTest {
   void aWrongPasswordEndsTheStartAtOnce() {
     assertThatThrownBy(() -> start(DATABASE.url(), "wrong"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("lets nobody in as " + DATABASE.user());
+        .hasMessageContaining("rejected the connection as " + DATABASE.user());
   }
 
   @Test

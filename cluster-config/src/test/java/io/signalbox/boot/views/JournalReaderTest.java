@@ -212,7 +212,7 @@ class JournalReaderTest {
                         assertThat(refused.refusal())
                             .isEqualTo(
                                 new Refusal.TooBusy(
-                                    "the views cannot be read at the moment",
+                                    "The views cannot be read at the moment. Retry later.",
                                     Duration.ofSeconds(2)))));
     admin("alter database " + name + " allow_connections true");
     try (Connection connection = open()) {

@@ -226,11 +226,11 @@ class ViewActorTest {
     assertThat(views().ask(to -> new ViewQuery.History(nobody, 0, 10, to)))
         .isEqualTo(
             new Reply.Refused(
-                new Refusal.NotFound("there is no run nobody").withCode(ErrorCode.RUN_NOT_FOUND)));
+                new Refusal.NotFound("There is no run nobody.").withCode(ErrorCode.RUN_NOT_FOUND)));
     assertThat(views().ask(to -> new ViewQuery.Trace(nobody, to)))
         .isEqualTo(
             new Reply.Refused(
-                new Refusal.NotFound("there is no run nobody").withCode(ErrorCode.RUN_NOT_FOUND)));
+                new Refusal.NotFound("There is no run nobody.").withCode(ErrorCode.RUN_NOT_FOUND)));
   }
 
   @Test

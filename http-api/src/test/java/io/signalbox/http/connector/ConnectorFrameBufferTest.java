@@ -110,6 +110,6 @@ class ConnectorFrameBufferTest {
     assertThat(one.send(call(200_000))).isTrue();
     assertThat(hear(other, answer(1_000))).hasSize(1);
     assertThatThrownBy(() -> hear(other, answer(200_000)))
-        .hasMessageContaining("messages of connectors take all the memory they may");
+        .hasMessageContaining("Connector messages have reached their memory limit");
   }
 }

@@ -171,7 +171,7 @@ public final class Expressions {
   private static JsonNode fillTemplate(
       JsonNode template, JsonNode input, JqEvaluationContext evaluation, int depth) {
     if (depth > MAX_TEMPLATE_DEPTH) {
-      throw new ExpressionException("template", "is nested deeper than " + MAX_TEMPLATE_DEPTH);
+      throw new ExpressionException("template", "it is nested deeper than " + MAX_TEMPLATE_DEPTH);
     }
     return switch (template) {
       case ObjectNode object -> {

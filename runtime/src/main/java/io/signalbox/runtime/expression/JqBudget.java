@@ -59,7 +59,7 @@ final class JqBudget {
 
   void step() {
     if (++steps > limits.maxSteps()) {
-      throw new LimitExceededException("takes more than " + limits.maxSteps() + " steps");
+      throw new LimitExceededException("it takes more than " + limits.maxSteps() + " steps");
     }
   }
 
@@ -128,7 +128,8 @@ final class JqBudget {
   /** Checks the limit before a string of this length is created. */
   void checkStringLength(double length) {
     if (length > limits.maxValueBytes()) {
-      throw new LimitExceededException("makes a text of more than " + size(limits.maxValueBytes()));
+      throw new LimitExceededException(
+          "it makes a text of more than " + size(limits.maxValueBytes()));
     }
   }
 
@@ -140,7 +141,8 @@ final class JqBudget {
   }
 
   private LimitExceededException tooLarge() {
-    return new LimitExceededException("makes a value of more than " + size(limits.maxValueBytes()));
+    return new LimitExceededException(
+        "it makes a value of more than " + size(limits.maxValueBytes()));
   }
 
   void checkSize(JsonNode value, long limit, String description) {
@@ -153,7 +155,7 @@ final class JqBudget {
   void checkResult(JsonNode value) {
     checkSize(value, limits.maxResultBytes(), "the result");
     if (height > limits.maxDepth()) {
-      throw new LimitExceededException("makes a value nested deeper than " + limits.maxDepth());
+      throw new LimitExceededException("it makes a value nested deeper than " + limits.maxDepth());
     }
   }
 
@@ -166,7 +168,7 @@ final class JqBudget {
     bytesAllocated += bytes;
     if (bytesAllocated > limits.maxBytesAllocated()) {
       throw new LimitExceededException(
-          "makes more than " + size(limits.maxBytesAllocated()) + " of intermediate data");
+          "it makes more than " + size(limits.maxBytesAllocated()) + " of intermediate data");
     }
   }
 
@@ -211,7 +213,7 @@ final class JqBudget {
 
   private void checkDepth(int depth) {
     if (depth > stackLimits.maxDepth()) {
-      throw stackLimits.exceeded("makes a value nested deeper than " + stackLimits.maxDepth());
+      throw stackLimits.exceeded("it makes a value nested deeper than " + stackLimits.maxDepth());
     }
   }
 }

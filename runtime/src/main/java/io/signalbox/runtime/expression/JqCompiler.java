@@ -32,7 +32,7 @@ final class JqCompiler {
 
   JqFilter compile(JqAst ast, JqScope scope) {
     if (++depth > MAX_DEPTH) {
-      throw new CompileException("is nested too deeply");
+      throw new CompileException("it is nested too deeply");
     }
     JqFilter filter =
         switch (ast) {

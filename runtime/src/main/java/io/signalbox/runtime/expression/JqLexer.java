@@ -35,7 +35,7 @@ final class JqLexer {
    */
   private List<JqToken> readTokens(boolean inInterpolation, int depth) {
     if (depth > MAX_DEPTH) {
-      throw new SyntaxException("is nested deeper than " + MAX_DEPTH + " brackets", position);
+      throw new SyntaxException("it is nested deeper than " + MAX_DEPTH + " brackets", position);
     }
     List<JqToken> tokens = new ArrayList<>();
     int openParentheses = 0;

@@ -73,15 +73,15 @@ record JqQuery(String text, JqFilter filter, Set<String> variables, boolean uses
 
   private static JqQuery compile(String text) {
     if (text.isBlank()) {
-      throw new ExpressionException(text, "is empty");
+      throw new ExpressionException(text, "it is empty");
     }
     int maxLength = Expressions.limits().maxLength();
     if (text.length() > maxLength) {
-      throw new ExpressionException(text, "is longer than " + maxLength + " characters");
+      throw new ExpressionException(text, "it is longer than " + maxLength + " characters");
     }
     if (bracketDepth(text) > MAX_BRACKET_DEPTH) {
       throw new ExpressionException(
-          text, "is nested deeper than " + MAX_BRACKET_DEPTH + " brackets");
+          text, "it is nested deeper than " + MAX_BRACKET_DEPTH + " brackets");
     }
     try {
       JqCompiler compiler = new JqCompiler();
@@ -89,11 +89,11 @@ record JqQuery(String text, JqFilter filter, Set<String> variables, boolean uses
       return new JqQuery(text, filter, compiler.freeVariables, compiler.usesNow);
     } catch (JqLexer.SyntaxException e) {
       throw new ExpressionException(
-          text, "is not valid jq: " + e.getMessage() + " (" + e.describePosition(text) + ")");
+          text, "it is not valid jq: " + e.getMessage() + " (" + e.describePosition(text) + ")");
     } catch (JqCompiler.CompileException e) {
       throw new ExpressionException(text, message(e));
     } catch (StackOverflowError e) {
-      throw new ExpressionException(text, "is nested too deeply");
+      throw new ExpressionException(text, "it is nested too deeply");
     }
   }
 

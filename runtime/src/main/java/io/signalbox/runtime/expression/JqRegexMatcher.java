@@ -79,7 +79,9 @@ final class JqRegexMatcher {
       try {
         found = matcher.searchInterruptible(position, from, to, Option.NONE);
       } catch (InterruptedException e) {
-        throw budget.stackLimits().exceeded("has a regular expression that takes too many steps");
+        throw budget
+            .stackLimits()
+            .exceeded("it has a regular expression that takes too many steps");
       }
       if (found >= 0) {
         Region region = matcher.getEagerRegion();

@@ -62,6 +62,6 @@ class CheckpointSigningKeyTest {
   void whereNoneCanBeMadeTheFileIsNamed() {
     assertThatThrownBy(() -> CheckpointSigner.validateKeyFile(Path.of("/proc/audit.key")))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the audit key /proc/audit.key can be neither read nor made");
+        .hasMessageContaining("The audit key /proc/audit.key can be neither read nor created");
   }
 }

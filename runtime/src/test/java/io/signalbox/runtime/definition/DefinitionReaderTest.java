@@ -102,14 +102,14 @@ class DefinitionReaderTest {
         .containsExactly(
             new ValidationError(
                 "/do/0/a/then",
-                "there is no task 'b' in this list; 'then' may be continue, exit, end or one of a,"
+                "there is not a task 'b' in this list; 'then' may be continue, exit, end or one of a,"
                     + " c"));
     assertThat(faults(HEAD + "do: [{a: {set: {x: '${ $foo }'}}}]"))
         .singleElement()
         .satisfies(fault -> assertThat(fault.message()).contains("there is no variable $foo here"));
     assertThat(faults(HEAD + "do: [{a: {sett: {x: 1}}}]"))
         .singleElement()
-        .satisfies(fault -> assertThat(fault.message()).contains("is no task"));
+        .satisfies(fault -> assertThat(fault.message()).contains("is not a task"));
   }
 
   @Test
@@ -124,9 +124,9 @@ class DefinitionReaderTest {
     one("{wait: P1X}", "/wait", "must be a duration");
     one("{wait: {seconds: 1.5}}", "/wait", "must be a duration");
     one("{set: {a: '${ .x'}}", "/set/a", "does not end with }");
-    one("{set: {a: 1}, if: true}", "/if", "must be a text");
+    one("{set: {a: 1}, if: true}", "/if", "must be a string");
     one("{set: {a: 1}, metadata: x}", "/metadata", "string found, object expected");
-    one("{set: {a: 1}, then: [a]}", "/then", "must be a text");
+    one("{set: {a: 1}, then: [a]}", "/then", "must be a string");
     one("{set: {}}", "/set", "at least one property");
     one("{try: [{a: {set: {b: 1}}}]}", "", "needs 'catch'");
     one("{for: {each: x}, do: [{a: {set: {b: 1}}}]}", "/for", "needs 'in'");
@@ -141,8 +141,11 @@ class DefinitionReaderTest {
     one(
         "{listen: {to: {any: [], until: {any: [], until: .x}}}}",
         "/listen/to/until/until",
-        "no 'until' of its own");
-    one("{listen: {to: {any: []}}, foreach: {item: context}}", "/foreach/item", "is there already");
+        "cannot contain another 'until'");
+    one(
+        "{listen: {to: {any: []}}, foreach: {item: context}}",
+        "/foreach/item",
+        "is a reserved variable");
   }
 
   private static void one(String task, String pointer, String message) {
@@ -207,7 +210,7 @@ class DefinitionReaderTest {
     unreadable("a: 1\n---\nb: 2", "is not valid YAML");
     unreadable("{\"a\": }", "is not valid JSON");
     unreadable("{\"a\": 1, \"a\": 2}", "is not valid JSON");
-    unreadable("a: 1\na: 2", "is there twice (again in line 2)");
+    unreadable("a: 1\na: 2", "appears twice (again in line 2)");
     unreadable("a: &x [*x]", "contains it");
     unreadable("a: {<<: {b: 1}}", "merge keys");
     unreadable("[".repeat(5000), "is not valid YAML");

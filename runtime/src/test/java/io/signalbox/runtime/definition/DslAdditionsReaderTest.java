@@ -77,15 +77,15 @@ class DslAdditionsReaderTest {
           {call: map, with: {in: .x, parallel: 2, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/parallel | no property
           {call: map, with: {in: .x, concurrency: 0, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/concurrency | 1 or more
           {call: map, with: {in: .x, onFailure: ignore, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/onFailure | fail, collect or skip
-          {call: map, with: {in: .x, tolerate: 2, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/tolerate | tolerates nothing
-          {call: map, with: {in: .x, onFailure: skip, tolerate: 1.5, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/tolerate | share
-          {call: map, with: {in: .x, each: i, at: i, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/at | two variables
+          {call: map, with: {in: .x, tolerate: 2, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/tolerate | tolerates no failures
+          {call: map, with: {in: .x, onFailure: skip, tolerate: 1.5, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/tolerate | fraction
+          {call: map, with: {in: .x, each: i, at: i, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/at | different variables
           {call: map, with: {in: $who, do: [{b: {set: {n: 1}}}]}} | /do/0/a/with/in | no variable $who
           {call: map, with: {in: .x, do: [{b: {call: nothing}}]}} | /do/0/a/with/do/0/b/call | no function
           {call: compensate, with: {task: b}} | /do/0/a/with/task | no property
           {set: {n: 1}, metadata: {signalbox: {undo: []}}} | /do/0/a/metadata/signalbox/undo | no property
-          {set: {n: 1}, metadata: {signalbox: {labels: {x: {y: 1}}}}} | /do/0/a/metadata/signalbox/labels/x | must be a text
-          {set: {n: 1}, metadata: {signalbox: {compensate: [{b: {call: compensate}}]}}} | /do/0/a/metadata/signalbox/compensate/0/b/call | cannot begin
+          {set: {n: 1}, metadata: {signalbox: {labels: {x: {y: 1}}}}} | /do/0/a/metadata/signalbox/labels/x | must be a string
+          {set: {n: 1}, metadata: {signalbox: {compensate: [{b: {call: compensate}}]}}} | /do/0/a/metadata/signalbox/compensate/0/b/call | cannot start
           {set: '${ $compensated }'} | /do/0/a/set | no variable $compensated
           """)
   void whatIsWrongIsToldWithItsPlace(String task, String pointer, String message) {

@@ -133,7 +133,7 @@ class FunctionCallReaderTest {
     Files.delete(folder.resolve("functions/greet/1.0.0/function.yaml"));
     DefinitionReadResult again = new DefinitionReader().readStored(read.source());
     assertThat(again).isEqualTo(new DefinitionReadResult.Valid(read));
-    assertThat(fault(reader, text).message()).contains("cannot be taken: there is no file:");
+    assertThat(fault(reader, text).message()).contains("could not be loaded: there is no file:");
   }
 
   @Test
@@ -187,7 +187,8 @@ class FunctionCallReaderTest {
       DefinitionReader reader = reader(Optional.empty(), base);
       String text = "use: {catalogs: {w: {endpoint: '%s'}}}\ndo: [{x: {call: '%s:1.0.0@w'}}]";
       valid(reader, text.formatted(base, "fine"));
-      assertThat(fault(reader, text.formatted(base, "gone")).message()).contains("answered 404");
+      assertThat(fault(reader, text.formatted(base, "gone")).message())
+          .contains("responded with HTTP status 404");
       assertThat(fault(reader, text.formatted(base, "large")).message()).contains("larger than");
     } finally {
       web.stop(0);

@@ -144,7 +144,7 @@ class LimitsTest {
                 new SchemaDirectories(
                         List.of(new Location("https://example.com/", folder.resolve("none"))), 1, 1)
                     .load())
-        .hasMessageContaining("cannot read the schemas");
+        .hasMessageContaining("Could not read the schemas");
     assertThatThrownBy(() -> new Location("example/", folder)).hasMessageContaining("absolute");
   }
 }

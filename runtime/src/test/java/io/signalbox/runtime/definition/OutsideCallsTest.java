@@ -86,7 +86,8 @@ class OutsideCallsTest {
             });
     assertThat(faults(USE, "{set: {a: '${ $secrets.db }', b: '${ $secrets.db.user }'}}"))
         .singleElement()
-        .satisfies(fault -> assertThat(fault.message()).contains("as a text here and with fields"));
+        .satisfies(
+            fault -> assertThat(fault.message()).contains("as a string here and with fields"));
     assertThat(faults("use: {secrets: ['a b']}\n", "{set: {a: 1}}"))
         .singleElement()
         .satisfies(fault -> assertThat(fault.pointer()).isEqualTo("/use/secrets/0"));

@@ -30,21 +30,21 @@ class RefusedFeatureTest {
         task(
             "{call: a2a, with: {method: message/send}}",
             "",
-            "a call of a2a needs 'with', and 'agentCard' or 'server' in it"),
+            "a call of a2a needs 'with' containing 'agentCard' or 'server'"),
         task(
             "{call: mcp, with: {method: tools/list, transport: {stdio: {command: node}}}}",
             "/with/method",
-            "calls of tools/list are not built yet"),
+            "calls of tools/list are not supported yet"),
         task(
             "{call: mcp, with: {method: tools/call, transport: {stdio: {command: node,"
                 + " environment: {A: b}}}}}",
             "/with/transport/stdio/environment",
-            "whose environment is the federated server's"),
+            "whose environment comes from the federated server's"),
         task("{call: mcp, with: {method: tools/call}}", "/with", "needs a 'transport'"),
         task("{call: myFunction}", "/call", "there is no function 'myFunction'"),
         task("{call: 'log:0.1@acme', with: {}}", "/call", "there is no catalog 'acme'"),
         task("{call: 'log:0.1@default'}", "/call", "no default catalog is configured"),
-        task("{set: {a: 'Hi ${ .name | }!'}}", "/set/a", "the expression ${ .name | } in it fails"),
+        task("{set: {a: 'Hi ${ .name | }!'}}", "/set/a", "the embedded expression ${ .name | }"),
         task("{run: {shell: {command: ls}}}", "/run/shell", "'shell' are not allowed here"),
         task(
             "{run: {script: {language: python, code: 'print(1)'}}}",
@@ -54,12 +54,12 @@ class RefusedFeatureTest {
         task(
             "{run: {workflow: {namespace: a, name: b, version: '1.0.0'}, return: stderr}}",
             "/run/return",
-            "has an output and nothing else"),
+            "returns only its output"),
         task("{listen: {to: {all: []}}}", "/listen/to/all", "needs at least one"),
         task(
             "{listen: {to: {one: {with: {type: t}}, until: .done}}}",
             "/listen/to/until",
-            "'until' ends listening to 'any'"),
+            "'until' can only be used with 'any'"),
         task(
             "{set: {a: 1}, input: {schema: {resource: {endpoint: 'https://h/s.json'}}}}",
             "/input/schema/resource",
@@ -75,7 +75,7 @@ class RefusedFeatureTest {
         task(
             "{set: {a: 1}, output: {schema: {document: {$ref: '#'}}}}",
             "/output/schema/document",
-            "refers to itself without end"),
+            "refers to itself in an endless loop"),
         task(
             "{set: {a: 1}, output: {schema: {document: {$ref: 'http://127.0.0.1:9/s.json'}}}}",
             "/output/schema/document",
@@ -90,7 +90,7 @@ class RefusedFeatureTest {
             "{call: http, with: {method: get, endpoint: {uri: 'https://h/', authentication:"
                 + " {certificate: {}}}}}",
             "/with/endpoint/authentication/certificate",
-            "not built"),
+            "not supported"),
         task(
             "{try: [{a: {set: {b: 1}}}], catch: {retry: {backoff: {exponential: {power: 2}}}}}",
             "/catch/retry/backoff/exponential/power",
@@ -114,17 +114,20 @@ class RefusedFeatureTest {
             "/use/extensions/0/e/extend",
             "must be one of all, call"),
         head(
-            "evaluate: {language: js}", "/evaluate/language", "JavaScript among them, are refused"),
+            "evaluate: {language: js}",
+            "/evaluate/language",
+            "including JavaScript, are not supported"),
         head("evaluate: {mode: sloppy}", "/evaluate/mode", "must be strict or loose"),
         head("input: {from: $context.a}", "/input/from", "there is no variable $context here"),
-        head("schedule: {cron: 'at noon'}", "/schedule/cron", "is no Unix cron expression"),
-        head("schedule: {cron: '0 0 31 2 *'}", "/schedule/cron", "it never comes true"),
+        head(
+            "schedule: {cron: 'at noon'}", "/schedule/cron", "is not a valid Unix cron expression"),
+        head("schedule: {cron: '0 0 31 2 *'}", "/schedule/cron", "it never fires"),
         head("schedule: {every: PT0.1S}", "/schedule/every", "of one second or more"),
         head("schedule: {after: {parsecs: 1}}", "/schedule/after", "must be a duration"),
         head(
             "schedule: {on: {any: [{with: {type: t}}], until: .done}}",
             "/schedule/on/until",
-            "not built yet"),
+            "not supported yet"),
         head(
             "schedule: {on: {all: [{with: {type: t}, correlate: {a: {from: .x}}}, {with: {type:"
                 + " u}}]}}",

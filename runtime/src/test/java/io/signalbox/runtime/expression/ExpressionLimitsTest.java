@@ -53,7 +53,7 @@ class ExpressionLimitsTest {
     ends(
         new ExpressionLimits(99, 99_999, 99_999, 100, 9999, 9999, 9),
         "[range(100)] | length",
-        "makes more than 100 bytes of data on its way");
+        "makes more than 100 bytes of intermediate data");
   }
 
   @Test

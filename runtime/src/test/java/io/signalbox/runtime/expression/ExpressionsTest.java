@@ -131,7 +131,7 @@ class ExpressionsTest {
     assertThat(Expressions.validate("$input.a + $item", Set.of("input", "item"))).isEmpty();
     assertThat(Expressions.validate(". as $x | $x", Set.of())).isEmpty();
     assertThat(Expressions.validate("$itme", Set.of("item")))
-        .hasValue("there is no variable $itme here; known are $item");
+        .hasValue("there is no variable $itme here; the available variables are $item");
   }
 
   @ParameterizedTest
@@ -203,7 +203,7 @@ class ExpressionsTest {
                 Instant.parse("2026-01-02T03:04:05Z"),
                 () -> Expressions.evaluateExpression("now | todate", json("{}"), Map.of())))
         .isEqualTo(json("'2026-01-02T03:04:05Z'"));
-    failsWith("now", "{}", "known within a run only");
+    failsWith("now", "{}", "available within a run only");
   }
 
   @Test

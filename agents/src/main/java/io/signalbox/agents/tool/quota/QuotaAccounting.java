@@ -190,7 +190,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
                     .execute(() -> settle(bill, end, actual, attemptsLeft - 1));
               } else {
                 LOG.warn(
-                    "Could not settle the quota of call {}, so its reservation remains counted: {}",
+                    "Could not settle the quota of call {}, so its reservation remains counted.",
                     bill.key(),
                     failure);
               }

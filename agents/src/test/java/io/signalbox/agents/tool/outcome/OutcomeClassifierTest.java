@@ -22,10 +22,10 @@ class OutcomeClassifierTest {
     "Unfit, failed, unknown, unknown",
     "Unsent, failed, failed, failed",
     "Declined, failed, failed, failed",
-    "NotNow, failed, failed, failed",
-    "Overtaken, failed, failed, unknown",
-    "Gone, failed, failed, done",
-    "Broken, failed, unknown, unknown",
+    "TemporarilyDeclined, failed, failed, failed",
+    "Conflict, failed, failed, unknown",
+    "AlreadyAbsent, failed, failed, done",
+    "ServerError, failed, unknown, unknown",
     "Silent, failed, unknown, unknown",
   })
   void aCallThatMayHaveActedIsNeverToldAsFailed(
@@ -38,32 +38,32 @@ class OutcomeClassifierTest {
   @ParameterizedTest
   @CsvSource({
     // status, its words, to a POST, to a DELETE
-    "300, '', Broken, Broken",
-    "302, '', Broken, Broken",
-    "303, '', Broken, Broken",
+    "300, '', ServerError, ServerError",
+    "302, '', ServerError, ServerError",
+    "303, '', ServerError, ServerError",
     "307, '', Declined, Declined",
     "400, no such field, Declined, Declined",
-    "400, 'A version with this name already exists.', Overtaken, Overtaken",
-    "401, '', NotNow, NotNow",
-    "404, '', Declined, Gone",
-    "408, '', Broken, Broken",
-    "409, 'already being processed', NotNow, NotNow",
-    "409, 'already there', Overtaken, Overtaken",
-    "410, '', Declined, Gone",
-    "412, '', Overtaken, Overtaken",
+    "400, 'A version with this name already exists.', Conflict, Conflict",
+    "401, '', TemporarilyDeclined, TemporarilyDeclined",
+    "404, '', Declined, AlreadyAbsent",
+    "408, '', ServerError, ServerError",
+    "409, 'already being processed', TemporarilyDeclined, TemporarilyDeclined",
+    "409, 'already there', Conflict, Conflict",
+    "410, '', Declined, AlreadyAbsent",
+    "412, '', Conflict, Conflict",
     "422, 'this project does not exist', Declined, Declined",
-    "422, '{\"code\":\"already_exists\"}', Overtaken, Overtaken",
-    "425, '', NotNow, NotNow",
-    "429, '', NotNow, NotNow",
-    "499, '', Broken, Broken",
-    "500, '', Broken, Broken",
+    "422, '{\"code\":\"already_exists\"}', Conflict, Conflict",
+    "425, '', TemporarilyDeclined, TemporarilyDeclined",
+    "429, '', TemporarilyDeclined, TemporarilyDeclined",
+    "499, '', ServerError, ServerError",
+    "500, '', ServerError, ServerError",
     "501, '', Declined, Declined",
-    "502, '', Broken, Broken",
-    "503, '', Broken, Broken",
-    "504, '', Broken, Broken",
-    "520, '', Broken, Broken",
-    "524, '', Broken, Broken",
-    "999, '', Broken, Broken",
+    "502, '', ServerError, ServerError",
+    "503, '', ServerError, ServerError",
+    "504, '', ServerError, ServerError",
+    "520, '', ServerError, ServerError",
+    "524, '', ServerError, ServerError",
+    "999, '', ServerError, ServerError",
   })
   void aStatusSaysWhatItMaySay(int status, String said, String post, String delete) {
     assertThat(HttpStatusClassifier.classify("POST", status, said, ERROR, NullNode.getInstance()))
@@ -94,10 +94,10 @@ class OutcomeClassifierTest {
       case "Unfit" -> new CallEnding.ResultInvalid(ERROR);
       case "Unsent" -> new CallEnding.NotSent(ERROR);
       case "Declined" -> new CallEnding.Declined(ERROR);
-      case "NotNow" -> new CallEnding.TemporarilyDeclined(ERROR);
-      case "Overtaken" -> new CallEnding.Conflict(ERROR);
-      case "Gone" -> new CallEnding.AlreadyAbsent(ERROR, Json.object());
-      case "Broken" -> new CallEnding.ServerError(ERROR);
+      case "TemporarilyDeclined" -> new CallEnding.TemporarilyDeclined(ERROR);
+      case "Conflict" -> new CallEnding.Conflict(ERROR);
+      case "AlreadyAbsent" -> new CallEnding.AlreadyAbsent(ERROR, Json.object());
+      case "ServerError" -> new CallEnding.ServerError(ERROR);
       case "Silent" -> new CallEnding.NoResponse(ERROR);
       default -> throw new IllegalArgumentException(how);
     };

@@ -66,7 +66,7 @@ class KilledProcessTest {
             failure(
                 run(ALL + ", limits.output = 1000", "{\"process\":\"shell\",\"command\":\"yes\"}")))
         .startsWith("unknown Optional[runtime 500]")
-        .contains("it put out too much");
+        .contains("it produced too much output");
   }
 
   @Test

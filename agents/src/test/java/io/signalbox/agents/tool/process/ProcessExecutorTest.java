@@ -143,7 +143,7 @@ class ProcessExecutorTest {
   void aCommandThatFailsIsAnErrorUnlessItsCodeWasAskedFor() {
     String with = "{\"process\":\"shell\",\"command\":\"echo why >&2; exit 3\",\"return\":\"%s\"}";
     assertThat(failure(run(ALL, with.formatted("stdout"))))
-        .isEqualTo("runtime 500 the process ended with 3: why");
+        .isEqualTo("runtime 500 The process ended with 3: why");
     assertThat(result(run(ALL, with.formatted("code"))).asInt()).isEqualTo(3);
     assertThat(result(run(ALL, with.formatted("all"))).path("stderr").asText()).isEqualTo("why");
   }

@@ -202,6 +202,6 @@ class RunForkHandlerTest {
         - a: { set: { n: 1 }, metadata: { signalbox: { compensate: [ { u: { wait: PT1H } } ] } } }
         - b: { raise: { error: { type: 'https://e', status: 400, title: no } } }
         """;
-    assertThat(fork(Play.of(undoing).start("{}"), undoing).no()).contains("was undoing");
+    assertThat(fork(Play.of(undoing).start("{}"), undoing).no()).contains("was compensating");
   }
 }

@@ -116,7 +116,7 @@ class SagaStateTest {
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     assertThat(play.facts(RunEvent.TaskCancelled.class)).hasSize(1);
     cancel(play);
-    assertThat(play.refusal.orElseThrow().toString()).contains("undoing");
+    assertThat(play.refusal.orElseThrow().toString()).contains("already compensating");
     play.succeed(play.lastSent().key(), 1, "{}").succeed(play.lastSent().key(), 1, "{}");
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
     assertThat(play.facts(RunEvent.RunCancelled.class).getFirst().reason()).contains("enough");
@@ -212,7 +212,7 @@ class SagaStateTest {
     Play play = booked(BOOM);
     play.succeed(play.lastSent().key(), 1, "{}").succeed(play.lastSent().key(), 1, "{}");
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
-    assertThat(play.refusal.orElseThrow().toString()).contains("has undone");
+    assertThat(play.refusal.orElseThrow().toString()).contains("has compensated");
   }
 
   @Test
