@@ -1,6 +1,7 @@
 package io.signalbox.runtime.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.RunDiagnosis.Cause;
 import io.signalbox.protocol.view.RunDiagnosis.Kind;
@@ -54,7 +55,9 @@ final class RootCauseAnalyzer {
     if (raised) {
       traceConditions(execution, depth);
     } else if (dependsOnValues(kind, reason)) {
-      for (Path path : UsedPaths.find(definition.at(execution.task), reason.detail().orElse(""))) {
+      String expressionDetail =
+          reason.errorCode() == ErrorCode.EXPRESSION_FAILED ? reason.detail().orElse("") : "";
+      for (Path path : UsedPaths.find(definition.at(execution.task), expressionDetail)) {
         if (isValueMissing(execution, path)) {
           traceSource(ValueOrigin.trace(history, execution, path), execution, depth);
         }

@@ -17,8 +17,10 @@ final class UsedPaths {
   private static final Pattern PATH =
       Pattern.compile("(\\$[A-Za-z_]\\w*)?((?:\\.[A-Za-z_]\\w*|\\.?\\[\"[^\"\\]]+\"])+)");
   private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*|\"[^\"]+\"");
+
+  /** Matches the first quotation in an expression error, whatever the words around it are. */
   private static final Pattern EXPRESSION_ERROR =
-      Pattern.compile("(?s)expression '(.*?)(?:\\.\\.\\.)?': .*");
+      Pattern.compile("(?s)[^']*'(.*?)(?:\\.\\.\\.)?'[: ].*");
 
   /**
    * The task fields that are skipped, because their expressions do not read the task's own input.
