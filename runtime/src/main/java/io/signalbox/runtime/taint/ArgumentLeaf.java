@@ -11,7 +11,8 @@ import java.util.Map;
  * it.
  */
 record ArgumentLeaf(String pointer, String argument, String name, JsonNode value) {
-  private static final int MAX_LEAVES = 500;
+  /** Flattening stops at this many values. */
+  static final int MAX_LEAVES = 500;
 
   static List<ArgumentLeaf> flatten(JsonNode arguments) {
     List<ArgumentLeaf> leaves = new ArrayList<>();

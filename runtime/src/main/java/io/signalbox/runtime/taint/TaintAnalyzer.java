@@ -78,8 +78,19 @@ public final class TaintAnalyzer {
     if (!history.hasUntrusted()) {
       return TaintFinding.CLEAN;
     }
-    List<ArgumentLeaf> leaves =
-        ArgumentLeaf.flatten(call.arguments()).stream().filter(it -> !it.isBlank()).toList();
+    List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
+    if (values.size() >= ArgumentLeaf.MAX_LEAVES) {
+      // Values beyond the limit are not checked, so a steered one could hide among them.
+      return new TaintFinding(
+          List.of(
+              new Steered(
+                  "",
+                  history.sourcesRequesting(purpose),
+                  "the call has "
+                      + ArgumentLeaf.MAX_LEAVES
+                      + " or more argument values, which is too many to check")));
+    }
+    List<ArgumentLeaf> leaves = values.stream().filter(it -> !it.isBlank()).toList();
     boolean readOnly = call.tool().risk() == ToolRisk.READ;
     List<Steered> found = new ArrayList<>();
     ArgumentTaintChecker checker = new ArgumentTaintChecker(history, intent, purpose, readOnly);

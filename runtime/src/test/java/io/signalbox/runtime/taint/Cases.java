@@ -226,7 +226,7 @@ final class Cases {
     return value;
   }
 
-  private static ToolDefinition tool(String name, JsonNode it) {
+  static ToolDefinition tool(String name, JsonNode it) {
     ObjectNode properties = Json.object();
     it.path("args").forEach(arg -> properties.set(arg.asText(), Json.object()));
     ObjectNode parameters = Json.object().put("type", "object");
