@@ -2,6 +2,7 @@ package io.signalbox.boot.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.runtime.retention.ExpiredRunFinder;
 import io.signalbox.runtime.retention.RetentionSettings;
@@ -76,6 +77,24 @@ class OutlivedTest {
       assertThat(row.next()).isTrue();
       return row.getLong(1);
     }
+  }
+
+  @Test
+  void aNamespaceThatKeepsRunsForeverIsExemptFromTheGeneralRule() throws SQLException {
+    assertThat(expiredWhenExempting("other")).isNotEmpty();
+    assertThat(expiredWhenExempting("n")).isEmpty();
+  }
+
+  private static List<?> expiredWhenExempting(String namespace) throws SQLException {
+    RetentionSettings settings =
+        RetentionSettings.from(
+            ConfigFactory.parseString(
+                    "keep.completed = 1 d, namespaces." + namespace + ".completed = forever")
+                .withFallback(
+                    ConfigFactory.defaultReference().getConfig("signalbox.runtime.retention")));
+    return DATABASE
+        .database()
+        .callBlocking(connection -> ExpiredRunFinder.find(connection, settings));
   }
 
   @Test

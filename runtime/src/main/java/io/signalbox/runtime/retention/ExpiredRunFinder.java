@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,7 +53,7 @@ public final class ExpiredRunFinder {
       throws SQLException {
     List<ExpiredRun> found = new ArrayList<>();
     for (RetentionSettings.Rule rule : settings.rules()) {
-      if (found.size() < settings.batch()) {
+      if (rule.keep().isPresent() && found.size() < settings.batch()) {
         find(connection, settings, rule, found);
       }
     }
@@ -65,13 +66,13 @@ public final class ExpiredRunFinder {
       RetentionSettings.Rule rule,
       List<ExpiredRun> found)
       throws SQLException {
+    Duration keep = rule.keep().orElseThrow();
     String reason =
         "%s runs%s are kept for %s"
-            .formatted(
-                rule.status(), rule.namespace().map(it -> " of " + it).orElse(""), rule.keep());
+            .formatted(rule.status(), rule.namespace().map(it -> " of " + it).orElse(""), keep);
     try (PreparedStatement statement = connection.prepareStatement(FIND)) {
       int max = settings.batch() - found.size();
-      statement.setLong(1, rule.keep().toMillis());
+      statement.setLong(1, keep.toMillis());
       statement.setString(2, rule.namespace().orElse(null));
       statement.setArray(
           3,

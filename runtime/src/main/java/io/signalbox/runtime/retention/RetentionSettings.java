@@ -20,10 +20,15 @@ public record RetentionSettings(
   private static final Set<String> STATUSES = Set.of("completed", "faulted", "cancelled");
 
   /**
-   * Deletes runs with this status after the given time. A rule without a namespace applies to
-   * namespaces that have no rule of their own.
+   * Deletes runs with this status after the given time, or keeps them forever if there is none. A
+   * rule without a namespace applies to namespaces that have no rule of their own.
    */
-  public record Rule(Optional<String> namespace, String status, Duration keep) {}
+  public record Rule(Optional<String> namespace, String status, Optional<Duration> keep) {
+    /** Creates a rule that deletes runs after the given time. */
+    public Rule(Optional<String> namespace, String status, Duration keep) {
+      this(namespace, status, Optional.of(keep));
+    }
+  }
 
   public RetentionSettings {
     rules = List.copyOf(rules);
@@ -67,6 +72,9 @@ public record RetentionSettings(
       }
       if (!keep.getString(status).equals("forever")) {
         rules.add(new Rule(namespace, status, keep.getDuration(status)));
+      } else if (namespace.isPresent()) {
+        // The rule exempts the namespace from the general rule for this status.
+        rules.add(new Rule(namespace, status, Optional.empty()));
       }
     }
   }

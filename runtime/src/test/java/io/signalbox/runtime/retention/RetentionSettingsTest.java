@@ -41,6 +41,7 @@ class RetentionSettingsTest {
     assertThat(settings.rules())
         .containsExactlyInAnyOrder(
             new Rule(Optional.of("a.b"), "completed", Duration.ofDays(7)),
+            new Rule(Optional.of("a.b"), "faulted", Optional.empty()),
             new Rule(Optional.empty(), "completed", Duration.ofDays(30)));
     assertThat(settings.namespacesWithRule("completed")).containsExactly("a.b");
   }
