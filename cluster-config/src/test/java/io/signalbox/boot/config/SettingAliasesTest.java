@@ -8,7 +8,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import io.signalbox.boot.GatewayNode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,8 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,20 +26,13 @@ class SettingAliasesTest {
   private static final String VARIABLE = "SIGNALBOX_AGENTS_TOOLS_EGRESS_HOSTS";
   private static final String SINKS = "signalbox.runtime.lifecycle-events.sinks";
 
-  /** A setting of a released version, with a value that is not its default. */
-  private record Released(String oldPath, String path, String value) {
-    boolean isRenamed() {
-      return !oldPath.equals(path);
-    }
-  }
-
   @TempDir Path folder = Path.of("unset");
   private final List<String> warnings = new ArrayList<>();
 
   @Test
   void everyReleasedKeyHasTheSameEffectAsItsCurrentName() throws Exception {
-    List<Released> all = released();
-    Config current = load(text(all, Released::path));
+    List<ReleasedSetting> all = ReleasedSetting.all();
+    Config current = load(ReleasedSetting.toHocon(all, ReleasedSetting::path));
     assertThat(warnings).isEmpty();
     Config defaults = ConfigTree.defaults();
     assertThat(all)
@@ -51,10 +41,10 @@ class SettingAliasesTest {
             it ->
                 assertThat(current.getValue(it.path())).isNotEqualTo(defaults.getValue(it.path())));
 
-    assertThat(load(text(all, Released::oldPath))).isEqualTo(current);
+    assertThat(load(ReleasedSetting.toHocon(all, ReleasedSetting::oldPath))).isEqualTo(current);
     assertThat(warnings)
         .containsExactlyInAnyOrderElementsOf(
-            renamed().stream()
+            ReleasedSetting.renamed().stream()
                 .map(
                     it ->
                         "The setting %s is deprecated. Use %s instead."
@@ -62,14 +52,19 @@ class SettingAliasesTest {
                 .toList());
 
     String substitution = "\nunrelated = ${signalbox.data}";
-    assertThat(load(text(all, Released::oldPath) + substitution).withoutPath("unrelated"))
+    assertThat(
+            load(ReleasedSetting.toHocon(all, ReleasedSetting::oldPath) + substitution)
+                .withoutPath("unrelated"))
         .isEqualTo(current);
   }
 
   @Test
   void everyModuleAcceptsAFileWithOnlyOldKeys() throws Exception {
     Config config =
-        load(text(renamed(), Released::oldPath), Map.of(), GatewayNode::validateSettings);
+        load(
+            ReleasedSetting.toHocon(ReleasedSetting.renamed(), ReleasedSetting::oldPath),
+            Map.of(),
+            GatewayNode::validateSettings);
     assertThat(BootSettings.from(config).shutdownDelay()).isEqualTo(Duration.ofSeconds(1));
   }
 
@@ -77,7 +72,7 @@ class SettingAliasesTest {
   void everyReleasedEnvironmentVariableStillWorks() throws Exception {
     Map<String, String> old = new HashMap<>();
     Map<String, String> current = new HashMap<>();
-    for (Released it : renamed()) {
+    for (ReleasedSetting it : ReleasedSetting.renamed()) {
       if (!it.value().contains("{")) {
         String value = it.value().replaceAll("[\"\\[\\]]", "");
         old.put(EnvironmentOverrides.variableName(it.oldPath()), value);
@@ -276,28 +271,5 @@ class SettingAliasesTest {
         environment,
         validator,
         warnings::add);
-  }
-
-  private static String text(List<Released> settings, Function<Released, String> name) {
-    return settings.stream()
-        .map(it -> name.apply(it) + " = " + it.value())
-        .collect(Collectors.joining("\n"));
-  }
-
-  private static List<Released> renamed() throws IOException {
-    return released().stream().filter(Released::isRenamed).toList();
-  }
-
-  private static List<Released> released() throws IOException {
-    return Files.readAllLines(Path.of("src/test/resources/settings-d3201c79.txt")).stream()
-        .filter(line -> !line.startsWith("#"))
-        .map(line -> line.split(" \\| ", -1))
-        .map(
-            it ->
-                new Released(
-                    "signalbox." + it[0],
-                    "signalbox." + (it[1].equals("-") ? it[0] : it[1]),
-                    it[2]))
-        .toList();
   }
 }
