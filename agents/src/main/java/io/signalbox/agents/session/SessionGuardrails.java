@@ -156,6 +156,7 @@ final class SessionGuardrails {
    */
   static String describeRefusal(ModelAnswer.Text text) {
     boolean held = findings(text.metadata()).filter(it -> it.verdict() == Verdict.HELD).isPresent();
+    // Nodes that predate error codes recognize a model's refusal by this prefix.
     return "the model declined: " + (held ? "(held back by a guardrail)" : text.content());
   }
 

@@ -33,21 +33,21 @@ record ClientScenario(
       document: {dsl: '1.0.3', namespace: bench, name: story, version: '1.0.0'}
       use:
         retries:
-          patiently: {delay: {milliseconds: 500}, limit: {attempt: {count: 200}}}
+          untilHealed: {delay: {milliseconds: 500}, limit: {attempt: {count: 200}}}
       do:
         - first:
             try:
               - repeatable:
                   call: tool
                   with: {tool: repeatable, arguments: {run: '${ $workflow.id }', step: first}}
-            catch: {retry: patiently}
+            catch: {retry: untilHealed}
         - rest: {wait: {milliseconds: 400}}
         - second:
             try:
               - probable:
                   call: tool
                   with: {tool: probable, arguments: {run: '${ $workflow.id }', step: second}}
-            catch: {retry: patiently}
+            catch: {retry: untilHealed}
         - hear:
             listen:
               to:
@@ -59,7 +59,7 @@ record ClientScenario(
               - doubtful:
                   call: tool
                   with: {tool: doubtful, arguments: {run: '${ $workflow.id }', step: third}}
-            catch: {retry: patiently}
+            catch: {retry: untilHealed}
       """;
 
   /** The tools by name, each with its policy for unknown outcomes. */

@@ -110,6 +110,10 @@ final class PendingJobToolCall {
     return result;
   }
 
+  /**
+   * Formats an outcome. The prefixes must not change: agents put these results into model requests,
+   * and a job replays a request only if its digest matches the stored one.
+   */
   private JsonNode toResult(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Succeeded it ->

@@ -20,7 +20,10 @@ public sealed interface JobRequest {
    */
   String JOB = "job";
 
-  /** The beginning of the response to a call that has no result yet. */
+  /**
+   * The beginning of the response to a call that has no result yet. It must not change, because the
+   * gateway recognizes it in the transcripts that agents send back.
+   */
   String NOT_YET = "Not done yet: call again with the same arguments; nothing is done twice.";
 
   /**

@@ -80,8 +80,9 @@ public final class ModelCallExecutor {
           CallException.error("communication", 503, "The model was not called: " + e.getMessage())
               .withCode(ErrorCode.UNAVAILABLE);
     } catch (CancellationException _) {
+      // Nodes that predate error codes recognize a lost node by the words "the gateway stopped".
       outcome =
-          new Outcome.Unknown("The gateway stopped during the model call.")
+          new Outcome.Unknown("The model call was interrupted because the gateway stopped.")
               .withCode(ErrorCode.NODE_LOST);
     } catch (RuntimeException e) {
       LOG.error("Model call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
