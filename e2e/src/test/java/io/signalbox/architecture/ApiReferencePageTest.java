@@ -1,0 +1,102 @@
+package io.signalbox.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Keeps the table of operations in the API reference equal to the OpenAPI document. */
+final class ApiReferencePageTest {
+  private static final String PAGE = "docs/reference/api.md";
+  private static final String DOCUMENT =
+      "http-api/src/main/resources/io/signalbox/http/openapi.yaml";
+  private static final String GENERATED = "e2e/target/api.md";
+  private static final String MARKER =
+      "<!-- ApiReferencePageTest generates the rest of this page from openapi.yaml. -->\n";
+  private static final Set<String> METHODS =
+      Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
+  private static final YAMLMapper YAML = new YAMLMapper();
+
+  @Test
+  void thePageListsEveryOperation() throws IOException {
+    Path repository = Compiled.repository();
+    String page = Files.readString(repository.resolve(PAGE));
+    assertThat(page).contains(MARKER);
+    String expected =
+        page.substring(0, page.indexOf(MARKER))
+            + MARKER
+            + table(YAML.readTree(repository.resolve(DOCUMENT).toFile()));
+    Files.createDirectories(repository.resolve("e2e/target"));
+    Files.writeString(repository.resolve(GENERATED), expected);
+
+    assertThat(repository.resolve(PAGE))
+        .as("The page is out of date. To regenerate it, run: cp %s %s", GENERATED, PAGE)
+        .hasContent(expected);
+  }
+
+  @Test
+  void operationsAreGroupedByTagAndPublicOnesAreMarked() throws IOException {
+    JsonNode document =
+        YAML.readTree(
+            """
+            paths:
+              /runs:
+                parameters: [{name: limit, in: query}]
+                get: {summary: List runs, tags: [runs]}
+              /live:
+                get: {summary: Up | down, tags: [health], security: []}
+              /runs/{id}:
+                delete: {summary: Delete a run, tags: [runs], security: [{}, {bearer: []}]}
+            """);
+
+    assertThat(table(document))
+        .isEqualTo(
+            """
+
+            | Group | Operation | Summary |
+            |---|---|---|
+            | runs | `GET /runs` | List runs |
+            | runs | `DELETE /runs/{id}` | Delete a run |
+            | health | `GET /live` | Up \\| down (*public*) |
+            """);
+  }
+
+  private static String table(JsonNode document) {
+    Map<String, List<String>> rowsByTag = new LinkedHashMap<>();
+    for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
+      for (Map.Entry<String, JsonNode> entry : path.getValue().properties()) {
+        if (METHODS.contains(entry.getKey())) {
+          JsonNode operation = entry.getValue();
+          String tag = operation.path("tags").path(0).asText();
+          rowsByTag
+              .computeIfAbsent(tag, _ -> new ArrayList<>())
+              .add(row(tag, entry.getKey(), path.getKey(), operation));
+        }
+      }
+    }
+    StringBuilder table = new StringBuilder("\n| Group | Operation | Summary |\n|---|---|---|\n");
+    rowsByTag.values().forEach(rows -> rows.forEach(row -> table.append(row).append('\n')));
+    return table.toString();
+  }
+
+  private static String row(String tag, String method, String path, JsonNode operation) {
+    boolean isPublic = operation.has("security") && operation.path("security").isEmpty();
+    return "| %s | `%s %s` | %s%s |"
+        .formatted(
+            tag,
+            method.toUpperCase(Locale.ROOT),
+            path,
+            operation.path("summary").asText().strip().replace("|", "\\|"),
+            isPublic ? " (*public*)" : "");
+  }
+}
