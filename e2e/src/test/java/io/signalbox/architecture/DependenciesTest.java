@@ -55,6 +55,6 @@ final class DependenciesTest {
   }
 
   private static String page(Path repository) throws IOException {
-    return Files.readString(repository.resolve("docs/dependencies.md"));
+    return Files.readString(repository.resolve("docs/contributing/dependencies.md"));
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who may see whom: the arrows of docs/architecture.md and no others. */
+/** Allows only the module dependencies that docs/contributing/architecture.md lists. */
 final class RoomsTest {
   private static final List<String> ROOMS =
       List.of("protocol", "runtime", "agents", "http", "boot", "cli", "sandbox");

@@ -13,20 +13,27 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The walk in docs/architecture.md can be walked. */
+/** Checks that the request paths in the architecture page match the compiled code. */
 final class WalkTest {
-  private static final int MOST = 10;
+  private static final int MAX_STEPS = 10;
+  private static final String RUN_LOOP = "The run loop";
   private static final Pattern STEP =
       Pattern.compile("(?m)^\\d+\\. \\[\\w+]\\([^)]*src/main/java/([^)]+)\\.java\\)");
 
   @Test
-  void eachStepIsReachedFromAnEarlierOne() throws IOException {
-    List<JavaClass> steps =
-        classes(Files.readString(Compiled.repository().resolve("docs/architecture.md")));
-    assertThat(steps).hasSizeBetween(2, MOST);
-    assertThat(unreached(steps)).isEmpty();
+  void eachStepOfTheRunLoopIsReachedFromAnEarlierOne() throws IOException {
+    assertThat(unreached(List.of(), steps(RUN_LOOP))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"A model call", "A tool call", "A crew message"})
+  void eachStepOfAPathIsReachedFromAnEarlierOneOrFromTheRunLoop(String heading) throws IOException {
+    assertThat(unreached(steps(RUN_LOOP), steps(heading))).isEmpty();
   }
 
   @Test
@@ -34,11 +41,22 @@ final class WalkTest {
     List<JavaClass> steps =
         classes(
             """
-            1. [RunRoutes](../src/main/java/io/signalbox/http/rest/RunRoutes.java) leads to
-            2. [Starter](../src/main/java/io/signalbox/http/runs/Starter.java), but not to
-            3. [Pool](../src/main/java/io/signalbox/boot/database/Pool.java).
+            1. [RunRoutes](../src/main/java/io/signalbox/http/rest/run/RunRoutes.java) leads to
+            2. [RunStarter](../src/main/java/io/signalbox/http/runs/RunStarter.java), but not to
+            3. [Main](../src/main/java/io/signalbox/boot/Main.java).
             """);
-    assertThat(unreached(steps)).containsExactly("Pool");
+    assertThat(unreached(List.of(), steps)).containsExactly("Main");
+  }
+
+  private static List<JavaClass> steps(String heading) throws IOException {
+    String page =
+        Files.readString(Compiled.repository().resolve("docs/contributing/architecture.md"));
+    String start = "\n### " + heading + "\n";
+    assertThat(page).contains(start);
+    String rest = page.substring(page.indexOf(start) + start.length());
+    List<JavaClass> steps = classes(rest.split("\n#", 2)[0]);
+    assertThat(steps).hasSizeBetween(2, MAX_STEPS);
+    return steps;
   }
 
   private static List<JavaClass> classes(String page) {
@@ -49,22 +67,25 @@ final class WalkTest {
         .toList();
   }
 
-  private static List<String> unreached(List<JavaClass> steps) {
+  /** Returns the steps after the first that no shared class and no earlier step leads to. */
+  private static List<String> unreached(List<JavaClass> shared, List<JavaClass> steps) {
     return IntStream.range(1, steps.size())
         .filter(
-            i -> steps.subList(0, i).stream().noneMatch(earlier -> leads(earlier, steps.get(i))))
+            i ->
+                Stream.concat(shared.stream(), steps.subList(0, i).stream())
+                    .noneMatch(earlier -> leads(earlier, steps.get(i))))
         .mapToObj(i -> steps.get(i).getSimpleName())
         .toList();
   }
 
-  /** By a call, or by a message that one sends and the other takes. */
+  /** Returns whether one class uses the other, or both use the same command. */
   private static boolean leads(JavaClass from, JavaClass to) {
     Set<String> seen = uses(from);
     return seen.contains(to.getName())
-        || uses(to).stream().anyMatch(name -> isOrder(name) && seen.contains(name));
+        || uses(to).stream().anyMatch(name -> isCommand(name) && seen.contains(name));
   }
 
-  private static boolean isOrder(String name) {
+  private static boolean isCommand(String name) {
     return name.startsWith("io.signalbox.protocol.run.RunCommand$")
         || name.equals("io.signalbox.protocol.run.Perform");
   }
