@@ -16,6 +16,7 @@ def wheel(tmp_path_factory):
     return next(folder.glob("*.whl"))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("framework", FRAMEWORKS)
 def test_an_unchanged_agent_that_is_killed_repeats_nothing(framework, shop, gateway):
     print("seed", seed := random.randrange(2**31))

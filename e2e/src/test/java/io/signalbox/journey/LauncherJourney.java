@@ -12,12 +12,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The launcher, used as by somebody who has unpacked a distribution and tries it. */
+/** Uses the launcher as a user of an unpacked distribution does. */
 class LauncherJourney {
-  /** Says that it is ready, and ends when it is told to. */
+  /**
+   * Replaces Java. As a server, it prints the ready line and runs until it is stopped. When it
+   * creates a startup cache, it writes half of the file and waits until the file "gate" is removed.
+   */
   private static final String STAND_IN =
       """
       #!/bin/sh
+      case $* in
+        *AOTMode=create*)
+          for word; do case $word in -XX:AOTCache=*) cache=${word#*=} ;; esac; done
+          printf half >"$cache"
+          while [ -e "$TMPDIR/../gate" ]; do touch "$TMPDIR/../waiting"; sleep 0.1; done
+          printf ' and half' >>"$cache"
+          exit ;;
+        *io.signalbox.boot.Main*) ;;
+        *) exit ;;
+      esac
       trap 'kill $!; exit' TERM
       echo ready http://127.0.0.1:7420
       sleep 60 &
@@ -25,17 +38,19 @@ class LauncherJourney {
       """;
 
   private Path folder = Path.of("");
+  private String backgroundCache = "off";
 
   private record Said(int code, String text) {}
 
   @BeforeEach
   void unpack() throws IOException {
     folder = TestDistribution.create("launcher");
+    Files.createDirectory(folder.resolve("tmp"));
   }
 
   @AfterEach
   void clear() throws Exception {
-    launch("stop"); // where the test did not come so far
+    launch("stop"); // A failed test may have left a server running.
     Folder.delete(folder);
   }
 
@@ -52,14 +67,12 @@ class LauncherJourney {
 
     Said stopped = launch("stop");
     assertThat(stopped.code()).as(stopped.text()).isZero();
-    assertThat(launch("stop").text()).contains("no server runs");
+    assertThat(launch("stop").text()).contains("No server is running");
   }
 
   @Test
   void aNodeThatWasStoppedIsBroughtBackAndTheOthersAreLeftAlone() throws Exception {
-    Files.delete(folder.resolve("runtime"));
-    Path java = Files.createDirectories(folder.resolve("runtime/bin")).resolve("java");
-    assertThat(Files.writeString(java, STAND_IN).toFile().setExecutable(true)).isTrue();
+    replaceJava();
     String[] three = {"start", "--nodes", "3", "--db-url", "postgresql://db/signalbox"};
     assertThat(launch(three).text()).contains("node 1: ready", "node 2: ready", "node 3: ready");
 
@@ -70,7 +83,7 @@ class LauncherJourney {
           .contains("other options");
       Said again = launch(three);
       assertThat(again.text())
-          .contains("node " + node + ": ready", "node 3 is already running")
+          .contains("node " + node + ": ready", "Node 3 is already running")
           .containsPattern("(?m)^ready http://127\\.0\\.0\\.1:7420$");
     }
 
@@ -81,12 +94,52 @@ class LauncherJourney {
     assertThat(launch("stop").text().lines()).as("all that were started").hasSize(3);
   }
 
+  @Test
+  void theStartupCacheIsBuiltAfterTheServerIsReadyAndAppearsOnlyWhenComplete() throws Exception {
+    startWithCacheBuildWaiting();
+    assertThat(folder.resolve("cache/server.aot")).doesNotExist();
+    assertThat(folder.resolve("cache/cli.aot")).doesNotExist();
+
+    Files.delete(folder.resolve("gate"));
+    Eventually.get("the lock", () -> Files.exists(folder.resolve("cache/cache.lock")), it -> !it);
+    assertThat(folder.resolve("cache/server.aot")).hasContent("half and half");
+    assertThat(folder.resolve("cache/cli.aot")).hasContent("half and half");
+    assertThat(folder.resolve("tmp")).isEmptyDirectory();
+  }
+
+  @Test
+  void stoppingTheServerCancelsTheCacheBuildAndLeavesNothingBehind() throws Exception {
+    startWithCacheBuildWaiting();
+    assertThat(launch("stop").code()).isZero();
+
+    assertThat(folder.resolve("cache").toFile().list()).containsExactly("training.log");
+    assertThat(folder.resolve("tmp")).isEmptyDirectory();
+    assertThat(ProcessHandle.allProcesses().flatMap(it -> it.info().commandLine().stream()))
+        .noneMatch(line -> line.contains(folder.toString()));
+  }
+
+  private void startWithCacheBuildWaiting() throws Exception {
+    replaceJava();
+    backgroundCache = "on";
+    Files.createFile(folder.resolve("gate"));
+    assertThat(launch("start").text()).containsPattern("(?m)^ready ");
+    Eventually.get("the cache build", () -> Files.exists(folder.resolve("waiting")), it -> it);
+  }
+
+  private void replaceJava() throws IOException {
+    Files.delete(folder.resolve("runtime"));
+    Path java = Files.createDirectories(folder.resolve("runtime/bin")).resolve("java");
+    assertThat(Files.writeString(java, STAND_IN).toFile().setExecutable(true)).isTrue();
+  }
+
   private Said launch(String... words) throws Exception {
     List<String> line = new ArrayList<>(List.of("sh", folder.resolve("signalbox").toString()));
     line.addAll(List.of(words));
     ProcessBuilder launcher = new ProcessBuilder(line).redirectErrorStream(true);
     launcher.environment().keySet().removeIf(name -> name.startsWith("SIGNALBOX_"));
     launcher.environment().put("SIGNALBOX_DATA", folder.resolve("data").toString());
+    launcher.environment().put("SIGNALBOX_BACKGROUND_CACHE", backgroundCache);
+    launcher.environment().put("TMPDIR", folder.resolve("tmp").toString());
     Process process = launcher.start();
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Said(process.waitFor(), text);

@@ -79,7 +79,7 @@ class SessionModelServiceTest {
             _ -> {
               throw new IllegalStateException("a bug");
             },
-            hasty);
+            Stand.SETTINGS);
     broken.runCommand(converse("k2", agent()));
     assertThat(((Outcome.Failed) stand.outcome()).status()).isEqualTo(500);
   }

@@ -1,0 +1,112 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.boot.Gateway;
+import io.signalbox.boot.TestDatabase;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Starts a gateway on a database that an earlier release wrote, reads the finished work in it, and
+ * completes the unfinished work. {@code e2e/record-release} made one dump for each journal format.
+ */
+class StoredDataJourney {
+  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+
+  private static final int RECORDED_EXCHANGES = 52;
+
+  @ParameterizedTest(name = "journal format {0}")
+  @ValueSource(ints = {1, 2, 3})
+  void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
+      throws Exception {
+    restore(format);
+    try (Gateway gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
+      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      Client client = new Client(gateway.address(), LiveGateway.key(data));
+      finishedRunsAreReadable(client);
+      waitingRunsComplete(client);
+      theSessionContinues(client);
+      theBudgetKeepsItsUsage(client);
+      if (format >= 2) {
+        client.completed("crew");
+        assertThat(new Crews(client).said("crew", "by")).endsWith("echo", "echo");
+      }
+      if (format >= 3) {
+        assertThat(client.completed("model").path("output").toString()).contains("asked");
+        client.completed("old.job");
+        assertThat(client.history("old.job").toString()).contains("in a job");
+      }
+      JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
+      assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
+    }
+  }
+
+  private static void restore(int format) throws Exception {
+    Path dump = Path.of("src/test/resources/released/format-" + format + ".sql.gz");
+    try (InputStream sql = new GZIPInputStream(Files.newInputStream(dump));
+        Connection connection = Chain.open(DATABASE);
+        Statement statement = connection.createStatement()) {
+      statement.execute("drop schema public cascade; create schema public");
+      statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
+      // The restore procedure requires this step on a new server.
+      statement.execute("set search_path = public; call renumber_journal()");
+    }
+  }
+
+  private static void finishedRunsAreReadable(Client client) throws Exception {
+    assertThat(client.completed("completed").at("/output/answer").asInt()).isEqualTo(42);
+    assertThat(client.types("completed")).endsWith("workflow.completed");
+    assertThat(client.run("faulted").at("/error/title").asText()).isEqualTo("Broken");
+    Eventually.get(
+        "the list of runs",
+        () -> client.get("/v1/runs").expect(200).json().path("items").findValuesAsText("id"),
+        ids -> ids.containsAll(List.of("completed", "faulted", "approval", "event")));
+  }
+
+  private static void waitingRunsComplete(Client client) throws Exception {
+    String approval = client.waiting("approval", "approval").at("/waitingFor/0/id").asText();
+    client
+        .keyFor("user:approver", "officer")
+        .post("/v1/approvals/" + approval + "/decisions", "{decision: approve}")
+        .expect(200);
+    assertThat(client.completed("approval").at("/output/decision").asText()).isEqualTo("approve");
+    assertThat(client.tasks("approval", "task.started")).containsOnlyOnce("/do/0/say");
+
+    new Publisher(client).publish("go", "released.go", "{n: 1}");
+    assertThat(client.completed("event").path("output")).isEqualTo(Client.yaml("[{n: 1}]"));
+    Chain.isWhole(DATABASE, "approval");
+    Chain.isWhole(DATABASE, "event");
+  }
+
+  private static void theSessionContinues(Client client) throws Exception {
+    assertThat(new Crews(client).reply("echo", "old", "after")).isEqualTo("after");
+    JsonNode session = client.get("/v1/agents/echo/sessions/old").expect(200).json();
+    assertThat(session.path("transcript").size())
+        .isGreaterThanOrEqualTo(2 * (RECORDED_EXCHANGES + 1));
+  }
+
+  /** The release made two calls. A new run of one of its workflows makes the third. */
+  private static void theBudgetKeepsItsUsage(Client client) throws Exception {
+    client
+        .post("/v1/runs", "{id: again, workflow: {namespace: released, name: completed}}")
+        .expect(201);
+    client.completed("again");
+    Eventually.get(
+        "the budget's usage",
+        () -> client.get("/v1/budgets/echo").expect(200).json().at("/usage/0/used/calls").asInt(),
+        calls -> calls == 3);
+  }
+}
