@@ -25,9 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole gateway from its command line to ready and back. */
+@Tag("slow")
 class BootTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private Path data = Path.of("unset");

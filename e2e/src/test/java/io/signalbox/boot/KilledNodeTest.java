@@ -10,11 +10,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What SIGKILL must not take away, on real processes. */
+@Tag("long")
 class KilledNodeTest {
   private static final String DEFINITION =
       """
@@ -98,7 +101,15 @@ class KilledNodeTest {
   private static void start(NodeProcess node, String id) throws Exception {
     String order = START.replace("\"ID\"", "\"" + id + "\"");
     HttpResponse<String> answer = node.send("POST", "/v1/runs", "application/json", order);
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+    // A cluster that is still allocating shards answers 503, and may have started the run anyway.
+    boolean repeated = false;
+    for (int attempt = 1; attempt <= 5 && answer.statusCode() == 503; attempt++) {
+      answer = node.send("POST", "/v1/runs", "application/json", order);
+      repeated = true;
+    }
+    assertThat(answer.statusCode())
+        .as(answer.body())
+        .isIn(repeated ? Set.of(201, 409) : Set.of(201));
   }
 
   private static boolean completed(JsonNode run) {

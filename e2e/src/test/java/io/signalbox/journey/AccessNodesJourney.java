@@ -8,10 +8,12 @@ import io.signalbox.journey.Outside.Said;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What one node is told about keys, roles and policies holds on the other within two seconds. */
+@Tag("long")
 class AccessNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final Duration SOON = Duration.ofSeconds(2);

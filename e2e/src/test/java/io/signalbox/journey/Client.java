@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.assertj.core.api.Assertions;
 
 /** A user of a gateway with a key of theirs. Documents are written in YAML and sent as JSON. */
@@ -116,6 +117,20 @@ record Client(URI gateway, String key) {
   /** Starts a run; answers with its id. */
   String start(String name, String more) throws IOException, InterruptedException {
     return begin(name, more).expect(201).json().path("id").asText();
+  }
+
+  /**
+   * Starts a run and returns its id. A cluster that is still allocating shards may answer 503, so
+   * the request is repeated with an idempotency key.
+   */
+  String startInCluster(String name, String more) throws Exception {
+    String idempotencyKey = UUID.randomUUID().toString();
+    Reply reply =
+        Eventually.get(
+            "the cluster accepts a run of " + name,
+            () -> begin(name, more, "Idempotency-Key", idempotencyKey),
+            it -> it.status() != 503);
+    return reply.expect(201).json().path("id").asText();
   }
 
   JsonNode run(String id) throws IOException, InterruptedException {

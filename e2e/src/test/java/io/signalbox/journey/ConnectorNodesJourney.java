@@ -6,10 +6,12 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.Outside.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A connector is reached from every node, and finds another when its own is killed. */
+@Tag("long")
 class ConnectorNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A run that is under way whenever its node dies is not taken up for ever. */
+@Tag("long")
 class DeadlyRunJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

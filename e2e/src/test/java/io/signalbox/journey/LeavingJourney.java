@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Calls that must not be made twice, and that nobody but a person could settle: one node is told to
  * leave while it makes some, then another stands still and wakes up when its runs live elsewhere.
  */
+@Tag("long")
 class LeavingJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int RUNS = 16;
@@ -119,7 +121,7 @@ class LeavingJourney {
         });
     List<String> runs = new ArrayList<>();
     for (int i = 0; i < RUNS; i++) {
-      runs.add(client.start("careful", ""));
+      runs.add(client.startInCluster("careful", ""));
     }
     Eventually.get(
         "all have called", () -> outside.received("/once").size(), it -> it == before + RUNS);

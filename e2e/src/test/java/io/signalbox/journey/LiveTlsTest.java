@@ -12,9 +12,11 @@ import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whose certificate counts, as the files say at the moment. */
+@Tag("slow")
 class LiveTlsTest {
   private static final String BRANCH = "uri:spiffe://bank.example/tenant/default/connector/branch";
 

@@ -11,10 +11,12 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A team's budget holds to the cent while 64 callers ask three nodes. */
+@Tag("long")
 class ModelBudgetNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

@@ -3,10 +3,12 @@ package io.signalbox.journey;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that know nothing of each other but a name, which DNS has the addresses for. */
+@Tag("long")
 class NamedNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

@@ -13,10 +13,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes talk to each other, also while their authority is changed. */
+@Tag("slow")
 class NodeTlsTest {
   private static final String NODES = "dns:nodes.example";
 

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that are told what the chart tells its pods, and know nothing but Kubernetes. */
+@Tag("long")
 class PodsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final String ADMIN_KEY = "of-the-administrator";
@@ -52,10 +54,10 @@ class PodsJourney {
             "do: [{sign: {call: approval, with: {title: Go on, approvers: ['role:officer']}}}]");
         Map<String, String> approvals = new HashMap<>(); // some of them on the node that dies
         for (int i = 0; i < 9; i++) {
-          String asks = one.start("asks", "");
+          String asks = one.startInCluster("asks", "");
           approvals.put(asks, one.waiting(asks, "approval").at("/waitingFor/0/id").asText());
         }
-        String run = one.start("rests", "");
+        String run = one.startInCluster("rests", "");
         first.kill();
         two.completed(run);
         Client officer = two.keyFor("user:olga", "officer");
@@ -69,7 +71,7 @@ class PodsJourney {
         }
         Eventually.get("two members", () -> members(two), count -> count == 2);
         // a majority needs no lease; of two, the one that is left goes on by it alone
-        String next = two.start("rests", "");
+        String next = two.startInCluster("rests", "");
         second.kill();
         three.completed(next);
         Eventually.get("one member", () -> members(three), count -> count == 1);

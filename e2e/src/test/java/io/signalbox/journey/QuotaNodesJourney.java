@@ -16,10 +16,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A thousand callers share a budget of five hundred over two nodes, and one of these is killed. */
+@Tag("long")
 class QuotaNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int CALLERS = 1000;

@@ -16,12 +16,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The way back to a moment, as docs/operations/backup.md describes it: a base backup of the running
  * database, its archived log, and a moment of one's choice.
  */
+@Tag("long")
 class RestoreJourney {
   private static final String ALL = "runtime,agents,api";
   private static final String[] PLACES = {"before", "after", "late"};

@@ -24,7 +24,7 @@ class RolesJourney {
       client.deploy(
           "talks",
           "do: [{talk: {call: agent, with: {agent: talker, message: Hello}}}, {rest: {wait: {seconds: 1}}}]");
-      String run = client.start("talks", "");
+      String run = client.startInCluster("talks", "");
       client.completed(run);
       assertThat(client.get("/v1/cluster").expect(200).json().findValues("roles").toString())
           .contains("[\"api\",\"dc-default\"]");

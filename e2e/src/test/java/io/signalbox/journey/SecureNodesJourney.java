@@ -16,10 +16,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that know each other by certificates, which are renewed while they run. */
+@Tag("long")
 class SecureNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

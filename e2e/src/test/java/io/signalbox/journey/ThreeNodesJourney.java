@@ -62,8 +62,8 @@ class ThreeNodesJourney {
             () -> node.get("/v1/workflows/journey/talking").status(),
             status -> status == 200);
         for (int i = 0; i < EACH; i++) {
-          runs.add(node.start("resting", "input: {n: " + runs.size() + "}"));
-          runs.add(node.start("talking", "input: {n: " + runs.size() + "}"));
+          runs.add(node.startInCluster("resting", "input: {n: " + runs.size() + "}"));
+          runs.add(node.startInCluster("talking", "input: {n: " + runs.size() + "}"));
         }
       }
       Eventually.get(

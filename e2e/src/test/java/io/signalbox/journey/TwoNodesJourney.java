@@ -20,10 +20,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two servers of one cluster: a freeze is obeyed by both in time, a link decides once. */
+@Tag("long")
 class TwoNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final GreenMail MAIL = new GreenMail(ServerSetupTest.SMTP.dynamicPort());
@@ -94,7 +96,7 @@ class TwoNodesJourney {
         "races",
         "do: [{sign: {call: approval, with: {title: Sign, approvers: ['role:officer'], notify: [mail]}}}]");
     for (int round = 1; round <= 5; round++) {
-      String run = admin.start("races", "");
+      String run = admin.startInCluster("races", "");
       int mails = round;
       Eventually.get("the mail", () -> MAIL.getReceivedMessages().length, sent -> sent == mails);
       Matcher link =

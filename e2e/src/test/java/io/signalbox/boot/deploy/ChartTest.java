@@ -18,9 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The chart as Helm itself renders it, held against Kubernetes' own description of its objects. */
+@Tag("slow")
 class ChartTest {
   private static final Path MANIFESTS = Path.of("../deploy/kubernetes/signalbox.yaml");
   private static final Map<String, Class<?>> OF_THE_PROMETHEUS_OPERATOR =

@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes that do what servers over stdio do: greet, end, hang, and start others. */
 @Timeout(60)
+@Tag("slow")
 class McpProcessTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * ({@code now}: somewhere new), {@code -Dproof.cases} plays more. What fails is made small and
  * printed with all it was given.
  */
+@Tag("slow")
 class CrashPropertyTest {
   private static final DefinitionReader READER = new DefinitionReader();
   private static final int CASES = Integer.getInteger("proof.cases", 1000);

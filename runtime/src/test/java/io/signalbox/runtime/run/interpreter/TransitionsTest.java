@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * and the tests of the interpreter together must see these and no others. {@code
  * -Dproof.write=true} writes the lists anew, to be read before they are kept.
  */
+@Tag("slow")
 class TransitionsTest {
   private static final Path LISTS = Path.of("src/test/resources/transitions");
   private static final Set<String> OWN = Set.of("TransitionsTest.class", "CrashPropertyTest.class");
