@@ -22,8 +22,6 @@ final class TestDistribution {
         Path.of("../signalbox"), folder.resolve("signalbox"), StandardCopyOption.COPY_ATTRIBUTES);
     Files.createSymbolicLink(
         folder.resolve("runtime"), Path.of(System.getProperty("java.home", "")));
-    // An existing cache folder keeps the launcher from creating a startup cache.
-    Files.createDirectory(folder.resolve("cache"));
     Path lib = Files.createDirectory(folder.resolve("lib"));
     List<String> names = new ArrayList<>();
     for (String part : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {
