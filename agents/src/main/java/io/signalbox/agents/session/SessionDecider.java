@@ -45,15 +45,12 @@ record SessionDecider(int maxQueue) {
     if (!state.isOpenTo(message.origin())) {
       String reason =
           ("Session %s belongs to %s; use a session with another name."
-                  .formatted(
-                      state.id().session(),
-                      state
-                          .home()
-                          .map(it -> "the namespace " + it.getFirst())
-                          .orElse("another owner")))
               .formatted(
                   state.id().session(),
-                  state.home().map(it -> "the namespace " + it.getFirst()).orElse("somebody"));
+                  state
+                      .home()
+                      .map(it -> "the namespace " + it.getFirst())
+                      .orElse("another owner")));
       Outcome forbidden =
           new Outcome.Failed("authorization", 403, reason, Optional.empty())
               .withCode(ErrorCode.NOT_ALLOWED);

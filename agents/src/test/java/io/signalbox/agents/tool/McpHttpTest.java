@@ -142,15 +142,15 @@ class McpHttpTest {
   void aServerThatBreaksWithinAWriteMayHaveActed() {
     for (Reply broken :
         new Reply[] {
-          error(200, -32603, "the shelf fell"),
-          error(200, -32000, "the shelf fell"),
-          error(500, -32603, "the shelf fell"),
-          Reply.of(502, "text/html", "<html><h1>the shelf fell</h1></html>")
+          error(200, -32603, "the disk is 100% full"),
+          error(200, -32000, "the disk is 100% full"),
+          error(500, -32603, "the disk is 100% full"),
+          Reply.of(502, "text/html", "<html><h1>the disk is 100% full</h1></html>")
         }) {
       Outcome write = call(ToolRisk.WRITE, broken);
       assertThat(write).isInstanceOf(Outcome.Unknown.class);
-      assertThat(write.toString()).contains("the shelf fell");
-      assertThat(failed(call(ToolRisk.READ, broken)).detail()).contains("the shelf fell");
+      assertThat(write.toString()).contains("the disk is 100% full");
+      assertThat(failed(call(ToolRisk.READ, broken)).detail()).contains("the disk is 100% full");
     }
   }
 

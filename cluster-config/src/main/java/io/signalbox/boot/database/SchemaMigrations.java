@@ -87,7 +87,6 @@ public final class SchemaMigrations {
     if (state.startsWith("28") || state.equals("3D000")) {
       throw new IOException(
           "The database at %s rejected the connection as %s: %s"
-              .formatted(address, address.user(), failure.getMessage())
               .formatted(address, address.user(), failure.getMessage()),
           failure);
     }

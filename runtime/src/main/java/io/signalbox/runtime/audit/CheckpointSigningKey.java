@@ -67,7 +67,6 @@ record CheckpointSigningKey(PrivateKey key, String publicKey) {
     } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
           "%1$s does not hold an Ed25519 key and its public key. Create the key with `openssl genpkey -algorithm ed25519 -out %1$s`, and append the public key with `openssl pkey -in %1$s -pubout >> %1$s`."
-              .formatted(file)
               .formatted(file),
           e);
     }

@@ -117,9 +117,7 @@ public final class DefinitionCache {
       }
       case DefinitionReadResult.Invalid faulty ->
           throw new IllegalStateException(
-              "The definition %s can no longer be read: %s"
-                  .formatted(digest, faulty.errors())
-                  .formatted(digest, faulty.errors()));
+              "The definition %s can no longer be read: %s".formatted(digest, faulty.errors()));
     };
   }
 

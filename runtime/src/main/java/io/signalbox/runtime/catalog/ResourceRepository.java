@@ -45,7 +45,6 @@ final class ResourceRepository {
           : new Refused(
               new Refusal.Conflict(
                       "Version %s of %s/%s already exists with other content. Give it a new version."
-                          .formatted(ref.version(), ref.namespace(), ref.name())
                           .formatted(ref.version(), ref.namespace(), ref.name()))
                   .withCode(ErrorCode.VERSION_CONFLICT));
     }
@@ -114,16 +113,12 @@ final class ResourceRepository {
     Optional<CatalogResource> existing = findVersion(connection, tenant, namespace, name, version);
     if (existing.isEmpty()) {
       return notFound(
-          "There is no version %s of %s/%s."
-              .formatted(version, namespace, name)
-              .formatted(version, namespace, name),
-          "workflow");
+          "There is no version %s of %s/%s.".formatted(version, namespace, name), "workflow");
     }
     if (inUse(connection, tenant, namespace, name, existing.get().digest())) {
       return new Refused(
           new Refusal.Conflict(
                   "A run of version %s of %s/%s has not ended. Wait for it or cancel it."
-                      .formatted(version, namespace, name)
                       .formatted(version, namespace, name))
               .withCode(ErrorCode.RESOURCE_IN_USE));
     }

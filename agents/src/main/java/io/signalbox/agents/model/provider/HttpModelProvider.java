@@ -112,7 +112,6 @@ final class HttpModelProvider implements ModelClient {
       return new ModelAnswer.Failed(
               422,
               "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key."
-                  .formatted(name, config.settings().keyVariable(), name)
                   .formatted(name, config.settings().keyVariable(), name))
           .withCode(ErrorCode.SECRET_MISSING);
     }

@@ -106,7 +106,6 @@ public final class ModelDispatcher implements ModelClient {
       return new ModelAnswer.Failed(
               422,
               "'%s' names no model. Write provider/model, where the provider is one of %s."
-                  .formatted(name, providers.keySet())
                   .formatted(name, providers.keySet()))
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }

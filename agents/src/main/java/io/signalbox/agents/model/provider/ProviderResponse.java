@@ -79,7 +79,6 @@ record ProviderResponse(
       return unusable(
           422,
           "%s was cut off before the end of its answer. It may write %d tokens (limits.maxOutputTokens of the agent)."
-              .formatted(provider, request.agent().limits().maxOutputTokens())
               .formatted(provider, request.agent().limits().maxOutputTokens()));
     }
     if (finish.filter(FinishReason.CONTENT_FILTER::equals).isPresent()) {

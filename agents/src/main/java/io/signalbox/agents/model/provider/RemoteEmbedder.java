@@ -66,7 +66,6 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
           || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
         String reason =
             "The embedding server answered %d: %s"
-                .formatted(response.statusCode(), ProviderError.extractMessage(response.body()))
                 .formatted(response.statusCode(), ProviderError.extractMessage(response.body()));
         throw response.statusCode() == 429 || response.statusCode() >= 500
             ? RefusalException.busy(reason)

@@ -32,15 +32,12 @@ final class ScriptedModel implements ModelClient {
       return new ModelAnswer.Failed(
           422,
           "Agent %s has no script. Define it as a list of replies."
-              .formatted(request.agent().name())
               .formatted(request.agent().name()));
     }
     if (request.call() > script.size()) {
       return new ModelAnswer.Failed(
           422,
-          "The script has %d entries, none for call %d."
-              .formatted(script.size(), request.call())
-              .formatted(script.size(), request.call()));
+          "The script has %d entries, none for call %d.".formatted(script.size(), request.call()));
     }
     JsonNode entry = script.get(request.call() - 1);
     try {

@@ -58,7 +58,6 @@ final class GitHubCommentExecutor implements ToolExecutor {
     }
     return new Outcome.Unknown(
         "The comment is not among the first %d comments, and the remaining ones were not searched."
-            .formatted(PAGE_SIZE * MAX_PAGES)
             .formatted(PAGE_SIZE * MAX_PAGES));
   }
 

@@ -34,16 +34,11 @@ public final class DocumentFetcher {
           HttpCallRunner.errorKind(response.status()),
           response.status(),
           ("Could not fetch %s at %s: the server answered %d: %s"
-                  .formatted(
-                      description,
-                      address.getHost() + address.getRawPath(),
-                      response.status(),
-                      response.excerpt()))
               .formatted(
                   description,
                   address.getHost() + address.getRawPath(),
                   response.status(),
-                  response.excerpt()),
+                  response.excerpt())),
           RetryAfterHeader.of(response, http.now()));
     }
     return response.body();

@@ -49,7 +49,6 @@ public final class ResponseBodyParser {
                       "runtime",
                       502,
                       "The server answered %d with something that is not JSON: %s"
-                          .formatted(response.status(), response.excerpt())
                           .formatted(response.status(), response.excerpt())))));
     }
   }

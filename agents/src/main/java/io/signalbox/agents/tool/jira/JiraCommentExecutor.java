@@ -58,9 +58,7 @@ final class JiraCommentExecutor implements ToolExecutor {
       }
     }
     return new Outcome.Unknown(
-        "The comment is not among the newest %d comments."
-            .formatted(MAX_COMMENTS)
-            .formatted(MAX_COMMENTS));
+        "The comment is not among the newest %d comments.".formatted(MAX_COMMENTS));
   }
 
   /** Fetches the comments by id if the list response omits their properties. */

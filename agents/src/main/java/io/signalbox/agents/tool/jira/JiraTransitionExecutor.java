@@ -58,13 +58,7 @@ final class JiraTransitionExecutor implements ToolExecutor {
                       requested,
                       chosen.isEmpty()
                           ? "none of them"
-                          : "possibly the transition that an earlier attempt already applied")
-                  .formatted(
-                      issue,
-                      name(status),
-                      describe(available),
-                      requested,
-                      chosen.isEmpty() ? "none of them" : "perhaps how it came there"));
+                          : "possibly the transition that an earlier attempt already applied"));
       throw new CallException(
           OutcomeClassifier.of(true, request).classify(new CallEnding.Conflict(error)));
     }

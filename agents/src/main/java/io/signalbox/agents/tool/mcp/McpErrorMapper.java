@@ -47,14 +47,10 @@ final class McpErrorMapper {
             "communication",
             503,
             ("MCP server '%s' cannot be reached: %s%s"
-                    .formatted(
-                        connectionKey.server(),
-                        reason,
-                        processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
                 .formatted(
                     connectionKey.server(),
                     reason,
-                    processOutput.isEmpty() ? "" : "; it said: " + processOutput))
+                    processOutput.isEmpty() ? "" : "; its output was: " + processOutput)))
         .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 
@@ -101,7 +97,6 @@ final class McpErrorMapper {
               "communication",
               503,
               "MCP server '%s' cannot be reached: %s"
-                  .formatted(connectionKey.server(), describe(e))
                   .formatted(connectionKey.server(), describe(e))));
     }
     if (findCause(e, TimeoutException.class).isPresent()) {
@@ -109,31 +104,24 @@ final class McpErrorMapper {
           failed(
               "timeout",
               408,
-              "MCP server '%s' did not answer in time."
-                  .formatted(connectionKey.server())
-                  .formatted(connectionKey.server())));
+              "MCP server '%s' did not answer in time.".formatted(connectionKey.server())));
     }
     return new CallEnding.NoResponse(
         failed(
             "communication",
             502,
-            "The connection to '%s' was lost: %s"
-                .formatted(connectionKey.server(), describe(e))
-                .formatted(connectionKey.server(), describe(e))));
+            "The connection to '%s' was lost: %s".formatted(connectionKey.server(), describe(e))));
   }
 
   private static Failed toFailure(McpConnectionKey connectionKey, McpHttpException rejection) {
     String detail =
-        "MCP server '%s' answered %s"
-            .formatted(connectionKey.server(), rejection.getMessage())
-            .formatted(connectionKey.server(), rejection.getMessage());
+        "MCP server '%s' answered %s".formatted(connectionKey.server(), rejection.getMessage());
     return switch (rejection.status()) {
       case 401 ->
           failed(
               "authentication",
               401,
               "MCP server '%s' rejected the gateway's credential: %s"
-                  .formatted(connectionKey.server(), rejection.getMessage())
                   .formatted(connectionKey.server(), rejection.getMessage()));
       case 403 -> failed("authorization", 403, detail);
       case 408, 425, 429, 503 ->

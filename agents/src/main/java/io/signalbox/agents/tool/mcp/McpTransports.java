@@ -162,7 +162,6 @@ final class McpTransports implements AutoCloseable {
           "configuration",
           403,
           "The command '%s' is not one of signalbox.agents.tools.mcp.stdio.commands."
-              .formatted(stdio.command())
               .formatted(stdio.command()));
     }
     Map<String, String> environment = new HashMap<>();
@@ -211,7 +210,6 @@ final class McpTransports implements AutoCloseable {
               "configuration",
               400,
               "The server's configuration refers to the secret '%s', which has no such value."
-                  .formatted(reference)
                   .formatted(reference))
           .withCode(ErrorCode.SECRET_INVALID);
     }

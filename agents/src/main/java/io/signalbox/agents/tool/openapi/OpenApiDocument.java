@@ -22,8 +22,7 @@ record OpenApiDocument(URI address, JsonNode root, String version) {
         swagger.isEmpty() && openapi.isEmpty()
             ? "it is not an OpenAPI document: it has neither 'swagger' nor 'openapi'"
             : ("its version '%s' is not supported; use 2.0, 3.0 or 3.1"
-                    .formatted(swagger + openapi))
-                .formatted(swagger + openapi));
+                .formatted(swagger + openapi)));
   }
 
   /**

@@ -77,7 +77,6 @@ public final class OpenApiRequest {
               400,
               mask.apply(
                   "The operation '%s' cannot be called with these arguments: %s"
-                      .formatted(operation.id(), String.join("; ", request.errors))
                       .formatted(operation.id(), String.join("; ", request.errors))))
           .withCode(ErrorCode.ARGUMENTS_INVALID);
     }
@@ -256,9 +255,6 @@ public final class OpenApiRequest {
             name ->
                 errors.add(
                     "/parameters/%s: there is no such parameter; there are %s"
-                        .formatted(
-                            name,
-                            parameterNames.isEmpty() ? "none" : String.join(", ", parameterNames))
                         .formatted(
                             name,
                             parameterNames.isEmpty()

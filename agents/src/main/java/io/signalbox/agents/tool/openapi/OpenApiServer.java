@@ -54,7 +54,6 @@ record OpenApiServer(URI document, String url, Map<String, JsonNode> variables) 
             "validation",
             400,
             "/parameters/%s: is not a valid value for the server's address %s"
-                .formatted(name, url)
                 .formatted(name, url));
       }
       return given;

@@ -70,14 +70,10 @@ final class OperationFinder implements OpenApiSource.Visitor {
         "validation",
         404,
         ("The OpenAPI document has no operation '%s'; it has %s%s."
-                .formatted(
-                    wanted,
-                    String.join(", ", operationNames.stream().limit(MAX_LISTED).toList()),
-                    count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : ""))
             .formatted(
                 wanted,
                 String.join(", ", operationNames.stream().limit(MAX_LISTED).toList()),
-                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : ""));
+                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "")));
   }
 
   @Override

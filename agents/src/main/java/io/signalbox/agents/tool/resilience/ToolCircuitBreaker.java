@@ -89,7 +89,6 @@ final class ToolCircuitBreaker {
         return reject(
             "bulkhead",
             "%d calls of %s are in flight on this node, which is its limit"
-                .formatted(settings.maxConcurrentCalls(), tool)
                 .formatted(settings.maxConcurrentCalls(), tool),
             Duration.ofSeconds(1));
       }
@@ -129,7 +128,6 @@ final class ToolCircuitBreaker {
     return reject(
         "circuit",
         "the circuit of %s is open after %d failures in a row, and a trial call is allowed in %d ms"
-            .formatted(tool, settings.failures(), left.toMillis())
             .formatted(tool, settings.failures(), left.toMillis()),
         left);
   }

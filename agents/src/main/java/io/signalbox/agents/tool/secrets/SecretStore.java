@@ -82,13 +82,7 @@ public final class SecretStore {
                       String.join(", ", fields.keySet()),
                       marker.secret(),
                       fields.keySet().stream().findFirst().orElse("value"))
-                  .formatted(
-                      marker.secret(),
-                      String.join(", ", fields.keySet()),
-                      marker.secret(),
-                      fields.keySet().stream().findFirst().orElse("value"))
               : "The call cannot be made because the secret '%s' has no value '%s'."
-                  .formatted(marker.secret(), field)
                   .formatted(marker.secret(), field));
     }
     return value;
@@ -115,7 +109,6 @@ public final class SecretStore {
       if (value.getValue().length() < MIN_LENGTH) {
         throw configurationError(
             "The call cannot be made because the secret '%s' is too short to be masked in responses. It must have at least %d characters."
-                .formatted(name, MIN_LENGTH)
                 .formatted(name, MIN_LENGTH));
       }
     }
@@ -148,7 +141,6 @@ public final class SecretStore {
     if (all.size() > settings.maxSecrets()) {
       throw configurationError(
           "There are %d secrets, more than signalbox.agents.tools.secrets.max-secrets = %d."
-              .formatted(all.size(), settings.maxSecrets())
               .formatted(all.size(), settings.maxSecrets()));
     }
     return all;

@@ -44,7 +44,6 @@ public final class SqlDatasourceRegistry implements AutoCloseable {
     if (found == null) {
       throw CallException.invalid(
               "The datasource '%s' is not configured. The configured datasources are %s."
-                  .formatted(name, byName.keySet())
                   .formatted(name, byName.keySet()))
           .withCode(ErrorCode.CONFIGURATION_INVALID);
     }
