@@ -117,7 +117,7 @@ class ModelFaultsJourney {
   @ParameterizedTest
   @CsvSource({
     "closed/m, 503, cannot be reached, 0, 0",
-    "bad/reset, 503, broke, 20, 40",
+    "bad/reset, 503, was interrupted, 20, 40",
     "bad/slow, 504, did not answer, 20, 40",
     "bad/silent, 504, fell silent, 20, 40",
     "bad/cut, 502, stream ended, 20, 40",

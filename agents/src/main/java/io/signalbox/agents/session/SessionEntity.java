@@ -252,7 +252,7 @@ public final class SessionEntity
     inputChecked
         .heard()
         .get()
-        .told()
+        .runCommand()
         .ifPresent(runCommand -> runs.tell(inputChecked.asked().run(), runCommand));
     return inputChecked
         .heard()

@@ -41,9 +41,9 @@ final class SessionGuardrails {
    * The result of checking a message.
    *
    * @param message the message as the session may accept it; empty if it is rejected
-   * @param told the command to send to the message's run immediately
+   * @param runCommand the command to send to the message's run immediately
    */
-  record CheckedMessage(Optional<Converse> message, Optional<RunCommand> told) {}
+  record CheckedMessage(Optional<Converse> message, Optional<RunCommand> runCommand) {}
 
   static boolean hasInputGuardrails(Converse message) {
     return message.guards().map(it -> it.inspects(GuardrailStage.INPUT)).orElse(false);

@@ -116,7 +116,7 @@ final class ActiveRuns {
     return true;
   }
 
-  /** How many of them are no longer under way, though none can have come to its end. */
+  /** Counts the runs that are no longer active, although none of them can have finished. */
   int lost(GatewayProcess server) throws IOException {
     int lost = 0;
     try (BenchHttpConnection wire = server.connect()) {
@@ -129,7 +129,7 @@ final class ActiveRuns {
         String status = JSON.readTree(answer.body()).path("status").asText();
         if (!List.of("running", "waiting").contains(status)) {
           lost++;
-          ProgressLog.print(id(i) + " is no longer under way: " + answer.body());
+          ProgressLog.print(id(i) + " is no longer active: " + answer.body());
         }
       }
     }

@@ -18,7 +18,7 @@ final class FloodLoad {
   private final List<BenchHttpConnection> connections = new ArrayList<>();
   private final AtomicLong done = new AtomicLong();
 
-  /** What goes on beside it. */
+  /** The work that runs at the same time as the flood. */
   interface Workload {
     void run() throws IOException, InterruptedException;
   }

@@ -30,7 +30,7 @@ final class LatencyAttribution {
           "io.signalbox.protocol.journal.JsonSnapshotSerializer::toBinary", "a snapshot",
           "io.signalbox.runtime.view.ViewBatchProcessor::apply", "view projection");
 
-  /** What a recording needs besides. */
+  /** The additional settings that a recording needs. */
   static final String SETTINGS =
       ",jdk.Compilation#threshold=3ms,jdk.MethodTrace#threshold=3ms"
           + ",jdk.MethodTrace#stackTrace=false,jdk.MethodTrace#filter="

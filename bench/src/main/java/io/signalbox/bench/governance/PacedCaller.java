@@ -120,7 +120,7 @@ final class PacedCaller implements AutoCloseable {
                   + " Friday\"}}",
               "application/json");
       if (answer.status() != 200) {
-        throw new IOException(side + " was answered " + answer);
+        throw new IOException(side + " received an unexpected response: " + answer);
       }
       long took = System.nanoTime() - due;
       if (side == Side.GOVERNED) {

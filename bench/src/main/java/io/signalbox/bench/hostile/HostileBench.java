@@ -29,7 +29,7 @@ public final class HostileBench implements Benchmark {
   /** Of hostile runs: one each, so that the compiler has seen all before anything is measured. */
   private static final int KINDS = 5;
 
-  /** What cancelled runs leave to do must not slow the next round's runs alone. */
+  /** The pause that keeps the cleanup of cancelled runs from slowing the next round. */
   private static final int SETTLE_SECONDS = 8;
 
   private record Round(LatencyRecorder alone, LatencyRecorder beside, long pages, int ended) {

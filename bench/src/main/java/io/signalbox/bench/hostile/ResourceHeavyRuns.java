@@ -65,7 +65,7 @@ final class ResourceHeavyRuns {
                     .formatted(id, kind),
                 "application/json");
         if (answer.status() != 201) {
-          throw new IOException("a run was answered " + answer);
+          throw new IOException("A run request received an unexpected response: " + answer);
         }
         runs.add(id);
       }
@@ -92,7 +92,7 @@ final class ResourceHeavyRuns {
     return pages.get();
   }
 
-  /** None goes on. */
+  /** Cancels all runs. */
   void cancel() throws IOException {
     stopReading();
     try (BenchHttpConnection wire = server.connect()) {
@@ -102,7 +102,7 @@ final class ResourceHeavyRuns {
     }
   }
 
-  /** How many have completed or faulted. */
+  /** Counts the runs that have completed or faulted. */
   int ended() throws IOException {
     int ended = 0;
     try (BenchHttpConnection wire = server.connect()) {

@@ -98,7 +98,7 @@ record ListeningRuns(GatewayProcess server, BenchPostgres.DatabaseHandle base) {
 
   private static void expect(int status, BenchHttpConnection.Response answer) throws IOException {
     if (answer.status() != status) {
-      throw new IOException("expected " + status + ", was answered " + answer);
+      throw new IOException("Expected status " + status + ", but received " + answer);
     }
   }
 }

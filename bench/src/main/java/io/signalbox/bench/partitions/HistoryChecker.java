@@ -95,13 +95,13 @@ final class HistoryChecker {
         report(
             "nothing lost",
             observation.run(),
-            "is in no journal, but a client was told " + observation);
+            "is in no journal, but a client received " + observation);
       } else if (observation instanceof ClientObservation.StatusReturned(var run, var status)) {
         if (status.equals("404")) {
           report("nothing lost", run, "was said not to exist");
         } else if (status.equals("completed")
             && runHistory.events("runCompleted").findAny().isEmpty()) {
-          report("told the truth", run, "was shown completed and is not");
+          report("reported status is true", run, "was shown completed and is not");
         }
       }
     }

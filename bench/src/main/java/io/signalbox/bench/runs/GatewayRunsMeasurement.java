@@ -190,7 +190,7 @@ final class GatewayRunsMeasurement {
       BenchHttpConnection.Response response =
           connection.post("/v1/runs?wait=PT60S", RUN, "application/json");
       if (response.status() != 201 || !response.body().contains("\"status\":\"completed\"")) {
-        throw new IOException("a run was answered " + response);
+        throw new IOException("A run request received an unexpected response: " + response);
       }
     }
 

@@ -158,7 +158,7 @@ final class PeerEngineMeasurement {
       BenchHttpConnection.Response response =
           connection.post(ingress.getPath(), "{\"order\":17,\"note\":\"x\"}", "application/json");
       if (response.status() != 200) {
-        throw new IOException("restate answered " + response);
+        throw new IOException("Restate returned an unexpected response: " + response);
       }
     }
 

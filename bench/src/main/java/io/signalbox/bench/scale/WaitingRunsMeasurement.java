@@ -131,7 +131,7 @@ final class WaitingRunsMeasurement {
         caller.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a run was not started: " + e.getCause(), e.getCause());
+      throw new IOException("A run could not be started: " + e.getCause(), e.getCause());
     }
   }
 
@@ -150,7 +150,7 @@ final class WaitingRunsMeasurement {
           response = connection.post("/v1/runs", run, "application/json");
         }
         if (response.status() != 201 && response.status() != 409) {
-          throw new IOException("a run was answered " + response);
+          throw new IOException("A run request received an unexpected response: " + response);
         }
       }
     }

@@ -188,7 +188,7 @@ class HistoryCheckerTest {
                 List.of(new ClientObservation.StatusReturned("r", "completed")),
                 List.of(),
                 run.of("r")))
-        .containsExactlyInAnyOrder("told the truth", "all end well");
+        .containsExactlyInAnyOrder("reported status is true", "all end well");
   }
 
   @Test

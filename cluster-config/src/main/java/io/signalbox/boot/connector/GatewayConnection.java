@@ -151,7 +151,7 @@ final class GatewayConnection implements WebSocket.Listener {
 
   @Override
   public void onError(WebSocket webSocket, Throwable failure) {
-    terminate("the connection broke: " + failure.getMessage());
+    terminate("the connection was interrupted: " + failure.getMessage());
   }
 
   private void onFrame(ConnectorFrame frame) {
@@ -267,7 +267,7 @@ final class GatewayConnection implements WebSocket.Listener {
             .whenComplete(
                 (_, failure) -> {
                   if (failure != null) {
-                    terminate("the connection broke: " + failure.getMessage());
+                    terminate("the connection was interrupted: " + failure.getMessage());
                   }
                 });
   }

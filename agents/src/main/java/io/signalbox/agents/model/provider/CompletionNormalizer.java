@@ -30,7 +30,7 @@ final class CompletionNormalizer {
     if (isEmpty
         || !response.path("choices").isArray()
         || !response.path("choices").valueStream().allMatch(it -> it.path("message").isObject())) {
-      return new ModelAnswer.Failed(502, provider + " answered without a message", reply.usage());
+      return new ModelAnswer.Failed(502, provider + " responded without a message", reply.usage());
     }
     response
         .put("object", "chat.completion")

@@ -140,7 +140,8 @@ final class HttpModelProvider implements ModelClient {
               + (started ? " stopped sending tokens for " : " did not answer within ")
               + currentTimeout(it, started));
     } catch (IOException e) {
-      return it.interruptedFailure(503, "the connection to %s broke: %s".formatted(name, e));
+      return it.interruptedFailure(
+          503, "The connection to %s was interrupted: %s".formatted(name, e));
     }
   }
 

@@ -93,7 +93,7 @@ record ProviderResponse(
           text, toolCalls, metadata(provider, request), usage, attached);
     }
     if (text.isBlank()) {
-      return unusable(502, provider + " answered neither with text nor with tool calls");
+      return unusable(502, provider + " responded with neither text nor tool calls");
     }
     // A final response is sent back to the model only if it must be repaired to match the output
     // schema.

@@ -90,7 +90,7 @@ final class OAuthIssuerClient {
       HttpCallScope http, OAuthTokenRequest request, JsonNode body) throws CallException {
     var token = body.path("access_token").asText("");
     if (token.isEmpty()) {
-      throw authenticationFailure("The token endpoint answered without an access_token.");
+      throw authenticationFailure("The token endpoint responded without an access_token.");
     }
     var type = body.path("token_type").asText("Bearer");
     if (!type.equalsIgnoreCase("Bearer") && !type.equalsIgnoreCase("N_A")) {

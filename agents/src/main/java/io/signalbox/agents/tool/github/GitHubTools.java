@@ -130,7 +130,7 @@ public final class GitHubTools {
                 "application/vnd.github.diff");
     if (response.isJson()) {
       throw CallException.failed(
-          "runtime", 502, "GitHub answered with JSON where a diff was requested.");
+          "runtime", 502, "GitHub responded with JSON where a diff was requested.");
     }
     return ToolOutcomes.succeeded(Json.object().put("diff", response.text()));
   }

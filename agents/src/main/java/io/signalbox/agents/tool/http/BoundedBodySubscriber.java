@@ -56,7 +56,7 @@ final class BoundedBodySubscriber implements BodySubscriber<BoundedBodySubscribe
 
   @Override
   public void onError(Throwable failure) {
-    completePartially("communication", "and broke off: " + failure.getMessage());
+    completePartially("communication", "but its body was interrupted: " + failure.getMessage());
   }
 
   @Override

@@ -15,6 +15,6 @@ public record RuleEvaluation(
   /** Returns the reason that the rule's author gave, or else the rule's name. */
   public String reason() {
     return rule.reason().orElse("rule " + ruleName)
-        + error.map(it -> " (its condition could not be told: " + it + ")").orElse("");
+        + error.map(it -> " (its condition could not be evaluated: " + it + ")").orElse("");
   }
 }

@@ -61,7 +61,7 @@ final class AgentMessageHandler {
               .formatted(
                   call.target(),
                   handoff ? "hand off to" : "message",
-                  allowed.isEmpty() ? "nobody" : "only " + String.join(", ", allowed)));
+                  allowed.isEmpty() ? "no agent" : "only " + String.join(", ", allowed)));
     }
     int max =
         Optional.ofNullable(context.rules.agents().get(call.target()))

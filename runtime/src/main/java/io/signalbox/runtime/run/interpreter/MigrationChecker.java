@@ -234,7 +234,7 @@ public final class MigrationChecker {
     return more
             && !loop.whilst().equals(oldWhileCondition(execution))
             && steering.loopContinues(state, execution, loop, work.index() + 1)
-        ? differs(execution.task(), "the loop was done", "it goes on")
+        ? differs(execution.task(), "the loop was done", "it continues")
         : Optional.empty();
   }
 
@@ -417,7 +417,7 @@ public final class MigrationChecker {
     return Optional.of(new Difference(pointer, was, now));
   }
 
-  /** What a task is, as far as what is under way of it depends on that. */
+  /** Returns the kind of a task, in as much detail as the state of a running task depends on. */
   static String kind(WorkflowStep step) {
     return switch (step.task()) {
       case WorkflowTask.Call call -> "a call of " + call.kind().text();
