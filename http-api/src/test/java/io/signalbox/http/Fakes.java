@@ -114,6 +114,8 @@ final class Fakes {
       case CatalogCommand.PutTool it ->
           kept(
               world, it.tenant(), World.resource("tool", "", it.tool().name(), "1", it.body(), ""));
+      case CatalogCommand.PutCrew _ ->
+          new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot compile crews."));
       case CatalogCommand.PutPolicy it ->
           kept(
               world,

@@ -2,14 +2,14 @@ package io.signalbox.http.core;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.ResourceNameSyntax;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Validates resource names. They become part of entity IDs, so few characters are allowed. */
 public final class ResourceNames {
-  public static final Pattern PATTERN = Pattern.compile("[A-Za-z0-9._-]{1,128}");
-  public static final String RULE =
-      "must be 1 to 128 characters of A-Z, a-z, 0-9, dot, underscore and dash";
+  public static final Pattern PATTERN = ResourceNameSyntax.PATTERN;
+  public static final String RULE = ResourceNameSyntax.RULE;
 
   private ResourceNames() {}
 

@@ -1,10 +1,6 @@
 package io.signalbox.http.crew;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -18,12 +14,9 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
-import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
@@ -33,14 +26,9 @@ import java.util.regex.Pattern;
 public final class CrewRoutes {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
-  private static final String DEFINITION_POINTER = "/document/metadata/crew";
+  private static final String DEFINITION_POINTER = CatalogCommand.PutCrew.DEFINITION_POINTER;
   private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
   private static final int PAGE_SIZE = 500;
-  private static final YAMLMapper YAML =
-      YAMLMapper.builder()
-          .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER, YAMLGenerator.Feature.SPLIT_LINES)
-          .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
-          .build();
   private final ModuleClients modules;
 
   public CrewRoutes(ModuleClients modules) {
@@ -112,64 +100,19 @@ public final class CrewRoutes {
       throw ProblemException.invalid(
           "The body must be a JSON object. If it has a name, the name must match the path.");
     }
-    CrewCompiler crew =
-        new CrewCompiler(
-            name, definition.remove(List.of("name", "version", "digest", "createdAt")));
-    crew.dependencies().stream()
-        .filter(it -> !exists(call, it))
-        .forEach(it -> it.reportMissing().run());
-    Optional<CatalogResource> previous = findLatest(call, name);
-    if (previous.isPresent() && !isCrew(previous.get())) {
-      throw ProblemException.conflict(
-          "The workflow crews/" + name + " exists and is not a crew. Choose another name.");
-    }
-    if (previous.isPresent()
-        && crew.compile(previous.get().version()).equals(previous.get().body())) {
-      return ApiResponse.ok(toJson(previous.get()));
-    }
-    String text =
-        toYaml(
-            crew.compile(
-                previous
-                        .map(it -> new BigInteger(it.version().split("\\.", 2)[0]))
-                        .orElse(BigInteger.ZERO)
-                        .add(BigInteger.ONE)
-                    + ".0.0"));
-    ObjectNode deployed =
-        toJson(
-            Blocking.await(
-                    modules
-                        .catalog()
-                        .ask(
-                            CatalogReply.Saved.class,
-                            DEPLOY_TIMEOUT,
-                            replyTo ->
-                                new CatalogCommand.DeployWorkflow(
-                                    call.tenant(), text, call.caller().rights(), replyTo)))
-                .resource());
-    return previous.isEmpty()
-        ? ApiResponse.created("/v1/crews/" + name, deployed)
-        : ApiResponse.ok(deployed);
-  }
-
-  private boolean exists(ApiCall call, CrewRoster.Dependency dependency) {
-    if (dependency.kind().equals("crew")) {
-      return findLatest(call, dependency.name()).isPresent();
-    }
-    return Blocking.await(
-        modules
-            .catalog()
-            .ask(
-                CatalogReply.Found.class,
-                replyTo ->
-                    new CatalogCommand.Get(
-                        call.tenant(), dependency.kind(), dependency.name(), replyTo))
-            .thenApply(_ -> true)
-            .exceptionallyCompose(
-                failure ->
-                    ProblemException.hasStatus(404, failure)
-                        ? CompletableFuture.completedStage(false)
-                        : CompletableFuture.failedStage(failure)));
+    definition.remove(List.of("name", "version", "digest", "createdAt"));
+    CatalogReply.Saved saved =
+        Blocking.await(
+            modules
+                .catalog()
+                .ask(
+                    CatalogReply.Saved.class,
+                    DEPLOY_TIMEOUT,
+                    replyTo ->
+                        new CatalogCommand.PutCrew(
+                            call.tenant(), name, definition, call.caller().rights(), replyTo)));
+    ObjectNode body = toJson(saved.resource());
+    return saved.created() ? ApiResponse.created("/v1/crews/" + name, body) : ApiResponse.ok(body);
   }
 
   /**
@@ -199,13 +142,5 @@ public final class CrewRoutes {
         .put("version", it.version())
         .put("digest", it.digest())
         .put("createdAt", it.createdAt().toString());
-  }
-
-  private static String toYaml(JsonNode workflow) {
-    try {
-      return YAML.writeValueAsString(workflow);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

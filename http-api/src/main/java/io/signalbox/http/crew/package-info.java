@@ -1,6 +1,4 @@
-/**
- * Validates crew definitions and compiles them to ordinary workflows (see docs/guides/crews.md).
- */
+/** The routes for crews. The catalog compiles a crew to a workflow (see docs/crews.md). */
 @NullMarked
 package io.signalbox.http.crew;
 

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.AgentDefinition;
@@ -108,6 +109,22 @@ public sealed interface CatalogCommand {
 
   record PutTool(String tenant, ToolDefinition tool, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
+
+  /**
+   * Compiles a crew and deploys it as the next major version of its workflow, unless the latest
+   * version is identical. In the {@link CatalogReply.Saved} reply, {@code created} is true only if
+   * the crew did not exist before.
+   */
+  record PutCrew(
+      String tenant,
+      String name,
+      ObjectNode definition,
+      Permissions rights,
+      ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    /** The place in the compiled workflow that holds the crew's definition. */
+    public static final String DEFINITION_POINTER = "/document/metadata/crew";
+  }
 
   /** Stores a guardrail, which the catalog validates. */
   record PutGuardrail(

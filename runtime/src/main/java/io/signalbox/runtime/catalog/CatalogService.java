@@ -92,6 +92,8 @@ record CatalogService(
               connection ->
                   ResourceRepository.put(
                       connection, it.tenant(), "tool", it.tool().name(), it.body()));
+      case CatalogCommand.PutCrew it ->
+          new CrewDeployer(database, builtinTools, this::deploy).put(it);
       case CatalogCommand.PutMcpServer it ->
           validate(
               "server",

@@ -1,8 +1,8 @@
 package io.signalbox.http.rest.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -2,7 +2,6 @@ package io.signalbox.http.rest.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
@@ -11,6 +10,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

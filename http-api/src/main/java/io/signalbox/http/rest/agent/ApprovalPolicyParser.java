@@ -1,7 +1,7 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ToolCircuitBreakerConfig;
 import java.time.Duration;
 import java.util.Optional;

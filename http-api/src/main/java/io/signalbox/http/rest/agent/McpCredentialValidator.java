@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Locale;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.http.core.JsonFieldReader;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.approval;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 
 /** Channels, which notify people of approval requests. */
 public record ChannelKind() implements ResourceKind<NotificationChannel> {

@@ -1,11 +1,11 @@
 package io.signalbox.http.rest.approval;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;

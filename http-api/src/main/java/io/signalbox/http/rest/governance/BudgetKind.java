@@ -1,7 +1,6 @@
 package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
@@ -11,6 +10,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.concurrent.CompletionStage;
 
 /** Budgets and rate limits. Reading one budget includes its usage. */

@@ -2,12 +2,12 @@ package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.DetectorSpec;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
@@ -10,6 +9,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

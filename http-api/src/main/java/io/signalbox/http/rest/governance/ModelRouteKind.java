@@ -1,10 +1,10 @@
 package io.signalbox.http.rest.governance;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

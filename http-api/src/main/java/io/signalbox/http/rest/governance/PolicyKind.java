@@ -1,12 +1,12 @@
 package io.signalbox.http.rest.governance;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Policies, which are rules for tool calls. The catalog compiles their conditions. */

@@ -1,10 +1,10 @@
 package io.signalbox.http.rest.governance;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.policy.Policy.Rule;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

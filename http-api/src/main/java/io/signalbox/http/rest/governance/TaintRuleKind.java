@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.governance;
 
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.policy.TaintRule;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,12 +1,12 @@
 package io.signalbox.http.rest.resource;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

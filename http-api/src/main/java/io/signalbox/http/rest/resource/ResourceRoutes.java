@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -2,13 +2,13 @@ package io.signalbox.http.rest.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.Budget.Rate;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;

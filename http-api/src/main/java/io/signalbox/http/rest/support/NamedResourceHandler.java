@@ -3,7 +3,6 @@ package io.signalbox.http.rest.support;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
@@ -11,6 +10,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

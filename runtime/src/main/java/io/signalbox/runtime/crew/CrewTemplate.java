@@ -1,4 +1,4 @@
-package io.signalbox.http.crew;
+package io.signalbox.runtime.crew;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,8 +1,8 @@
-package io.signalbox.http.crew;
+package io.signalbox.runtime.crew;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.JsonFieldReader;
-import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.catalog.ResourceNameSyntax;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class CrewRoster {
   static final String PERSON_RULE = "must be user:ID or role:NAME";
   private static final int MAX_MEMBERS = 200;
   final List<Member> members = new ArrayList<>();
-  final List<Dependency> dependencies = new ArrayList<>();
+  final List<CrewDependency> dependencies = new ArrayList<>();
 
   /** A crew member. {@code kind} is {@code agent}, {@code person} or {@code crew}. */
   record Member(
@@ -29,9 +29,6 @@ final class CrewRoster {
       List<String> handoffs,
       Optional<String> person,
       List<String> channels) {}
-
-  /** A required agent, tool or crew, with a callback that reports it as missing. */
-  record Dependency(String kind, String name, Runnable reportMissing) {}
 
   CrewRoster(JsonFieldReader crew) {
     List<JsonFieldReader> entries = crew.objects("members");
@@ -71,11 +68,12 @@ final class CrewRoster {
 
   /** Reads the name in this field and records it as a dependency. */
   Optional<String> dependency(JsonFieldReader fields, String field, String kind) {
-    Optional<String> name = fields.matching(field, ResourceNames.PATTERN, ResourceNames.RULE);
+    Optional<String> name =
+        fields.matching(field, ResourceNameSyntax.PATTERN, ResourceNameSyntax.RULE);
     name.ifPresent(
         it ->
             dependencies.add(
-                new Dependency(
+                new CrewDependency(
                     kind,
                     it,
                     () -> fields.addError(field, "there is no " + kind + " '" + it + "'"))));

@@ -1,7 +1,9 @@
-package io.signalbox.http.core;
+package io.signalbox.protocol.support.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -36,19 +38,19 @@ public final class JsonFieldReader {
 
   public static JsonFieldReader of(JsonNode body) {
     if (!body.isObject()) {
-      throw ProblemException.invalid("The body must be a JSON object.");
+      throw RefusalException.invalid("The body must be a JSON object.");
     }
     return new JsonFieldReader(body, "", new ArrayList<>());
   }
 
-  /** Fails with all errors found so far, including unknown fields. */
+  /** Throws a {@link RefusalException} with all errors found so far, including unknown fields. */
   public void validate() {
     reportUnknownFields();
     if (!errors.isEmpty()) {
       String first = errors.getFirst().pointer() + " " + errors.getFirst().message();
       int others = errors.size() - 1;
-      throw ProblemException.invalid(
-          others == 0 ? first : first + " (and " + others + " more)", errors);
+      throw new RefusalException(
+          new Refusal.Invalid(others == 0 ? first : first + " (and " + others + " more)", errors));
     }
   }
 

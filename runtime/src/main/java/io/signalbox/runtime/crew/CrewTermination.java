@@ -1,8 +1,8 @@
-package io.signalbox.http.crew;
+package io.signalbox.runtime.crew;
 
-import io.signalbox.http.core.JsonFieldReader;
-import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.ResourceNameSyntax;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +94,7 @@ final class CrewTermination {
               compiled.add(
                   registerReason("text", "any($context.mentions[]; . == " + Json.tree(text) + ")"));
             });
-    it.matching("handoff", ResourceNames.PATTERN, ResourceNames.RULE)
+    it.matching("handoff", ResourceNameSyntax.PATTERN, ResourceNameSyntax.RULE)
         .ifPresent(
             to -> {
               handoffs.add(to);

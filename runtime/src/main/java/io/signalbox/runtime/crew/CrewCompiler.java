@@ -1,16 +1,16 @@
-package io.signalbox.http.crew;
+package io.signalbox.runtime.crew;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Validates a crew definition, reporting all errors at once, and compiles it to a workflow. */
-final class CrewCompiler {
+public final class CrewCompiler {
   private static final List<String> PROCESSES =
       List.of(
           "sequential",
@@ -32,7 +32,7 @@ final class CrewCompiler {
   private final CrewTermination termination = new CrewTermination();
   private final CrewTemplate template = new CrewTemplate();
 
-  CrewCompiler(String name, ObjectNode definition) {
+  public CrewCompiler(String name, ObjectNode definition) {
     ObjectNode normalized = definition.deepCopy();
     if (normalized.get("members") instanceof ArrayNode items) {
       for (int i = 0; i < items.size(); i++) {
@@ -64,12 +64,13 @@ final class CrewCompiler {
     compileTurn();
   }
 
-  List<CrewRoster.Dependency> dependencies() {
-    return roster.dependencies;
+  /** Returns the resources that must exist. Report the missing ones before compiling. */
+  public List<CrewDependency> dependencies() {
+    return List.copyOf(roster.dependencies);
   }
 
   /** Returns the workflow. Fails with all validation errors, including missing dependencies. */
-  JsonNode compile(String version) {
+  public JsonNode compile(String version) {
     fields.validate();
     return template.put("version", version).render("workflow");
   }
@@ -245,7 +246,7 @@ final class CrewCompiler {
             "agents",
             roster.dependencies.stream()
                 .filter(it -> it.kind().equals("agent"))
-                .map(CrewRoster.Dependency::name)
+                .map(CrewDependency::name)
                 .distinct()
                 .toList())
         .put("agent", template.render("agent"));

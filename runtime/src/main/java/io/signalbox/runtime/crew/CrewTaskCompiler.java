@@ -1,10 +1,10 @@
-package io.signalbox.http.crew;
+package io.signalbox.runtime.crew;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.JsonFieldReader;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,0 +1,5 @@
+/** Validates crew definitions and compiles them to ordinary workflows (see docs/crews.md). */
+@NullMarked
+package io.signalbox.runtime.crew;
+
+import org.jspecify.annotations.NullMarked;
