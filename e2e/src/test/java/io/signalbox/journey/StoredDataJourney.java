@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.Gateway;
+import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,7 @@ class StoredDataJourney {
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
     restore(format);
-    try (Gateway gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
+    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
