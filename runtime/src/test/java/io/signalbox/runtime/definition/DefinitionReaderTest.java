@@ -102,7 +102,7 @@ class DefinitionReaderTest {
         .containsExactly(
             new ValidationError(
                 "/do/0/a/then",
-                "there is not a task 'b' in this list; 'then' may be continue, exit, end or one of a,"
+                "there is no task 'b' in this list; 'then' may be continue, exit, end or one of a,"
                     + " c"));
     assertThat(faults(HEAD + "do: [{a: {set: {x: '${ $foo }'}}}]"))
         .singleElement()
