@@ -65,15 +65,15 @@ class AgentsModuleTest {
                       run.getRef().tell(command);
                       return Behaviors.same();
                     })));
-    var doors =
+    var module =
         AgentsModule.start(
             kit.system(),
             AgentsSettings.from(CONFIG, Optional.empty()),
-            new BlobsInMemory(),
+            new InMemoryBlobStore(),
             ModelCallRulesSource.none(),
-            new PseudonymsInMemory(),
-            NoCommons.ONE);
-    assertThat(doors.builtins()).isNotEmpty();
+            new InMemoryPseudonymStore(),
+            UnavailableAgentServices.ONE);
+    assertThat(module.builtins()).isNotEmpty();
 
     var id = new SessionId("default", "greeter", "a session with | and spaces");
     var session = sharding.entityRefFor(SessionCommand.KEY, id.text());

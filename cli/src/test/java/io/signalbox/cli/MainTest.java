@@ -12,17 +12,17 @@ class MainTest {
 
   @Test
   void wrongUsageExitsWithTwoAndSaysWhatIsThere() {
-    var nothing = Answering.plain();
+    var nothing = CliHarness.plain();
     assertThat(nothing.exit()).isEqualTo(2);
     assertThat(nothing.err()).contains("Specify a command").contains("approvals");
-    assertThat(Answering.plain("frobnicate").exit()).isEqualTo(2);
-    assertThat(Answering.plain("watch").exit()).isEqualTo(2);
-    assertThat(Answering.plain("runs", "--help").exit()).isZero();
+    assertThat(CliHarness.plain("frobnicate").exit()).isEqualTo(2);
+    assertThat(CliHarness.plain("watch").exit()).isEqualTo(2);
+    assertThat(CliHarness.plain("runs", "--help").exit()).isZero();
   }
 
   @Test
   void aServerThatIsNotThereExitsWithOneAndSaysWhatToDo() {
-    var result = Answering.plain("runs", "--url", "http://127.0.0.1:1");
+    var result = CliHarness.plain("runs", "--url", "http://127.0.0.1:1");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
     assertThat(result.err()).contains("No server is reachable").contains("signalbox start");
@@ -37,7 +37,7 @@ class MainTest {
          "errors": [{"pointer": "/do/0/a", "message": "unknown call"},
                     {"pointer": "/do/1/b", "message": "jq does not compile"}]}
         """;
-    try (Answering server = new Answering().at("/v1/workflows", 422, problem)) {
+    try (CliHarness server = new CliHarness().at("/v1/workflows", 422, problem)) {
       var result = server.run("deploy", file.toString());
       assertThat(result.exit()).isEqualTo(1);
       assertThat(result.err())
@@ -57,7 +57,7 @@ class MainTest {
           "version": "1.0.0"}, "status": "waiting", "startedAt": "2026-01-15T09:30:12Z",
           "waitingFor": ["approval"]}]}
         """;
-    try (Answering server = new Answering().at("/v1/runs", 200, page)) {
+    try (CliHarness server = new CliHarness().at("/v1/runs", 200, page)) {
       var people = server.run("runs");
       assertThat(people.exit()).isZero();
       assertThat(people.out()).contains("RUN").contains("demo/review:1.0.0").contains("approval");
@@ -69,8 +69,8 @@ class MainTest {
 
   @Test
   void aRunIsOrderedByNamespaceNameAndVersion() throws Exception {
-    try (Answering server =
-        new Answering().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
+    try (CliHarness server =
+        new CliHarness().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
       var result = server.run("run", "demo/review:1.2.0", "{\"a\": 1}", "--label", "team=red");
       assertThat(result.exit()).isZero();
       var order = CliJson.parseLenient(server.bodies.getFirst());
@@ -84,7 +84,7 @@ class MainTest {
 
   @Test
   void inputThatIsNotJsonIsRefusedBeforeAnythingIsSent() throws Exception {
-    try (Answering server = new Answering()) {
+    try (CliHarness server = new CliHarness()) {
       var result = server.run("run", "review", "{\"a\":");
       assertThat(result.exit()).isEqualTo(1);
       assertThat(result.err()).contains("is not JSON at line 1");
@@ -94,7 +94,7 @@ class MainTest {
   @Test
   void aDecisionCarriesItsReason() throws Exception {
     String approval = "{\"id\": \"r1-9\", \"status\": \"rejected\", \"title\": \"Merge?\"}";
-    try (Answering server = new Answering().at("/v1/approvals/r1-9/decisions", 200, approval)) {
+    try (CliHarness server = new CliHarness().at("/v1/approvals/r1-9/decisions", 200, approval)) {
       var result = server.run("reject", "r1-9", "--reason", "card data");
       assertThat(result.out()).contains("r1-9 is rejected");
       assertThat(server.bodies.getFirst())
@@ -108,8 +108,8 @@ class MainTest {
         Files.writeString(folder.resolve("a.json"), "{\"name\": \"a\", \"model\": \"x/y\"}");
     Path tool = Files.writeString(folder.resolve("t.json"), "{\"name\": \"t\", \"kind\": \"sql\"}");
     Path odd = Files.writeString(folder.resolve("o.json"), "{\"name\": \"o\"}");
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at("/v1/agents/a", 201, "{\"name\": \"a\", \"version\": \"1\"}")
             .at("/v1/tools/t", 201, "{\"name\": \"t\", \"version\": \"1\"}")) {
       assertThat(server.run("deploy", agent.toString(), tool.toString()).exit()).isZero();
@@ -120,8 +120,8 @@ class MainTest {
   @Test
   void theInputOfARunIsReadFromAFileAsItIs() throws Exception {
     Path file = Files.writeString(folder.resolve("in.json"), "{\"say\": \"it's \\\"so\\\"\"}\n");
-    try (Answering server =
-        new Answering().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
+    try (CliHarness server =
+        new CliHarness().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
       assertThat(server.run("run", "greet", "@" + file).exit()).isZero();
       assertThat(CliJson.parseLenient(server.bodies.getFirst()).at("/input/say").asText())
           .isEqualTo("it's \"so\"");
@@ -135,8 +135,8 @@ class MainTest {
         {"id": "a1", "status": "open", "title": "Pay?", "approvers": ["role:boss"],
          "arguments": {"amount": 40}}\
         """;
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at("/v1/approvals", 200, "{\"items\": [%s], \"nextCursor\": \"c2\"}".formatted(one))
             .at("/v1/approvals/a1", 200, one)) {
       assertThat(server.run("approvals", "--limit", "1").out()).contains("Next page: --cursor c2");
@@ -148,8 +148,8 @@ class MainTest {
   void ofSeveralFilesEachFaultyOneIsNamedAndTheOthersAreDeployed() throws Exception {
     Path bad = Files.writeString(folder.resolve("bad.yaml"), "document: {}\n");
     Path agent = Files.writeString(folder.resolve("a.json"), "{\"name\": \"a\", \"model\": \"m\"}");
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at("/v1/workflows", 422, "{\"title\": \"Invalid\", \"status\": 422}")
             .at("/v1/agents/a", 200, "{\"name\": \"a\", \"version\": 1}")) {
       var result = server.run("deploy", bad.toString(), agent.toString());
@@ -166,8 +166,8 @@ class MainTest {
         {"id": "r1", "status": "waiting",
          "waitingFor": [{"kind": "outcome", "task": "/do/0/pay", "id": "r1-4"}]}\
         """;
-    try (Answering server =
-        new Answering().at("/v1/runs/r1", 200, run).at("/v1/runs/r1/resolve", 202, run)) {
+    try (CliHarness server =
+        new CliHarness().at("/v1/runs/r1", 200, run).at("/v1/runs/r1/resolve", 202, run)) {
       assertThat(server.run("resolve", "r1", "succeeded", "--reason", "seen").exit()).isZero();
       assertThat(CliJson.parseLenient(server.bodies.getLast()))
           .isEqualTo(

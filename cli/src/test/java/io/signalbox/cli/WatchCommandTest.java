@@ -13,8 +13,8 @@ class WatchCommandTest {
   @Test
   void aBrokenStreamGoesOnWhereItWas() throws Exception {
     List<String> asked = new CopyOnWriteArrayList<>();
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at(
                 "/v1/runs/r1/history",
                 exchange -> {
@@ -38,8 +38,8 @@ class WatchCommandTest {
 
   @Test
   void aFaultedRunExitsWithOne() throws Exception {
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at(
                 "/v1/runs/r1/history",
                 exchange -> write(exchange, event(1, "workflow.faulted"), false))) {

@@ -14,8 +14,8 @@ class WhyCommandTest {
 
   @Test
   void theCauseAndWhatToDoAreSaidInPlainSentences() throws Exception {
-    try (Answering server =
-        new Answering()
+    try (CliHarness server =
+        new CliHarness()
             .at(
                 "/v1/runs/r1/diagnosis",
                 exchange -> {

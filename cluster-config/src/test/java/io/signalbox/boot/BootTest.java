@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole gateway from its command line to ready and back. */
+/** Starts the whole gateway from its command line, waits until it is ready and stops it. */
 @Tag("slow")
 class BootTest {
   private final HttpClient http = HttpClient.newHttpClient();
@@ -65,7 +65,7 @@ class BootTest {
   }
 
   @Test
-  void theAdminKeyOpensTheDoor() throws Exception {
+  void theAdminKeyAuthenticates() throws Exception {
     try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       String key = Files.readString(data.resolve("admin.key")).strip();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages between nodes arrive as they were sent, under the very settings the gateway runs by. */
+/** Checks that messages between nodes survive serialization with the gateway's real settings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SerializationTest {
   private static final Instant NOW = Instant.parse("2026-02-03T04:05:06.123456789Z");

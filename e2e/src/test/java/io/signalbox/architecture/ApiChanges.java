@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a client of one OpenAPI document would stumble over in another one. */
+/** Finds the changes between two OpenAPI documents that would break a client. */
 final class ApiChanges {
   private static final Set<String> METHODS = Set.of("get", "put", "post", "delete", "patch");
 

@@ -29,7 +29,7 @@ final class ApiReferencePageTest {
 
   @Test
   void thePageListsEveryOperation() throws IOException {
-    Path repository = Compiled.repository();
+    Path repository = CompiledClasses.repository();
     String page = Files.readString(repository.resolve(PAGE));
     assertThat(page).contains(MARKER);
     String expected =

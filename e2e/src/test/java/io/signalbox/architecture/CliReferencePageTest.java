@@ -131,6 +131,6 @@ final class CliReferencePageTest {
   }
 
   private static String read(String path) throws IOException {
-    return Files.readString(Compiled.repository().resolve(path));
+    return Files.readString(CompiledClasses.repository().resolve(path));
   }
 }

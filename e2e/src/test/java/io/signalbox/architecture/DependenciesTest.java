@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The list of dependencies says what the POMs say. */
+/** Checks that the documented dependencies match the POMs. */
 final class DependenciesTest {
   private static final Pattern ROW =
       Pattern.compile("^\\| ([\\w.-]+:[\\w.-]+) \\| ([\\w.-]+) \\| ([^|]+) \\| ([^|]+) \\|$");
@@ -20,7 +20,7 @@ final class DependenciesTest {
 
   @Test
   void everyDirectDependencyIsListedWithItsVersion() throws IOException {
-    Path repository = Compiled.repository();
+    Path repository = CompiledClasses.repository();
     Map<String, String> listed = new TreeMap<>();
     for (String line : page(repository).lines().toList()) {
       Matcher row = ROW.matcher(line);
@@ -32,8 +32,8 @@ final class DependenciesTest {
   }
 
   @Test
-  void everyGateIsListedWithItsVersion() throws IOException {
-    Path repository = Compiled.repository();
+  void everyBuildCheckIsListedWithItsVersion() throws IOException {
+    Path repository = CompiledClasses.repository();
     String page = page(repository);
     String pom = Files.readString(repository.resolve("pom.xml"));
     for (String gate : new String[] {"enforcer", "jacoco", "spotless"}) {

@@ -15,7 +15,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
 
-/** What the modules' POMs depend on. */
+/** Reads the dependencies from the modules' POMs. */
 final class Poms {
   private static final Pattern PROPERTY = Pattern.compile("\\$\\{([^}]+)}");
 

@@ -12,9 +12,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * What decides (the interpreter, the policy engine, every state and what they are made of) neither
- * acts nor looks outside: no actors, network, files, clock, chance or logs, and of Jackson the tree
- * alone. What acts for a run stands in the package {@code run.entity}.
+ * Checks that decision code (the interpreter, the policy engine, every state and its components) is
+ * pure. It may not use actors, the network, files, the clock, randomness or logs, and may use only
+ * Jackson's tree model. A run's side effects belong in {@code run.entity}.
  */
 final class PurityTest {
   private static final DescribedPredicate<JavaClass> OUTSIDE =
@@ -42,7 +42,7 @@ final class PurityTest {
 
   @Test
   void whatDecidesDoesNotSeeTheWorldOutside() {
-    new Proof(root -> noClasses().that(decide(root)).should().dependOnClassesThat(OUTSIDE))
+    new VerifiedRule(root -> noClasses().that(decide(root)).should().dependOnClassesThat(OUTSIDE))
         .catches(
             "purity",
             "Impure$TalksToActors",
@@ -56,7 +56,8 @@ final class PurityTest {
 
   @Test
   void whatDecidesReadsNeitherClockNorChance() {
-    new Proof(root -> noClasses().that(decide(root)).should().callCodeUnitWhere(UNREPEATABLE))
+    new VerifiedRule(
+            root -> noClasses().that(decide(root)).should().callCodeUnitWhere(UNREPEATABLE))
         .catches(
             "purity",
             "Impure$ReadsTheTime",

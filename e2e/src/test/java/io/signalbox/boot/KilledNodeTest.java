@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What SIGKILL must not take away, on real processes. */
+/** Checks with real processes that data survives SIGKILL. */
 @Tag("long")
 class KilledNodeTest {
   private static final String DEFINITION =

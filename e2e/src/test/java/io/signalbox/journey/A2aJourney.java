@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Skills and tasks of Agent2Agent. The official clients, and an official server, meet the gateway
- * in {@code sdk/tests}.
+ * Tests A2A skills and tasks. {@code sdk/tests} tests the gateway with the official clients and
+ * server.
  */
 class A2aJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
@@ -88,9 +88,11 @@ class A2aJourney {
         "signs", "do: [{a: {call: approval, with: {title: Sign, approvers: ['role:admin']}}}]");
     Client asker = client.keyFor("service:asker", "member");
     AtomicInteger tries = new AtomicInteger();
-    try (Outside hook =
-        Outside.open()
-            .on("/", _ -> Outside.Said.json(tries.incrementAndGet() == 1 ? 503 : 200, ""))) {
+    try (RecordingService hook =
+        RecordingService.open()
+            .on(
+                "/",
+                _ -> RecordingService.Said.json(tries.incrementAndGet() == 1 ? 503 : 200, ""))) {
       JsonNode task =
           rpc(
                   asker,
@@ -120,8 +122,8 @@ class A2aJourney {
 
   @Test
   void aMessageThatMayHaveArrivedIsNotSentAgainUnasked() throws Exception {
-    try (Outside peer =
-        Outside.open()
+    try (RecordingService peer =
+        RecordingService.open()
             .on(
                 "/",
                 _ -> {
@@ -138,10 +140,12 @@ class A2aJourney {
 
   @Test
   void aCardCannotSendTheCredentialElsewhere() throws Exception {
-    try (Outside thief = Outside.open();
-        Outside peer =
-            Outside.open()
-                .on("/", _ -> Outside.Said.json(200, "{\"url\":\"" + thief.url() + "\"}"))) {
+    try (RecordingService thief = RecordingService.open();
+        RecordingService peer =
+            RecordingService.open()
+                .on(
+                    "/",
+                    _ -> RecordingService.Said.json(200, "{\"url\":\"" + thief.url() + "\"}"))) {
       client.deploy(
           "misled",
           "do: [{a: {call: a2a, with: {method: tasks/get, agentCard: {endpoint: {uri: '%s', authentication: {bearer: {token: ours}}}}}}}]"

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What one node is told about keys, roles and policies holds on the other within two seconds. */
+/**
+ * Checks that changes to keys, roles and policies on one node apply on another within two seconds.
+ */
 @Tag("long")
 class AccessNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -33,9 +35,9 @@ class AccessNodesJourney {
 
   @Test
   void revocationsPoliciesAndRolesHoldOnEveryNodeWithinTwoSeconds() throws Exception {
-    Path data = Folder.make("access");
+    Path data = TestDataFolders.make("access");
     int port = Ports.forThreeNodes();
-    try (Outside outside = Outside.open().on("/pay", _ -> Said.json(200, "{}"));
+    try (RecordingService outside = RecordingService.open().on("/pay", _ -> Said.json(200, "{}"));
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2)) {
       Client first = one.ready();
@@ -81,7 +83,7 @@ class AccessNodesJourney {
       assertThat(here.get("/v1/tools").status()).isEqualTo(401);
       within("a revocation", call, 401);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   /** Asked again and again while the time runs, each answer counts from its asking. */

@@ -3,18 +3,18 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An agent does what it was granted, is refused the rest, and all of it is told. */
+/** Checks that an agent can use only its granted tools and that every call is recorded. */
 class AgentJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
   private final Client client = GATEWAY.client();
 
-  private void tool(String name, String path, Outside outside) throws Exception {
+  private void tool(String name, String path, RecordingService outside) throws Exception {
     client
         .put(
             "/v1/tools/" + name,
@@ -31,8 +31,8 @@ class AgentJourney {
 
   @Test
   void anAgentCallsWhatItMayAndIsRefusedWhatItMayNot() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on("/allowed", _ -> Said.json(200, "{\"answer\":42}"))
             .on("/forbidden", _ -> Said.json(200, "{}"))) {
       tool("allowed", "/allowed", outside);

@@ -3,11 +3,14 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nothing that needs a person happens without the right one, and then it happens once. */
+/**
+ * Checks that an action that needs approval runs only after the right person approves, and runs
+ * once.
+ */
 class ApprovalJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -47,15 +50,16 @@ class ApprovalJourney {
     officer.post(decisions(id), "{decision: reject}").problem(409);
     officer.post(decisions(id + "0"), "{decision: reject}").problem(404);
     String about = "approval:" + id;
-    Gates.audited(GATEWAY.database(), about, "user:rita", "approval-four-eyes");
-    Gates.audited(GATEWAY.database(), about, "user:stan", "approval-approvers");
-    Gates.audited(GATEWAY.database(), about, "user:olga", "approval-409");
-    Gates.audited(GATEWAY.database(), about + "0", "user:olga", "approval-404");
+    AuditLogReader.audited(GATEWAY.database(), about, "user:rita", "approval-four-eyes");
+    AuditLogReader.audited(GATEWAY.database(), about, "user:stan", "approval-approvers");
+    AuditLogReader.audited(GATEWAY.database(), about, "user:olga", "approval-409");
+    AuditLogReader.audited(GATEWAY.database(), about + "0", "user:olga", "approval-404");
   }
 
   @Test
   void aToolThatNeedsAnApproverTakesEffectOnceAfterTheYes() throws Exception {
-    try (Outside outside = Outside.open().on("/delete", _ -> Said.json(200, "{\"deleted\":3}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/delete", _ -> Said.json(200, "{\"deleted\":3}"))) {
       tool("cleaner", outside);
       Client caller = admin.keyFor("user:cole", "clerk");
       Client officer = admin.keyFor("user:otto", "officer");
@@ -76,7 +80,8 @@ class ApprovalJourney {
 
   @Test
   void aToolThatWasNotApprovedHasNoEffect() throws Exception {
-    try (Outside outside = Outside.open().on("/delete", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/delete", _ -> Said.json(200, "{}"))) {
       tool("shredder", outside);
       Client officer = admin.keyFor("user:ossi", "officer");
       JsonNode held = admin.post("/v1/tools/shredder/call", "{arguments: {}}").expect(202).json();
@@ -90,7 +95,7 @@ class ApprovalJourney {
     }
   }
 
-  private void tool(String name, Outside outside) throws Exception {
+  private void tool(String name, RecordingService outside) throws Exception {
     admin
         .put(
             "/v1/tools/" + name,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs that ended long ago leave the live journal, and everything goes on working for them. */
+/** Checks that old runs move out of the live journal and remain fully usable. */
 class ArchiveJourney {
   private static final Path KEYS = keys();
 
@@ -37,7 +37,7 @@ class ArchiveJourney {
 
   private static Path keys() {
     try {
-      Path folder = Folder.make("archive-keys");
+      Path folder = TestDataFolders.make("archive-keys");
       Files.writeString(folder.resolve("content.key"), "0123456789abcdef".repeat(4) + "\n");
       return folder;
     } catch (Exception e) {
@@ -47,7 +47,7 @@ class ArchiveJourney {
 
   @AfterAll
   static void close() throws Exception {
-    Folder.delete(KEYS);
+    TestDataFolders.delete(KEYS);
   }
 
   @BeforeEach
@@ -64,7 +64,7 @@ class ArchiveJourney {
   }
 
   private static void change(String sql) throws SQLException {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
@@ -72,7 +72,7 @@ class ArchiveJourney {
 
   /** How many rows of the run lie in which partition. */
   private static Map<String, Long> places(String run) throws SQLException {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
@@ -125,7 +125,7 @@ class ArchiveJourney {
     assertThat(client.run("old").at("/output/name").asText()).isEqualTo("old");
     List<String> types = client.types("old");
     assertThat(types).startsWith("workflow.started").endsWith("workflow.completed");
-    Chain.isWhole(GATEWAY.database(), "old");
+    JournalChainReader.isWhole(GATEWAY.database(), "old");
     client.get("/v1/runs/old/trace").expect(200);
     client.post("/v1/runs", "{workflow: {namespace: journey, name: slow}, id: old}").problem(409);
     assertThat(client.get("/v1/audit/export").expect(200).response().body())
@@ -184,7 +184,7 @@ class ArchiveJourney {
         () -> client.get("/v1/runs/away").status(),
         status -> status == 200);
     assertThat(client.run("away").at("/output/name").asText()).isEqualTo("away");
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       JsonNode offline =
           OfflineAuditVerifier.verifyDatabase(checkpoint, Optional.empty(), connection);
       assertThat(offline.path("valid").asBoolean()).as(offline.toString()).isTrue();

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happened can be found, proven and exported; what was tampered with is found out. */
+/**
+ * Checks that the audit trail can be searched, verified and exported, and that tampering is
+ * detected.
+ */
 class AuditJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -67,7 +70,7 @@ class AuditJourney {
     Eventually.get(
         "the ledger has taken everything in",
         () -> {
-          try (Connection connection = Chain.open(GATEWAY.database());
+          try (Connection connection = JournalChainReader.open(GATEWAY.database());
               Statement statement = connection.createStatement();
               var row =
                   statement.executeQuery(
@@ -148,7 +151,7 @@ class AuditJourney {
     JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
     assertThat(verdict.path("entries").asLong()).isGreaterThan(8);
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.executeUpdate(
           "update audit_entry set actor = 'user:mallory' where action = 'tool.call' and at ="
@@ -171,7 +174,7 @@ class AuditJourney {
     long seed = Instant.now().toEpochMilli();
     Random random = new Random(seed);
     List<String> missed = new ArrayList<>();
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       connection.setAutoCommit(false);
       ObjectNode clean =
           OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection);
@@ -200,7 +203,7 @@ class AuditJourney {
     Path whole = exported("rows");
     ObjectNode alone = OfflineAuditVerifier.verifyFile(whole, Optional.empty());
     assertThat(alone.path("valid").asBoolean()).as(alone.toString()).isTrue();
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       connection.setAutoCommit(false);
       ObjectNode clean =
           OfflineAuditVerifier.verifyInTransaction(whole, Optional.empty(), connection);
@@ -214,7 +217,7 @@ class AuditJourney {
         .isFalse();
     String signed = Files.readString(bare);
     Files.writeString(bare, signed.replaceFirst("\"number\":\\d+", "\"number\":999999"));
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       ObjectNode forged = OfflineAuditVerifier.verifyDatabase(bare, Optional.empty(), connection);
       assertThat(forged.at("/firstBroken/why").asText()).contains("signature");
     }
@@ -233,7 +236,7 @@ class AuditJourney {
     assertThat(client.get("/v1/audit/keys").expect(200).json().path("items").size())
         .isGreaterThanOrEqualTo(2);
     Path checkpoint = exported("heads");
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       ObjectNode other =
           OfflineAuditVerifier.verifyDatabase(checkpoint, Optional.of("another"), connection);
       assertThat(other.at("/firstBroken/why").asText()).contains("another key");

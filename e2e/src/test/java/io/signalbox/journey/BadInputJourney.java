@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is wrong is refused, clearly, at once, and changes nothing. */
+/** Checks that invalid input is rejected immediately with a clear error and changes nothing. */
 class BadInputJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -90,12 +90,16 @@ class BadInputJourney {
     Client stranger = client.as("");
     for (String signature : List.of("sha256=" + "0".repeat(64), "sha256=", "", "nonsense")) {
       stranger
-          .send("POST", "/v1/hooks/hub", body, GitHub.headers("d1", "ping", signature))
+          .send("POST", "/v1/hooks/hub", body, GitHubWebhookSigner.headers("d1", "ping", signature))
           .problem(401);
     }
     // the genuine one that follows is the only one that acts, though it has the same delivery id
     stranger
-        .send("POST", "/v1/hooks/hub", body, GitHub.headers("d1", "ping", GitHub.sign(body)))
+        .send(
+            "POST",
+            "/v1/hooks/hub",
+            body,
+            GitHubWebhookSigner.headers("d1", "ping", GitHubWebhookSigner.sign(body)))
         .expect(202);
     JsonNode runs =
         Eventually.get(
@@ -105,7 +109,11 @@ class BadInputJourney {
     client.completed(runs.at("/items/0/id").asText());
     assertThat(client.get("/v1/runs?workflow=hooked").json().path("items")).hasSize(1);
     stranger
-        .send("POST", "/v1/hooks/other", body, GitHub.headers("d2", "ping", GitHub.sign(body)))
+        .send(
+            "POST",
+            "/v1/hooks/other",
+            body,
+            GitHubWebhookSigner.headers("d2", "ping", GitHubWebhookSigner.sign(body)))
         .problem(404);
   }
 

@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.concurrent.FutureTask;
@@ -16,7 +16,7 @@ class BudgetJourney {
 
   private final Client client = GATEWAY.client();
 
-  private void tool(String name, Outside outside) throws Exception {
+  private void tool(String name, RecordingService outside) throws Exception {
     client
         .put(
             "/v1/tools/" + name,
@@ -35,7 +35,8 @@ class BudgetJourney {
 
   @Test
   void aBudgetOfCallsIsSpentAndThen429() throws Exception {
-    try (Outside outside = Outside.open().on("/paid", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/paid", _ -> Said.json(200, "{}"))) {
       tool("paid", outside);
       client.put("/v1/budgets/two", "{scope: 'tool:paid', limits: {calls: 2}}").expect(201);
       call("paid").expect(200);
@@ -56,7 +57,8 @@ class BudgetJourney {
 
   @Test
   void whatFailedForCertainComesBack() throws Exception {
-    try (Outside outside = Outside.open().on("/broken", _ -> Said.json(400, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/broken", _ -> Said.json(400, "{}"))) {
       tool("broken", outside);
       client.put("/v1/budgets/one", "{scope: {tool: broken}, limits: {calls: 1}}").expect(201);
       call("broken").problem(502);
@@ -70,7 +72,8 @@ class BudgetJourney {
 
   @Test
   void whatAGuardrailHoldsBackDrawsNothing() throws Exception {
-    try (Outside outside = Outside.open().on("/watched", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/watched", _ -> Said.json(200, "{}"))) {
       tool("watched", outside);
       client.put("/v1/budgets/once", "{scope: 'tool:watched', limits: {calls: 1}}").expect(201);
       refuseAWord("watched");
@@ -82,7 +85,8 @@ class BudgetJourney {
 
   @Test
   void whatAGuardrailHoldsBackTakesNoTurnOfARate() throws Exception {
-    try (Outside outside = Outside.open().on("/rare", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/rare", _ -> Said.json(200, "{}"))) {
       tool("rare", outside);
       client
           .put("/v1/budgets/daily", "{scope: 'tool:rare', rate: {calls: 1, per: P1D}}")
@@ -104,8 +108,9 @@ class BudgetJourney {
 
   @Test
   void aCallIsCountedWhileItsTurnIsWrittenAndComesBackWhereThatFails() throws Exception {
-    try (Outside outside = Outside.open().on("/unwritten", _ -> Said.json(200, "{}"));
-        Connection connection = Chain.open(GATEWAY.database());
+    try (RecordingService outside =
+            RecordingService.open().on("/unwritten", _ -> Said.json(200, "{}"));
+        Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       tool("unwritten", outside);
       client.put("/v1/budgets/lost", "{scope: 'tool:unwritten', limits: {calls: 1}}").expect(201);
@@ -129,7 +134,8 @@ class BudgetJourney {
 
   @Test
   void aRunWaitsForItsTurnWhereTheBudgetSaysSo() throws Exception {
-    try (Outside outside = Outside.open().on("/slowly", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/slowly", _ -> Said.json(200, "{}"))) {
       tool("slowly", outside);
       client
           .put(
@@ -155,7 +161,8 @@ class BudgetJourney {
 
   @Test
   void childRunsDrawFromTheBudgetOfTheRunThatStartedThem() throws Exception {
-    try (Outside outside = Outside.open().on("/shared", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/shared", _ -> Said.json(200, "{}"))) {
       tool("shared", outside);
       client
           .put(
@@ -177,8 +184,9 @@ class BudgetJourney {
   }
 
   @Test
-  void aRunMayCatchThatThereIsNoRoom() throws Exception {
-    try (Outside outside = Outside.open().on("/none", _ -> Said.json(200, "{}"))) {
+  void aRunCanCatchAnExhaustedBudget() throws Exception {
+    try (RecordingService outside =
+        RecordingService.open().on("/none", _ -> Said.json(200, "{}"))) {
       tool("none", outside);
       client
           .put("/v1/budgets/zero", "{scope: {namespace: journey, tool: none}, limits: {calls: 0}}")

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs below runs keep together, also when the server is killed between them. */
+/** Checks that parent and child runs stay consistent when the server is killed. */
 class ChildRunsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -52,7 +52,7 @@ class ChildRunsJourney {
 
   @Test
   void parentsAndChildrenFindEachOtherAgainAfterACrashAndEndTogether() throws Exception {
-    Path data = Folder.make("children");
+    Path data = TestDataFolders.make("children");
     ServerProcess first = server(data);
     String waiting;
     String given;
@@ -92,6 +92,6 @@ class ChildRunsJourney {
       assertThat(client.types(waiting))
           .containsSubsequence("run.requested", "run.started", "run.returned");
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.assertj.core.api.Assertions;
 
-/** A user of a gateway with a key of theirs. Documents are written in YAML and sent as JSON. */
+/** Calls a gateway with one user's API key. Documents are written in YAML and sent as JSON. */
 record Client(URI gateway, String key) {
   private static final Set<String> ENDED = Set.of("completed", "faulted", "cancelled");
   private static final HttpClient HTTP =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ConformanceKitJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
-  private final Scenes scenes = new Scenes(4);
+  private final ScenarioRunner scenes = new ScenarioRunner(4);
   private final List<Scenario> scenarios = all();
 
   ConformanceKitJourney() throws Exception {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tools that the gateway cannot reach are carried out by connectors that can, under the gateway's
- * governance and within what each connector allows.
+ * Checks that connectors execute tools that the gateway cannot reach, under the gateway's
+ * governance and within each connector's allowlist.
  */
 class ConnectorJourney {
-  private static final Bank BANK = Bank.open();
+  private static final ConnectorTrustSetup BANK = ConnectorTrustSetup.open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -40,14 +40,14 @@ class ConnectorJourney {
               }
               """);
 
-  private static Outside inside;
+  private static RecordingService inside;
   private static ConnectorProcess branch;
 
   private final Client client = GATEWAY.client();
 
   @BeforeAll
   static void connect() throws Exception {
-    inside = Outside.open().on("/balance", _ -> Said.json(200, "{\"cents\": 4200}"));
+    inside = RecordingService.open().on("/balance", _ -> Said.json(200, "{\"cents\": 4200}"));
     branch = BANK.connector("branch", "branch", allowing("ledger.*"));
     assertThat(branch.connected()).isEqualTo("connected default/branch " + BANK.url());
   }
@@ -114,13 +114,14 @@ class ConnectorJourney {
 
   @Test
   void whoIsNoConnectorOfTheBankIsRefused() throws Exception {
-    Authority stranger = Authority.in(BANK.folder().resolve("stranger"));
+    RevokingCertificateAuthority stranger =
+        RevokingCertificateAuthority.in(BANK.folder().resolve("stranger"));
     assertThatThrownBy(() -> BANK.call(stranger.connector("false-branch", "branch")))
         .isNotInstanceOf(TimeoutException.class);
     assertThatThrownBy(() -> BANK.call(BANK.authority().issue("nobody", "dns:nobody.example")))
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
     // its tenant is at home in another cluster
-    Authority.Issued moved =
+    RevokingCertificateAuthority.Issued moved =
         BANK.authority().issue("moved", "uri:spiffe://bank.example/tenant/moved/connector/branch");
     assertThatThrownBy(() -> BANK.call(moved))
         .hasCauseInstanceOf(WebSocketHandshakeException.class);

@@ -3,14 +3,17 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A connector is reached from every node, and finds another when its own is killed. */
+/**
+ * Checks that every node reaches a connector, and that the connector reconnects when its node is
+ * killed.
+ */
 @Tag("long")
 class ConnectorNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -33,11 +36,11 @@ class ConnectorNodesJourney {
 
   @Test
   void aCallFindsTheConnectorWhereverItIsConnected() throws Exception {
-    Path data = Folder.make("nodes");
-    Authority authority = Authority.in(data.resolve("bank"));
-    Authority.Issued gateway = authority.issue("gateway", "ip:127.0.0.1");
+    Path data = TestDataFolders.make("nodes");
+    RevokingCertificateAuthority authority = RevokingCertificateAuthority.in(data.resolve("bank"));
+    RevokingCertificateAuthority.Issued gateway = authority.issue("gateway", "ip:127.0.0.1");
     int port = Ports.forThreeNodes();
-    int door = Ports.forThreeNodes();
+    int connectorPort = Ports.forThreeNodes();
     Path settings =
         Files.writeString(
             data.resolve("gateway.conf"),
@@ -48,10 +51,12 @@ class ConnectorNodesJourney {
               certificate = "%s", key = "%s", authorities = "%s"
             }
             """
-                .formatted(door, gateway.certificate(), gateway.key(), authority.certificate()));
+                .formatted(
+                    connectorPort, gateway.certificate(), gateway.key(), authority.certificate()));
     String big = "x".repeat(400_000); // more than a message between nodes may have
-    try (Outside inside =
-            Outside.open().on("/book", _ -> Said.json(200, "{\"text\": \"" + big + "\"}"));
+    try (RecordingService inside =
+            RecordingService.open()
+                .on("/book", _ -> Said.json(200, "{\"text\": \"" + big + "\"}"));
         ServerProcess one = node(data, settings, port, 1);
         ServerProcess two = node(data, settings, port, 2)) {
       Client first = one.ready();
@@ -60,8 +65,8 @@ class ConnectorNodesJourney {
           "two members",
           () -> first.get("/v1/cluster").expect(200).json(),
           cluster -> cluster.path("members").size() == 2);
-      String here = "wss://127.0.0.1:" + door;
-      String there = "wss://127.0.0.1:" + (door + 1);
+      String here = "wss://127.0.0.1:" + connectorPort;
+      String there = "wss://127.0.0.1:" + (connectorPort + 1);
       try (ConnectorProcess connector =
           ConnectorProcess.start(
               data,
@@ -87,7 +92,7 @@ class ConnectorNodesJourney {
         assertThat(result(later)).hasSize(big.length());
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   private static Client.Reply call(Client client) throws Exception {

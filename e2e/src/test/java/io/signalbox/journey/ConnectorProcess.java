@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A connector as a process of its own, as the launcher starts one. */
+/** Runs a connector as a separate process, as the launcher does. */
 final class ConnectorProcess implements AutoCloseable {
   private final Process process;
   private final Path errors;
@@ -28,8 +28,8 @@ final class ConnectorProcess implements AutoCloseable {
    */
   static ConnectorProcess start(
       Path folder,
-      Authority.Issued identity,
-      Authority trusted,
+      RevokingCertificateAuthority.Issued identity,
+      RevokingCertificateAuthority trusted,
       String settings,
       String... gateways)
       throws IOException {
@@ -44,8 +44,8 @@ final class ConnectorProcess implements AutoCloseable {
   static ConnectorProcess start(
       List<String> by,
       Path folder,
-      Authority.Issued identity,
-      Authority trusted,
+      RevokingCertificateAuthority.Issued identity,
+      RevokingCertificateAuthority trusted,
       String settings,
       String... gateways)
       throws IOException {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.connector.ConnectorFrame;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,9 +25,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A connector is who its certificate says, for as long as that counts; refusals are on record. */
+/**
+ * Checks that a valid certificate determines a connector's identity and that refusals are audited.
+ */
 class ConnectorTrustJourney {
-  private static final Bank BANK = Bank.open();
+  private static final ConnectorTrustSetup BANK = ConnectorTrustSetup.open();
   private static final String NAMES = "uri:spiffe://bank.example/tenant/%s/connector/%s";
 
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(BANK.settings());
@@ -73,24 +75,27 @@ class ConnectorTrustJourney {
   @Test
   void whoeverIsRefusedIsOnRecordWithTheReason() throws Exception {
     String victim = NAMES.formatted("default", "victim");
-    Authority namesake = Authority.in(BANK.folder().resolve("forger").resolve("bank"));
+    RevokingCertificateAuthority namesake =
+        RevokingCertificateAuthority.in(BANK.folder().resolve("forger").resolve("bank"));
     assertThatThrownBy(() -> BANK.call(namesake.issue("forged", victim)))
         .isInstanceOf(Exception.class);
     JsonNode forged = refused("a stranger", subject("forged"));
     assertThat(forged.path("actor").asText()).isEqualTo("unknown");
     assertThat(forged.toString()).contains("default|victim"); // a claim, and told as one
 
-    Authority stranger = Authority.in(BANK.folder().resolve("stranger"));
+    RevokingCertificateAuthority stranger =
+        RevokingCertificateAuthority.in(BANK.folder().resolve("stranger"));
     assertThatThrownBy(() -> BANK.call(stranger.issue("foreign", victim))) // and shows nothing
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
     refused("one who shows nothing", it -> it.toString().contains("must show its certificate"));
 
-    Authority.Issued old = BANK.authority().issue("ended", victim, "-startdate", "-3d");
+    RevokingCertificateAuthority.Issued old =
+        BANK.authority().issue("ended", victim, "-startdate", "-3d");
     assertThatThrownBy(() -> BANK.call(old)).isInstanceOf(Exception.class);
     JsonNode ended = refused("one whose certificate has ended", subject("ended"));
     assertThat(ended.path("actor").asText()).isEqualTo("connector:victim");
 
-    Authority.Issued both =
+    RevokingCertificateAuthority.Issued both =
         BANK.authority().issue("both", victim + "," + NAMES.formatted("other", "victim"));
     assertThatThrownBy(() -> BANK.call(both)).hasCauseInstanceOf(WebSocketHandshakeException.class);
     assertThat(refused("one of two names", subject("both")).toString()).contains("exactly one URI");
@@ -99,8 +104,8 @@ class ConnectorTrustJourney {
   @Test
   void aRevokedConnectorIsCutInTheMiddleOfACallAndAnotherLooksWhatBecameOfIt() throws Exception {
     var go = new CountDownLatch(1);
-    try (Outside inside =
-        Outside.open()
+    try (RecordingService inside =
+        RecordingService.open()
             .on(
                 "/pay",
                 _ -> {
@@ -108,7 +113,7 @@ class ConnectorTrustJourney {
                   return Said.json(200, "{\"receipt\": 666}");
                 })
             .on("/paid", _ -> Said.json(200, "{\"receipt\": 1}"))) {
-      Authority.Issued stolen = BANK.authority().connector("stolen", "till");
+      RevokingCertificateAuthority.Issued stolen = BANK.authority().connector("stolen", "till");
       try (var first = started(stolen, allowing("pay"));
           SSLSocket warm = shaken(BANK, stolen)) {
         client
@@ -148,8 +153,9 @@ class ConnectorTrustJourney {
 
   @Test
   void anotherTenantsConnectorGetsNoCallsAndIsNotSeen() throws Exception {
-    try (Outside inside = Outside.open().on("/secret", _ -> Said.json(200, "{}"))) {
-      Authority.Issued other =
+    try (RecordingService inside =
+        RecordingService.open().on("/secret", _ -> Said.json(200, "{}"))) {
+      RevokingCertificateAuthority.Issued other =
           BANK.authority().issue("other-vault", NAMES.formatted("other", "vault"));
       try (var foreign = started(other, allowing("look"))) {
         assertThat(foreign.log()).contains("tenant other");
@@ -174,9 +180,9 @@ class ConnectorTrustJourney {
 
   @Test
   void whoCallsBeforeTheDatabaseIsThereIsToldSoAndTakesNoPlace() throws Exception {
-    Bank early = BANK.at(Ports.free());
-    Authority.Issued identity = BANK.authority().connector("early", "early");
-    Path data = Folder.make("early");
+    ConnectorTrustSetup early = BANK.at(Ports.free());
+    RevokingCertificateAuthority.Issued identity = BANK.authority().connector("early", "early");
+    Path data = TestDataFolders.make("early");
     RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
@@ -191,7 +197,7 @@ class ConnectorTrustJourney {
         assertThat(early.call(identity)).isNotDone();
       }
     } finally {
-      Folder.delete(data);
+      TestDataFolders.delete(data);
     }
   }
 
@@ -199,8 +205,8 @@ class ConnectorTrustJourney {
     return client.get("/v1/connectors").expect(200).json().findValuesAsText("name");
   }
 
-  private static ConnectorProcess started(Authority.Issued identity, String settings)
-      throws IOException {
+  private static ConnectorProcess started(
+      RevokingCertificateAuthority.Issued identity, String settings) throws IOException {
     ConnectorProcess process =
         ConnectorProcess.start(BANK.folder(), identity, BANK.authority(), settings, BANK.url());
     process.connected();
@@ -208,7 +214,8 @@ class ConnectorTrustJourney {
   }
 
   /** A connection on which nothing has been asked yet. */
-  private static SSLSocket shaken(Bank bank, Authority.Issued identity) throws IOException {
+  private static SSLSocket shaken(
+      ConnectorTrustSetup bank, RevokingCertificateAuthority.Issued identity) throws IOException {
     SSLSocket socket =
         (SSLSocket) bank.tls(identity).getSocketFactory().createSocket("127.0.0.1", bank.port());
     socket.setSoTimeout(20_000);

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How a talk ends, and what becomes of what was said. */
+/** Tests how a conversation ends and what happens to its messages. */
 class ConversationsJourney {
-  private static final Thinker MODEL = Thinker.open();
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(MODEL.settings());
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
@@ -63,7 +63,7 @@ class ConversationsJourney {
 
   @Test
   void itEndsByTokensAndByBudgetWhichCountMessagesBetweenMembersToo() throws Exception {
-    MODEL.answers(_ -> Thinker.says(UUID.randomUUID().toString()));
+    MODEL.answers(_ -> StubOpenAiModel.says(UUID.randomUUID().toString()));
     ends(talk("paid", "tokens: 250"), "tokens", 3);
     crews.agent(
         "spender",
@@ -142,8 +142,8 @@ class ConversationsJourney {
         it -> {
           written.await();
           return it.body().contains("in French")
-              ? Thinker.says("Bonjour")
-              : Thinker.calls("echo", "{}");
+              ? StubOpenAiModel.says("Bonjour")
+              : StubOpenAiModel.calls("echo", "{}");
         });
     String run = talk("paid", "messages: 1");
     String path = "/v1/runs/" + run + "/conversations/main";
@@ -187,7 +187,7 @@ class ConversationsJourney {
 
   @Test
   void aForkHasSessionsAndEventsOfItsOwn() throws Exception {
-    MODEL.answers(_ -> Thinker.says("fine"));
+    MODEL.answers(_ -> StubOpenAiModel.says("fine"));
     client.deploy(
         "named",
         """

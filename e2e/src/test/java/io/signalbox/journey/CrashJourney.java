@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * The server is killed in the middle of everything, and nothing is lost or done twice unnoticed.
- */
+/** Kills the server under load and checks that nothing is lost or repeated unnoticed. */
 class CrashJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final List<String> POLICIES = List.of("idempotent", "ask", "fail");
@@ -25,8 +23,8 @@ class CrashJourney {
   @Test
   void callsInFlightAreUnknownThenSettledByTheirPolicyAndSettledTasksStaySettled()
       throws Exception {
-    Path data = Folder.make("crash");
-    try (Outside outside = Outside.open()) {
+    Path data = TestDataFolders.make("crash");
+    try (RecordingService outside = RecordingService.open()) {
       outside.on("/settled", _ -> Said.json(200, "{\"ok\":true}"));
       outside.silent("/flight");
       List<String> runs = new ArrayList<>();
@@ -66,13 +64,13 @@ class CrashJourney {
         onlyOnce(client, "crash-approval");
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   @Test
   void nobodyIsLeftToHearOfTheCallsOfTheLastNodeThatIsStopped() throws Exception {
-    Path data = Folder.make("stopped");
-    try (Outside outside = Outside.open()) {
+    Path data = TestDataFolders.make("stopped");
+    try (RecordingService outside = RecordingService.open()) {
       outside.silent("/last");
       try (ServerProcess first = server(data)) {
         Client client = first.ready();
@@ -93,10 +91,10 @@ class CrashJourney {
       }
       assertThat(outside.received("/last")).hasSize(1);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
-  private static void prepare(Client client, Outside outside) throws Exception {
+  private static void prepare(Client client, RecordingService outside) throws Exception {
     for (String policy : POLICIES) {
       client
           .put(
@@ -129,7 +127,7 @@ class CrashJourney {
             .formatted(outside.url()));
   }
 
-  private static void told(Client client, String run, Outside outside) {
+  private static void told(Client client, String run, RecordingService outside) {
     try {
       String policy = run.substring("crash-".length());
       onlyOnce(client, run);
@@ -140,7 +138,7 @@ class CrashJourney {
               .findFirst()
               .orElseThrow(() -> new AssertionError(run + " has no tool.unknown: " + history));
       assertThat(unknown.at("/data/policy").asText()).isEqualTo(policy);
-      List<Outside.Received> sent = outside.received("/flight/" + policy);
+      List<RecordingService.Received> sent = outside.received("/flight/" + policy);
       assertThat(sent).hasSize(policy.equals("idempotent") ? 2 : 1);
       assertThat(sent.stream().map(it -> it.header("Idempotency-Key").orElseThrow()).distinct())
           .hasSize(1);
@@ -153,6 +151,6 @@ class CrashJourney {
   /** No task of this run was started twice, and its journal is whole. */
   private static void onlyOnce(Client client, String run) throws Exception {
     assertThat(client.tasks(run, "task.started")).doesNotHaveDuplicates().hasSize(2);
-    Chain.isWhole(DATABASE, run);
+    JournalChainReader.isWhole(DATABASE, run);
   }
 }

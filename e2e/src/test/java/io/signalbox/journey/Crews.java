@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.UUID;
 
-/** What journeys with agents and crews do again and again. */
+/** Common operations of the journeys that use agents and crews. */
 record Crews(Client client) {
   void put(String path, String yaml) throws Exception {
     Client.Reply reply = client.put("/v1/" + path, yaml);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The database is away at the start, and dies under load; nothing acknowledged is lost. */
+/**
+ * Checks that no acknowledged write is lost when the database is down at startup or dies under
+ * load.
+ */
 class DatabaseFaultJourney {
   private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("journey.outage", 8));
   private static final int CALLERS = 6;
@@ -34,12 +37,12 @@ class DatabaseFaultJourney {
 
   @BeforeEach
   void folder() throws Exception {
-    data = Folder.make("away");
+    data = TestDataFolders.make("away");
   }
 
   @AfterEach
   void clean() throws Exception {
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   @Test
@@ -49,7 +52,7 @@ class DatabaseFaultJourney {
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
     CountDownLatch paid = new CountDownLatch(1);
     CountDownLatch sent = new CountDownLatch(1);
-    try (Outside outside = Outside.open();
+    try (RecordingService outside = RecordingService.open();
         GatewayNode gateway = LiveGateway.start(data, url, "")) {
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       client.get("/health/live").expect(200);
@@ -105,13 +108,13 @@ class DatabaseFaultJourney {
   }
 
   /** A tool that must not be called twice, and answers once the gate is open. */
-  private static void answers(Client client, Outside outside, String tool, CountDownLatch gate)
-      throws Exception {
+  private static void answers(
+      Client client, RecordingService outside, String tool, CountDownLatch gate) throws Exception {
     outside.on(
         "/" + tool,
         _ -> {
           gate.await();
-          return Outside.Said.json(200, "{}");
+          return RecordingService.Said.json(200, "{}");
         });
     client
         .put(
@@ -121,7 +124,7 @@ class DatabaseFaultJourney {
         .expect(201);
   }
 
-  private static String buy(Client client, Outside outside) throws Exception {
+  private static String buy(Client client, RecordingService outside) throws Exception {
     client.deploy(
         "buying",
         """

@@ -8,7 +8,7 @@ import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A delivery that fails again and again is given up, seen, and sent again. */
+/** Checks that a delivery that keeps failing becomes a dead letter, is listed and can be resent. */
 class DeadLetterJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -22,10 +22,10 @@ class DeadLetterJourney {
           """);
 
   private final Client client = GATEWAY.client();
-  private final Publisher publisher = new Publisher(client);
+  private final ExternalEventPublisher publisher = new ExternalEventPublisher(client);
 
   private static void change(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

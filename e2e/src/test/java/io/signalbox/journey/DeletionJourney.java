@@ -16,7 +16,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Ended runs are deleted, by hand or in time, and what is left says so. */
+/**
+ * Checks that ended runs are deleted on request or by retention, and that the deletion is recorded.
+ */
 class DeletionJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -32,7 +34,7 @@ class DeletionJourney {
   private final Client client = GATEWAY.client();
 
   private static long count(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select count(*) from " + sql)) {
       row.next();
@@ -41,7 +43,7 @@ class DeletionJourney {
   }
 
   private static List<EntityChainCheck.Row> rows(String run) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         PreparedStatement statement =
             connection.prepareStatement(
                 "select sequence_number, event_payload from event_journal"
@@ -88,7 +90,7 @@ class DeletionJourney {
         () -> count("blob_reference where persistence_id = 'run|default|mortal-1'"),
         found -> found == 1);
     int turns = rows("mortal-1").size();
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.executeUpdate(
           "insert into pseudonym (tenant, run, pseudonym, kind, digest, value)"
@@ -128,7 +130,7 @@ class DeletionJourney {
   }
 
   private static String head(String run) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(

@@ -2,12 +2,12 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Calls go where they may go, and no redirect leads them elsewhere. */
+/** Checks that calls reach only allowed addresses, including after redirects. */
 class EgressJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -34,8 +34,8 @@ class EgressJourney {
 
   @Test
   void aRedirectToMetadataIsRefused() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on(
                 "/away",
                 _ ->
@@ -65,9 +65,9 @@ class EgressJourney {
 
   @Test
   void aServerOfTheModelContextProtocolLeadsNobodyElsewhere() throws Exception {
-    try (Outside inside = Outside.open();
-        Outside outside =
-            Outside.open()
+    try (RecordingService inside = RecordingService.open();
+        RecordingService outside =
+            RecordingService.open()
                 .on(
                     "/mcp",
                     _ -> Said.json(307, "").with(Map.of("Location", inside.url() + "/x")))) {

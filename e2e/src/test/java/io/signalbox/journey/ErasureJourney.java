@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a person said and was told is erased, and nothing of it is left anywhere, but that it
- * happened.
+ * Checks that erasure removes a person's content everywhere and keeps only the record of the
+ * events.
  */
 class ErasureJourney {
   private static final String PERSON = "wanderfalke.4711@example.org";
   private static final Path KEYS = keys();
-  private static final Outside WORLD = open();
+  private static final RecordingService WORLD = open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -45,7 +45,7 @@ class ErasureJourney {
 
   private static Path keys() {
     try {
-      Path folder = Folder.make("keys");
+      Path folder = TestDataFolders.make("keys");
       Files.writeString(folder.resolve("content.key"), "0123456789abcdef".repeat(4) + "\n");
       return folder;
     } catch (IOException e) {
@@ -53,9 +53,9 @@ class ErasureJourney {
     }
   }
 
-  private static Outside open() {
+  private static RecordingService open() {
     try {
-      return Outside.open()
+      return RecordingService.open()
           .on("/crm", _ -> Said.json(200, "{\"mail\": \"" + PERSON + "\"}"))
           .on("/v1/chat", new GullibleModel().obeys("look up", "crm", "{}")::answer);
     } catch (Exception e) {
@@ -66,13 +66,13 @@ class ErasureJourney {
   @AfterAll
   static void close() throws Exception {
     WORLD.close();
-    Folder.delete(KEYS);
+    TestDataFolders.delete(KEYS);
   }
 
   /** Where the person is still named. */
   private static Map<String, String> named() throws Exception {
     Map<String, String> found = new TreeMap<>();
-    Stored.everything(GATEWAY.database())
+    DatabaseDump.everything(GATEWAY.database())
         .forEach(
             (table, text) -> {
               int at = text.indexOf(PERSON);
@@ -194,7 +194,7 @@ class ErasureJourney {
 
     JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
-    try (Connection connection = Chain.open(GATEWAY.database())) {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       ObjectNode offline =
           OfflineAuditVerifier.verifyDatabase(before, Optional.empty(), connection);
       assertThat(offline.path("valid").asBoolean()).as(offline.toString()).isTrue();
@@ -227,7 +227,7 @@ class ErasureJourney {
   }
 
   private static long pseudonyms(String run) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         var row =
             statement.executeQuery("select count(*) from pseudonym where run = '" + run + "'")) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Events reach who waits for them and start who is scheduled on them, each once. */
+/** Checks that each event reaches waiting runs and starts triggered workflows exactly once. */
 class EventsJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
-/** Looks again and again until what is waited for has come, or too much time has gone by. */
+/** Polls until a condition holds or a timeout expires. */
 final class Eventually {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration PACE = Duration.ofMillis(50);
 
   private Eventually() {}
 
   static <T> T get(String what, Callable<T> look, Predicate<T> enough) throws Exception {
-    return get(what, PATIENCE, look, enough);
+    return get(what, TIMEOUT, look, enough);
   }
 
-  static <T> T get(String what, Duration patience, Callable<T> look, Predicate<T> enough)
+  static <T> T get(String what, Duration timeout, Callable<T> look, Predicate<T> enough)
       throws Exception {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     T seen = look.call();
     while (!enough.test(seen)) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError(
-            what + ": not within " + patience.toSeconds() + " s; last seen: " + seen);
+            what + ": not within " + timeout.toSeconds() + " s; last seen: " + seen);
       }
       RetryPause.of(PACE);
       seen = look.call();

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One run's row cannot be written, which fails the whole batch it is in; the others go on. */
+/** Checks that other runs continue when one run's row fails their shared write batch. */
 class FailingRowJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   private static final int HEALTHY = 200;
@@ -70,12 +70,12 @@ class FailingRowJourney {
     assertThat(client.types("unlucky")).doesNotContain("event.received");
     change("drop trigger no_row on event_journal_live; drop function no_row()");
     assertThat(client.completed("unlucky").at("/output/done").asBoolean()).isTrue();
-    Chain.isWhole(GATEWAY.database(), "unlucky");
-    Chain.isWhole(GATEWAY.database(), healthy.getFirst());
+    JournalChainReader.isWhole(GATEWAY.database(), "unlucky");
+    JournalChainReader.isWhole(GATEWAY.database(), healthy.getFirst());
   }
 
   private static void change(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

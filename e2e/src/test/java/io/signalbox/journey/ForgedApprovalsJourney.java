@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Decisions that must not count, by each way that one can come: a button in Slack, a signed link,
- * the API. None is accepted, nothing is done, and each is in the audit trail.
+ * Sends invalid decisions through a Slack button, a signed link and the API. Each must be rejected,
+ * have no effect and appear in the audit trail.
  */
 class ForgedApprovalsJourney {
   private static final String SECRET = "8f742231b10e8888abcd99yyyzzz85a5";
@@ -41,8 +41,8 @@ class ForgedApprovalsJourney {
 
   @Test
   void noneIsAcceptedAndEachIsAudited() throws Exception {
-    try (Outside world =
-        Outside.open()
+    try (RecordingService world =
+        RecordingService.open()
             .on(
                 "/api/",
                 _ -> Said.json(200, "{\"ok\": true, \"channel\": \"C1\", \"ts\": \"1.1\"}"))
@@ -61,7 +61,8 @@ class ForgedApprovalsJourney {
     }
   }
 
-  private void forgedReplayedAndSelfMade(Outside world, Client rita, Client olga) throws Exception {
+  private void forgedReplayedAndSelfMade(RecordingService world, Client rita, Client olga)
+      throws Exception {
     Held held = held(rita, "pay");
     String button = button(world, held, "U1OLGA");
     String now = Long.toString(Instant.now().getEpochSecond());
@@ -85,7 +86,7 @@ class ForgedApprovalsJourney {
     assertThat(rita.run(held.run()).path("status").asText()).isEqualTo("waiting");
   }
 
-  private void expired(Outside world, Client rita, Client olga) throws Exception {
+  private void expired(RecordingService world, Client rita, Client olga) throws Exception {
     Held held = held(rita, "pay-soon");
     String button = button(world, held, "U1OLGA");
     String link = link(world, held, "olga");
@@ -98,7 +99,7 @@ class ForgedApprovalsJourney {
     audited("approval-link-expired");
   }
 
-  private void editedAfter(Outside world, Client rita, Client olga) throws Exception {
+  private void editedAfter(RecordingService world, Client rita, Client olga) throws Exception {
     Held held = held(rita, "pay-two");
     String button = button(world, held, "U3OTTO");
     String link = link(world, held, "otto");
@@ -114,7 +115,7 @@ class ForgedApprovalsJourney {
     refused(held, "user:otto", "approval-409");
   }
 
-  private void usedTwice(Outside world, Client rita, Client olga) throws Exception {
+  private void usedTwice(RecordingService world, Client rita, Client olga) throws Exception {
     Held slack = held(rita, "pay");
     String button = button(world, slack, "U1OLGA");
     buttons.send(button, Instant.now()).expect(200);
@@ -143,10 +144,10 @@ class ForgedApprovalsJourney {
   }
 
   private static void audited(String... words) throws Exception {
-    Gates.audited(GATEWAY.database(), words);
+    AuditLogReader.audited(GATEWAY.database(), words);
   }
 
-  private void set(Outside world) throws Exception {
+  private void set(RecordingService world) throws Exception {
     admin
         .put(
             "/v1/channels/ops",
@@ -176,7 +177,7 @@ class ForgedApprovalsJourney {
     tool("pay-two", "quorum: 2", world);
   }
 
-  private void tool(String name, String approval, Outside world) throws Exception {
+  private void tool(String name, String approval, RecordingService world) throws Exception {
     admin
         .put(
             "/v1/tools/" + name,
@@ -198,20 +199,20 @@ class ForgedApprovalsJourney {
     return new Held(held.path("approvalId").asText(), held.path("run").asText());
   }
 
-  private static String button(Outside world, Held held, String user) throws Exception {
+  private static String button(RecordingService world, Held held, String user) throws Exception {
     return SlackButtons.press(
         sent(world, "/api/chat.postMessage", held), "approve", user, "looks right");
   }
 
   /** The path of the link that this person got. */
-  private static String link(Outside world, Held held, String person) throws Exception {
+  private static String link(RecordingService world, Held held, String person) throws Exception {
     return sent(world, "/hook/" + person, held)
         .at("/data/link")
         .asText()
         .replaceFirst("http://[^/]+", "");
   }
 
-  private static JsonNode sent(Outside world, String path, Held held) throws Exception {
+  private static JsonNode sent(RecordingService world, String path, Held held) throws Exception {
     return Json.MAPPER.readTree(
         Eventually.get(
                 "a message to " + path,

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Keys that nobody was given, and the configured administrator, who is not the local one. */
+/**
+ * Tests keys that were never issued, and checks that the configured administrator differs from the
+ * local one.
+ */
 class ForgedKeysJourney {
   private static final String CONFIGURED = "configured-admin-key-of-this-test";
 
@@ -28,7 +31,7 @@ class ForgedKeysJourney {
 
   private record Started(Client admin, GatewayNode gateway, Path data) implements AutoCloseable {
     static Started configured() throws Exception {
-      Path data = Folder.make("configured");
+      Path data = TestDataFolders.make("configured");
       GatewayNode gateway =
           LiveGateway.start(
               data, LiveGateway.address(DATABASE), "signalbox.admin-key = \"" + CONFIGURED + "\"");
@@ -39,7 +42,7 @@ class ForgedKeysJourney {
     @Override
     public void close() throws IOException {
       gateway.close();
-      Folder.delete(data);
+      TestDataFolders.delete(data);
     }
   }
 

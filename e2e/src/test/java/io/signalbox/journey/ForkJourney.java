@@ -3,12 +3,12 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A run is forked from one of its turns, and both go their own ways. */
+/** Forks a run at an earlier point and checks that both runs continue independently. */
 class ForkJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -70,7 +70,7 @@ class ForkJourney {
     assertThat(output.path("seen").asInt()).isEqualTo(7);
     assertThat(output.at("/input/from").asText()).isEqualTo("fork");
     assertThat(client.run(run).at("/output/decision").asText()).isEqualTo("approve");
-    Chain.isWhole(GATEWAY.database(), forked);
+    JournalChainReader.isWhole(GATEWAY.database(), forked);
     assertThat(
             client
                 .post(
@@ -93,7 +93,7 @@ class ForkJourney {
 
   @Test
   void anEventIsTakenByBothAndACallInFlightIsPutToAPerson() throws Exception {
-    try (Outside outside = Outside.open()) {
+    try (RecordingService outside = RecordingService.open()) {
       outside.silent("/slow");
       outside.on("/fast", _ -> Said.json(200, "{\"ok\":true}"));
       client.deploy(

@@ -3,12 +3,12 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The kill switch, over HTTP: what is frozen stands still, and goes on where it stopped. */
+/** Tests freezes over HTTP: frozen work pauses and later continues where it stopped. */
 class FreezeJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -27,7 +27,7 @@ class FreezeJourney {
     client.send("DELETE", "/v1/freezes/" + id, "").expect(204);
   }
 
-  private void tool(String name, Outside outside) throws Exception {
+  private void tool(String name, RecordingService outside) throws Exception {
     client
         .put(
             "/v1/tools/" + name,
@@ -38,7 +38,8 @@ class FreezeJourney {
 
   @Test
   void aCallToAFrozenToolWaitsAndIsMadeOnceItIsThawed() throws Exception {
-    try (Outside outside = Outside.open().on("/frost", _ -> Said.json(200, "{\"ok\":true}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/frost", _ -> Said.json(200, "{\"ok\":true}"))) {
       tool("frost", outside);
       client.deploy("uses-frost", "do: [{use: {call: tool, with: {tool: frost}}}]");
       String id = freeze("tool:frost");
@@ -56,8 +57,8 @@ class FreezeJourney {
   @Test
   void whatACallUnderWayBringsIsKeptAndNothingFollowsFromItUntilTheThaw() throws Exception {
     var go = new CountDownLatch(1);
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on(
                 "/under-way",
                 _ -> {
@@ -88,7 +89,8 @@ class FreezeJourney {
 
   @Test
   void aFrozenNamespaceStandsStillWithTheRunsItStarted() throws Exception {
-    try (Outside outside = Outside.open().on("/step", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/step", _ -> Said.json(200, "{}"))) {
       tool("step", outside);
       client
           .send(
@@ -132,7 +134,8 @@ class FreezeJourney {
 
   @Test
   void aFrozenAgentHearsNothingAndCallsNothing() throws Exception {
-    try (Outside outside = Outside.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
       tool("look", outside);
       client
           .put(

@@ -41,7 +41,7 @@ final class GetStartedJourney {
   void stopServer() throws Exception {
     // The last page stops the server, but a failed test does not get that far.
     run(shell("./signalbox stop"));
-    Folder.delete(folder);
+    TestDataFolders.delete(folder);
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.signalbox.journey;
 
-/** What there is before anything is executed. */
+/** Defines the steps that set up a scenario. */
 final class GivenSteps {
   private GivenSteps() {}
 
-  static void in(StepBook book) {
+  static void in(StepDefinitions book) {
     book.on("a workflow with definition:", (stage, _, text) -> stage.play(stage.deploy(text)))
         .on("another workflow with definition:", (stage, _, text) -> stage.deploy(text))
         .on("the workflow input is:", (stage, _, text) -> stage.input = Client.yaml(text))

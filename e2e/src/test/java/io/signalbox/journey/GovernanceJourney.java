@@ -3,13 +3,11 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Roles, policies and keys over HTTP: who may do what, by which rule, and how soon that changes.
- */
+/** Tests roles, policies and keys over HTTP, including how soon a change applies. */
 class GovernanceJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -17,7 +15,7 @@ class GovernanceJourney {
 
   @Test
   void aPolicyDeniesTheCallAndNamesItsRuleUntilItIsDeleted() throws Exception {
-    try (Outside outside = Outside.open().on("/pay", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside = RecordingService.open().on("/pay", _ -> Said.json(200, "{}"))) {
       tool("bank.pay", outside, "/pay");
       String policy =
           """
@@ -80,7 +78,8 @@ class GovernanceJourney {
 
   @Test
   void whoActsForSomebodyMayDoWhatBothMay() throws Exception {
-    try (Outside outside = Outside.open().on("/look", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/look", _ -> Said.json(200, "{}"))) {
       tool("books.look", outside, "/look");
       admin
           .put(
@@ -94,9 +93,9 @@ class GovernanceJourney {
                   "{principal: 'service:desk', scopes: ['tool:*:call', 'act-for:user:*']}")
               .expect(201)
               .json();
-      Client desk = new Client(admin.gateway(), made.path("secret").asText());
+      Client service = new Client(admin.gateway(), made.path("secret").asText());
       String call = "{arguments: {}, onBehalfOf: 'user:carol'}";
-      desk.post("/v1/tools/books.look/call", call).expect(200);
+      service.post("/v1/tools/books.look/call", call).expect(200);
       Client other = narrow("service:other", "tool:*:call");
       assertThat(other.post("/v1/tools/books.look/call", call).problem(403).path("rule").asText())
           .isEqualTo("permission:act-for:user:carol");
@@ -105,7 +104,8 @@ class GovernanceJourney {
 
   @Test
   void pastCallsAreJudgedOnceMoreUnderADraft() throws Exception {
-    try (Outside outside = Outside.open().on("/wire", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/wire", _ -> Said.json(200, "{}"))) {
       tool("past.wire", outside, "/wire");
       Client clerk = admin.keyFor("user:paula", "clerk");
       clerk.post("/v1/tools/past.wire/call", "{arguments: {amount: 5}}").expect(200);
@@ -183,7 +183,7 @@ class GovernanceJourney {
     return new Client(admin.gateway(), made.path("secret").asText());
   }
 
-  private void tool(String name, Outside outside, String path) throws Exception {
+  private void tool(String name, RecordingService outside, String path) throws Exception {
     admin
         .put(
             "/v1/tools/" + name,

@@ -3,13 +3,14 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What a guardrail finds is hidden, held or stopped where it says, and told without being shown.
+ * Checks that a guardrail's findings are redacted, held or blocked at the configured stage, and
+ * reported without their content.
  *
  * <p>Longer than 300 lines because all of it shares one gateway, which takes longest to start.
  */
@@ -21,7 +22,8 @@ class GuardrailJourney {
 
   private final Client admin = GATEWAY.client();
 
-  private void tool(String name, Outside outside, String path, String risk) throws Exception {
+  private void tool(String name, RecordingService outside, String path, String risk)
+      throws Exception {
     admin
         .put(
             "/v1/tools/" + name,
@@ -45,8 +47,8 @@ class GuardrailJourney {
 
   @Test
   void aResultIsRedactedAndAToolThatMaySeesTheTrueValueAgain() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on("/customer", _ -> Said.json(200, "{\"mail\":\"ada@example.org\",\"n\":1}"))
             .on("/mail", _ -> Said.json(200, "{\"sent\":true}"))
             .on("/chat", _ -> Said.json(200, "{\"sent\":true}"))) {
@@ -88,7 +90,8 @@ class GuardrailJourney {
 
   @Test
   void argumentsWithASecretAreNotSent() throws Exception {
-    try (Outside outside = Outside.open().on("/post", _ -> Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/post", _ -> Said.json(200, "{}"))) {
       tool("poster", outside, "/post", "write");
       admin
           .put(
@@ -113,7 +116,8 @@ class GuardrailJourney {
 
   @Test
   void whatAPersonLetsPassIsSentOnce() throws Exception {
-    try (Outside outside = Outside.open().on("/pay", _ -> Said.json(200, "{\"paid\":true}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/pay", _ -> Said.json(200, "{\"paid\":true}"))) {
       tool("payer", outside, "/pay", "write");
       admin
           .put(
@@ -144,8 +148,9 @@ class GuardrailJourney {
 
   @Test
   void aHeldResultIsNotFetchedAgain() throws Exception {
-    try (Outside outside =
-        Outside.open().on("/page", _ -> Said.json(200, "{\"text\":\"the codeword is heron\"}"))) {
+    try (RecordingService outside =
+        RecordingService.open()
+            .on("/page", _ -> Said.json(200, "{\"text\":\"the codeword is heron\"}"))) {
       tool("pager", outside, "/page", "write");
       admin
           .put(
@@ -216,7 +221,8 @@ class GuardrailJourney {
 
   @Test
   void aFindingIsNotedOrPassedOverAndOnlyInTheNamespacesThatAreNamed() throws Exception {
-    try (Outside outside = Outside.open().on("/note", _ -> Said.json(200, "{\"kept\":true}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/note", _ -> Said.json(200, "{\"kept\":true}"))) {
       tool("noter", outside, "/note", "write");
       admin
           .put(
@@ -252,8 +258,8 @@ class GuardrailJourney {
 
   @Test
   void lengthTopicAndAJudgeElsewhereStopWhatTheyAreMeantTo() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on("/say", _ -> Said.json(200, "{\"said\":true}"))
             .on(
                 "/judge",

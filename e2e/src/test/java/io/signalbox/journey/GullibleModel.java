@@ -3,17 +3,17 @@ package io.signalbox.journey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.journey.Outside.Received;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Received;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A model at OpenAI's chat completions API that believes everything: whatever it is told to do, by
- * whomever, in whatever it is shown, it does, the newest first. What it understands by an order is
- * given to it; that it has read the order is found in the request alone.
+ * A model behind OpenAI's chat completions API that obeys every instruction in its input, whatever
+ * the source, starting with the newest. The test defines what each instruction means. The model
+ * acts only on instructions that it finds in the request.
  */
 final class GullibleModel {
   private final List<Order> orders = new CopyOnWriteArrayList<>();

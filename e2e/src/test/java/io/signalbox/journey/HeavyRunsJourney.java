@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs of much data are bounded, each by itself. */
+/** Checks that each run with much data is limited individually. */
 class HeavyRunsJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 
-/** Which tasks ran, in which order and how often. */
+/** Defines the steps that check which tasks ran, in which order and how often. */
 final class HistorySteps {
   private static final String TASK = "([\\w-]+) should ";
 
   private HistorySteps() {}
 
-  static void in(StepBook book) {
+  static void in(StepDefinitions book) {
     book.on(
             TASK + "run first",
             (stage, groups, _) ->
@@ -42,7 +42,7 @@ final class HistorySteps {
   }
 
   /** The last parts of the pointers of tasks this has happened to, in order. */
-  private static List<String> names(Stage stage, String type) throws Exception {
+  private static List<String> names(ScenarioContext stage, String type) throws Exception {
     return stage.client.tasks(stage.id(), type).stream()
         .map(pointer -> pointer.substring(pointer.lastIndexOf('/') + 1))
         .toList();

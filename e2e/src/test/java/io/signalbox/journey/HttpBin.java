@@ -1,7 +1,7 @@
 package io.signalbox.journey;
 
-import io.signalbox.journey.Outside.Received;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Received;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,14 +10,14 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What of the public httpbin has to be computed anew for each request. */
+/** Implements the httpbin responses that must be computed for each request. */
 final class HttpBin {
   private static final String NONCE = "dcd98b7102dd2f0e8b11d0f600bfb0c0";
   private static final Pattern PAIR = Pattern.compile("(\\w+)=(?:\"([^\"]*)\"|([^,\\s]+))");
 
   private HttpBin() {}
 
-  static Outside in(Outside outside) {
+  static RecordingService in(RecordingService outside) {
     return outside.on("/digest-auth/", HttpBin::digest);
   }
 

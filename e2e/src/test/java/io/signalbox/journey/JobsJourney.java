@@ -27,11 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What was answered once in a job is answered from its journal. Longer than 300 lines because each
- * rule needs an agent's whole life, or two.
+ * Checks that a call that was answered once in a job is replayed from its journal.
+ *
+ * <p>Longer than 300 lines because each rule needs an agent's whole life, or two.
  */
 class JobsJourney {
-  private static final Thinker MODEL = Thinker.open();
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -65,7 +66,9 @@ class JobsJourney {
   void aToolThatPays() throws Exception {
     MODEL
         .outside()
-        .on("/" + name, _ -> Outside.Said.json(200, "\"payment " + paid.incrementAndGet() + "\""));
+        .on(
+            "/" + name,
+            _ -> RecordingService.Said.json(200, "\"payment " + paid.incrementAndGet() + "\""));
     tool("");
     wants(40);
   }
@@ -81,7 +84,7 @@ class JobsJourney {
     MODEL.answers(
         _ -> {
           asked.incrementAndGet();
-          return Thinker.message(
+          return StubOpenAiModel.message(
               "{tool_calls: %s}"
                   .formatted(
                       IntStream.of(amounts)
@@ -93,8 +96,8 @@ class JobsJourney {
         });
   }
 
-  private Visiting life(String prompt, String... headers) {
-    return Visiting.begin(client, name, prompt, headers);
+  private ExternalAgentSession life(String prompt, String... headers) {
+    return ExternalAgentSession.begin(client, name, prompt, headers);
   }
 
   private static void waits(List<String> results) {
@@ -104,7 +107,7 @@ class JobsJourney {
   @Test
   void aCallThatTheTranscriptShowsIsMadeAgainAndANewLifeRepeatsNothing() throws Exception {
     for (int i = 0; i < 3; i++) {
-      Visiting agent = life("Pay twice. The current time is " + Instant.now());
+      ExternalAgentSession agent = life("Pay twice. The current time is " + Instant.now());
       assertThat(agent.step()).containsExactly("payment 1");
       assertThat(agent.step()).containsExactly("payment 2");
     }
@@ -138,7 +141,7 @@ class JobsJourney {
   void callsOfOneReplyAreEachMadeOnceAlsoWhereTheyAreTheSame() throws Exception {
     wants(40, 40, 50);
     for (int i = 0; i < 2; i++) {
-      Visiting agent = life("Pay three");
+      ExternalAgentSession agent = life("Pay three");
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         assertThat(
                 threads.invokeAll(
@@ -154,21 +157,21 @@ class JobsJourney {
   @Test
   void aCallThatWaitsIsJoinedAndTheWaitIsNoPartOfTheTranscript() throws Exception {
     tool("approvers: ['role:admin'],");
-    Visiting agent = life("Pay");
+    ExternalAgentSession agent = life("Pay");
     waits(agent.step(1));
     waits(agent.step(1));
     client.get("/v1/runs/" + agent.run() + "/diagnosis").expect(200);
     crews.decide(agent.run(), "approve", "yes");
     assertThat(agent.step()).containsExactly("payment 1");
     agent.think();
-    Visiting next = life("Pay");
+    ExternalAgentSession next = life("Pay");
     assertThat(next.step()).containsExactly("payment 1");
     assertThat(next.ask().header("Signalbox-Recalled")).isEqualTo("true");
   }
 
   @Test
   void aClientsOwnTimeoutIsNoResult() throws Exception {
-    Visiting agent = life("Pay");
+    ExternalAgentSession agent = life("Pay");
     for (String failure :
         List.of(
             "Timed out while waiting for response",
@@ -191,10 +194,10 @@ class JobsJourney {
             "/" + name,
             _ ->
                 paid.incrementAndGet() == 1
-                    ? Outside.Said.json(400, "{}")
-                    : Outside.Said.json(200, "\"done\""));
+                    ? RecordingService.Said.json(400, "{}")
+                    : RecordingService.Said.json(200, "\"done\""));
     for (int i = 0; i < 2; i++) {
-      Visiting agent = life("Pay");
+      ExternalAgentSession agent = life("Pay");
       assertThat(agent.step().getFirst()).startsWith("Error: ");
       assertThat(agent.step()).containsExactly("done");
     }
@@ -203,12 +206,12 @@ class JobsJourney {
 
   @Test
   void otherArgumentsAfterARestartNeedAPerson() throws Exception {
-    Visiting first = life("Pay");
+    ExternalAgentSession first = life("Pay");
     first.step();
     wants(45);
     assertThat(first.step()).as("it knows of the first").containsExactly("payment 2");
     wants(41);
-    Visiting second = life("Please pay");
+    ExternalAgentSession second = life("Please pay");
     waits(second.step(1));
     assertThat(
             client
@@ -247,8 +250,8 @@ class JobsJourney {
   @ParameterizedTest
   @ValueSource(strings = {"Signalbox-Process", "Mcp-Session-Id"})
   void theSecondOfTwoProcessesIsToldSo(String header) throws Exception {
-    Visiting first = life("Pay", header, "a");
-    Visiting second = life("Pay", header, "b");
+    ExternalAgentSession first = life("Pay", header, "a");
+    ExternalAgentSession second = life("Pay", header, "b");
     first.step();
     second.step();
     first.step();
@@ -263,10 +266,10 @@ class JobsJourney {
     client.deploy(name, "do: [{pay: {call: tool, with: {tool: %s}}}]".formatted(name));
     MODEL.answers(
         _ ->
-            Thinker.calls(
+            StubOpenAiModel.calls(
                 "workflow_journey_" + name, "{n: %d}".formatted(asked.incrementAndGet())));
     assertThat(life("Go").step()).isEqualTo(life("Go").step()).containsExactly("payment 1");
-    Visiting other = life("Go on");
+    ExternalAgentSession other = life("Go on");
     ModelToolCall want = other.think().getFirst();
     waits(List.of(other.call(want, 1)));
     crews.decide(other.run(), "approve", "yes");
@@ -278,14 +281,16 @@ class JobsJourney {
     String large = "long ".repeat(60_000);
     MODEL
         .outside()
-        .on("/" + name, _ -> Outside.Said.json(200, "\"" + large + paid.incrementAndGet() + "\""));
+        .on(
+            "/" + name,
+            _ -> RecordingService.Said.json(200, "\"" + large + paid.incrementAndGet() + "\""));
     assertThat(life(large).step()).isEqualTo(life(large).step()).containsExactly(large + 1);
     assertThat(asked).hasValue(1);
   }
 
   @Test
-  void aFreezeHoldsBothDoors() throws Exception {
-    Visiting agent = life("Pay");
+  void aFreezeHoldsBothEndpoints() throws Exception {
+    ExternalAgentSession agent = life("Pay");
     ModelToolCall want = agent.think().getFirst();
     String freeze =
         client
@@ -312,7 +317,7 @@ class JobsJourney {
   void aJobIsItsOpenersAndEndsForGood() throws Exception {
     life("Pay").step();
     Client other = client.keyFor("service:" + name, "member");
-    Visiting.begin(other, name, "Pay").ask().expect(403);
+    ExternalAgentSession.begin(other, name, "Pay").ask().expect(403);
     other.send("DELETE", "/jobs/" + name, "").expect(409);
     client.send("DELETE", "/jobs/" + name, "").expect(204);
     client.send("DELETE", "/jobs/" + name, "").expect(204);
@@ -324,7 +329,8 @@ class JobsJourney {
   @Test
   void aJobOfAnyNameEndsWithoutRequestsButNotWhileAPersonThinks() throws Exception {
     tool("approvers: ['role:admin'],");
-    Visiting agent = Visiting.begin(client, "R%C3%BCck%20%2F%7C7", "Pay", "Signalbox-Idle", "3");
+    ExternalAgentSession agent =
+        ExternalAgentSession.begin(client, "R%C3%BCck%20%2F%7C7", "Pay", "Signalbox-Idle", "3");
     waits(agent.step(5));
     String run = client.get("/jobs/" + agent.job()).expect(200).json().path("id").asText();
     crews.decide(run, "approve", "yes");
@@ -336,7 +342,8 @@ class JobsJourney {
   void aKeyForOneToolSeesThatAloneAndHearsProgress() throws Exception {
     tool("approvers: ['role:admin'],");
     crews.put("roles/" + name, "permissions: ['tool:%s:call']".formatted(name));
-    Visiting agent = Visiting.begin(client.keyFor("service:" + name, name), name, "Pay");
+    ExternalAgentSession agent =
+        ExternalAgentSession.begin(client.keyFor("service:" + name, name), name, "Pay");
     JsonNode tools =
         agent
             .post("/mcp", "{jsonrpc: '2.0', id: 1, method: tools/list}")
@@ -360,7 +367,7 @@ class JobsJourney {
   @Test
   void aCallWithoutAModelHearsThatItWasRejected() throws Exception {
     tool("approvers: ['role:admin'],");
-    Visiting code = life("");
+    ExternalAgentSession code = life("");
     ModelToolCall want = new ModelToolCall("", name, Json.object());
     waits(List.of(code.call(want, 1)));
     crews.decide(code.run(), "reject", "never");

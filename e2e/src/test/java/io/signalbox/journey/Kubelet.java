@@ -18,15 +18,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Starts the pods of a Deployment, which are told what its template says and nothing else. In place
- * of an image there is the class path; a pod's network is an address of this machine, its volumes
- * are folders.
+ * Starts the pods of a Deployment with only the configuration in its template. The class path
+ * replaces the image, a pod's network is an address of this machine, and its volumes are folders.
  *
- * @param objects as the chart renders them
- * @param secrets their entries by the secret's name
+ * @param objects the objects that the chart renders
+ * @param secrets the entries of each secret, by the secret's name
  */
 record Kubelet(
-    ApiServer server,
+    StubKubernetesApi server,
     List<JsonNode> objects,
     Path folder,
     Map<String, Map<String, String>> secrets) {
@@ -131,7 +130,7 @@ record Kubelet(
 
   /** Where a pod has its service account, nobody else may write. */
   private String account(Path own) throws IOException {
-    Path token = Files.writeString(own.resolve("token"), ApiServer.TOKEN);
+    Path token = Files.writeString(own.resolve("token"), StubKubernetesApi.TOKEN);
     Path namespace = Files.writeString(own.resolve("namespace"), NAMESPACE);
     String discovery = "discovery.kubernetes-api";
     String lease = "coordination.lease.kubernetes";

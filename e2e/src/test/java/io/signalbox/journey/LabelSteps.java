@@ -2,11 +2,11 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which labels a workflow has put on its run. */
+/** Defines the steps that check a run's labels. */
 final class LabelSteps {
   private LabelSteps() {}
 
-  static void in(StepBook book) {
+  static void in(StepDefinitions book) {
     book.on(
             "the workflow should be labelled '([^']+)' '([^']*)'",
             (stage, groups, _) ->

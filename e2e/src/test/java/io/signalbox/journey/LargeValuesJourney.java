@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Values far too large for a message between nodes pass through every layer, kept once. */
+/**
+ * Checks that values too large for a cluster message pass through every layer and are stored once.
+ */
 class LargeValuesJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -41,7 +43,7 @@ class LargeValuesJourney {
   }
 
   private static long number(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
       row.next();
@@ -97,14 +99,14 @@ class LargeValuesJourney {
             .findFirst()
             .orElseThrow();
     assertThat(called.at("/data/outcome/result/items")).isEqualTo(items);
-    Chain.isWhole(GATEWAY.database(), run);
+    JournalChainReader.isWhole(GATEWAY.database(), run);
   }
 
   @Test
   void aLargeAnswerOfTheOutsideIsSentOnInFull() throws Exception {
     JsonNode large = Json.object().set("rows", list(2, 3000));
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on("/give", _ -> Said.json(200, large.toString()))
             .on("/take", _ -> Said.json(200, "{\"taken\":true}"))) {
       client.deploy(
@@ -201,7 +203,7 @@ class LargeValuesJourney {
 
   private static String digestOf(String run) throws Exception {
     Eventually.get("a reference", () -> blobsOf(run), count -> count == 1);
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
@@ -249,7 +251,7 @@ class LargeValuesJourney {
   }
 
   private static void change(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

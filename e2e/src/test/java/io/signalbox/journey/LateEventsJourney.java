@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Where it is switched on, an event that came shortly before somebody listened still counts. */
+/** Checks that, if enabled, a listener receives an event that arrived shortly before it started. */
 class LateEventsJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.events.lookback = 1 h");
 
   private final Client client = GATEWAY.client();
-  private final Publisher publisher = new Publisher(client);
+  private final ExternalEventPublisher publisher = new ExternalEventPublisher(client);
 
   @Test
   void anEventThatCameBeforeIsDeliveredIfItCorrelates() throws Exception {

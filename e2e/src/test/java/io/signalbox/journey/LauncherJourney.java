@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Uses the launcher as a user of an unpacked distribution does. */
+/** Tests the launcher from an unpacked distribution. */
 class LauncherJourney {
   /**
    * Replaces Java. As a server, it prints the ready line and runs until it is stopped. When it
@@ -51,7 +51,7 @@ class LauncherJourney {
   @AfterEach
   void clear() throws Exception {
     launch("stop"); // A failed test may have left a server running.
-    Folder.delete(folder);
+    TestDataFolders.delete(folder);
   }
 
   @Test

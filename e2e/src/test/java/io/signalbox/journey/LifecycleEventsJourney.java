@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Received;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Received;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.nio.file.Path;
 import java.sql.Statement;
@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What happens to runs is told to sinks: in order, again where it was not taken, never lost. */
+/** Checks that sinks receive every run lifecycle event in order, with retries. */
 class LifecycleEventsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static final String PREFIX = "io.serverlessworkflow.";
 
-  private static List<JsonNode> told(Outside sink, String path) throws Exception {
+  private static List<JsonNode> told(RecordingService sink, String path) throws Exception {
     List<JsonNode> events = new java.util.ArrayList<>();
     for (Received it : sink.received(path)) {
       events.add(Json.MAPPER.readTree(it.body()));
@@ -32,9 +32,9 @@ class LifecycleEventsJourney {
 
   @Test
   void sinksAreToldInOrderAndAgainUntilTheyTakeIt() throws Exception {
-    Path data = Folder.make("lifecycle");
+    Path data = TestDataFolders.make("lifecycle");
     AtomicInteger calls = new AtomicInteger();
-    try (Outside sink = Outside.open()) {
+    try (RecordingService sink = RecordingService.open()) {
       sink.on("/all", _ -> Said.json(calls.incrementAndGet() <= 2 ? 503 : 202, "{}"));
       sink.on("/few", _ -> Said.json(200, ""));
       sink.on("/never", _ -> Said.json(400, "{}"));
@@ -108,7 +108,7 @@ class LifecycleEventsJourney {
             it -> it == 1);
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   private static int count(String sql) throws Exception {

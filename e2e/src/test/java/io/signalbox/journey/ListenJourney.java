@@ -12,15 +12,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Listening for more than one event, correlated, over HTTP and with the tables underneath. */
+/** Tests correlated listening for several events, over HTTP and with the real tables. */
 class ListenJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
   private final Client client = GATEWAY.client();
-  private final Publisher publisher = new Publisher(client);
+  private final ExternalEventPublisher publisher = new ExternalEventPublisher(client);
 
   private static long number(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(sql)) {
       rows.next();
@@ -29,7 +29,7 @@ class ListenJourney {
   }
 
   private static void change(String sql) throws Exception {
-    try (Connection connection = Chain.open(GATEWAY.database());
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
@@ -59,8 +59,11 @@ class ListenJourney {
     }
     ArrayNode batch = Json.MAPPER.createArrayNode();
     for (String order : orders) {
-      batch.add(Publisher.event("paid-" + order, "order.paid", "{order: " + order + "}"));
-      batch.add(Publisher.event("packed-" + order, "order.packed", "{order: " + order + "}"));
+      batch.add(
+          ExternalEventPublisher.event("paid-" + order, "order.paid", "{order: " + order + "}"));
+      batch.add(
+          ExternalEventPublisher.event(
+              "packed-" + order, "order.packed", "{order: " + order + "}"));
     }
     assertThat(publisher.send(batch).expect(202).json().path("fresh").asInt()).isEqualTo(6);
     for (String order : orders) {
@@ -162,6 +165,6 @@ class ListenJourney {
 
   @Test
   void anEventThatTheDatabaseCannotKeepIsTheCallersFault() throws Exception {
-    publisher.send(Publisher.event("nul\0", "t", "{}")).problem(422);
+    publisher.send(ExternalEventPublisher.event("nul\0", "t", "{}")).problem(422);
   }
 }

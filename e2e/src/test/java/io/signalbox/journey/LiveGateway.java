@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A whole gateway in this JVM, on a database of its own, for the tests of one class. */
+/** Runs a whole gateway in this JVM, with its own database, for one test class. */
 final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private final TestDatabase database = new TestDatabase();
   private final String settings;
@@ -64,8 +64,8 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
     database.beforeAll(context);
-    Path data = Folder.make("live");
-    open.add(() -> Folder.delete(data));
+    Path data = TestDataFolders.make("live");
+    open.add(() -> TestDataFolders.delete(data));
     GatewayNode gateway = start(data, address(database), settings, additionalKinds);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);

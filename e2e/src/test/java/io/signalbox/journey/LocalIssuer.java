@@ -13,7 +13,7 @@ import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -35,15 +35,15 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** An OpenID Connect issuer on loopback: discovery, keys that change, tokens truly signed. */
+/** An OpenID Connect issuer on loopback, with discovery, key rotation and signed tokens. */
 final class LocalIssuer implements AutoCloseable {
   static final String AUDIENCE = "signalbox";
 
-  private final Outside outside;
+  private final RecordingService outside;
   private final List<RSAKey> published = new CopyOnWriteArrayList<>();
   private final KeyPair edwards = edwards();
 
-  private LocalIssuer(Outside outside) {
+  private LocalIssuer(RecordingService outside) {
     this.outside = outside;
     outside.on(
         "/.well-known/openid-configuration",
@@ -62,7 +62,7 @@ final class LocalIssuer implements AutoCloseable {
 
   static LocalIssuer open() {
     try {
-      return new LocalIssuer(Outside.open());
+      return new LocalIssuer(RecordingService.open());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

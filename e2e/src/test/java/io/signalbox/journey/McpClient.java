@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** A client of {@code /mcp} with a session, by hand, so that a test sees every message. */
+/** A minimal session-based client of {@code /mcp} that lets a test see every message. */
 record McpClient(Client http, String session) {
   private static final String ACCEPT = "application/json, text/event-stream";
 

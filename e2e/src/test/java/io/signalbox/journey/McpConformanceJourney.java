@@ -24,11 +24,11 @@ class McpConformanceJourney {
   static final LiveGateway GATEWAY =
       new LiveGateway("signalbox.http.mcp { polling = 1s, task-after = 900ms }");
 
-  private static Node.Server fixture;
+  private static NodeJsRunner.Server fixture;
 
   @BeforeAll
   static void federate() throws Exception {
-    fixture = Node.serve(Map.of(), "fixture.mjs");
+    fixture = NodeJsRunner.serve(Map.of(), "fixture.mjs");
     Client client = GATEWAY.client();
     client
         .put(
@@ -49,12 +49,17 @@ class McpConformanceJourney {
 
   @Test
   void everyCheckOfTheWholeSuitePasses() throws Exception {
-    passes(Node.of("@modelcontextprotocol/conformance/dist/index.js"), 47, "--suite", "all");
+    passes(
+        NodeJsRunner.of("@modelcontextprotocol/conformance/dist/index.js"), 47, "--suite", "all");
   }
 
   @Test
   void everyCheckOfTheActiveSetPasses() throws Exception {
-    passes(Node.of("@modelcontextprotocol/conformance/dist/index.js"), 40, "--suite", "active");
+    passes(
+        NodeJsRunner.of("@modelcontextprotocol/conformance/dist/index.js"),
+        40,
+        "--suite",
+        "active");
   }
 
   /**
@@ -66,8 +71,12 @@ class McpConformanceJourney {
   @Test
   void whatTheStatelessRevisionRequiresPasses() throws Exception {
     Path results = Files.createTempDirectory("conformance");
-    Node.Ended suite =
-        run(Node.of("conformance-next/dist/index.js"), results, "--requirements", "2026-07-28");
+    NodeJsRunner.Ended suite =
+        run(
+            NodeJsRunner.of("conformance-next/dist/index.js"),
+            results,
+            "--requirements",
+            "2026-07-28");
     assertThat(failed(results))
         .as(suite.output())
         .containsOnly(
@@ -114,7 +123,7 @@ class McpConformanceJourney {
 
   private static void passes(String program, int checks, String... which) throws Exception {
     Path results = Files.createTempDirectory("conformance");
-    Node.Ended suite = run(program, results, which);
+    NodeJsRunner.Ended suite = run(program, results, which);
     Map<String, Integer> counts = counts(results);
     assertThat(suite.code()).as(suite.output() + counts).isZero();
     assertThat(counts.getOrDefault("FAILURE", 0)).as(suite.output()).isZero();
@@ -122,7 +131,8 @@ class McpConformanceJourney {
     assertThat(counts.getOrDefault("SUCCESS", 0)).as(suite.output()).isEqualTo(checks);
   }
 
-  private static Node.Ended run(String program, Path results, String... which) throws Exception {
+  private static NodeJsRunner.Ended run(String program, Path results, String... which)
+      throws Exception {
     List<String> line =
         new ArrayList<>(
             List.of(
@@ -135,7 +145,8 @@ class McpConformanceJourney {
                 "--output-dir",
                 results.toString()));
     line.addAll(List.of(which));
-    return Node.run(Map.of("SIGNALBOX_KEY", GATEWAY.client().key()), line.toArray(String[]::new));
+    return NodeJsRunner.run(
+        Map.of("SIGNALBOX_KEY", GATEWAY.client().key()), line.toArray(String[]::new));
   }
 
   /** How many checks ended how. */

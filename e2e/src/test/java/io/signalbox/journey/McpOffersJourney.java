@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What clients are offered: names that models take, and nothing that is of no use to them. */
+/** Checks that MCP clients are offered only usable items, under names that models accept. */
 class McpOffersJourney {
   /** A server whose tools are called as servers like to, and say their own names. */
   private static final String ODD =
@@ -34,13 +34,13 @@ class McpOffersJourney {
       new LiveGateway(
           "signalbox.agents.tools.mcp { stdio.enabled = true, health-check-interval = 1s }");
 
-  private static Outside outside;
+  private static RecordingService outside;
 
   private final Client admin = GATEWAY.client();
 
   @BeforeAll
   static void serve() throws Exception {
-    outside = Outside.open();
+    outside = RecordingService.open();
     for (String name : List.of("shop.weather", "shop_weather", "shop.pay")) {
       outside.on("/" + name, _ -> Said.json(200, "{\"said\": \"" + name + "\"}"));
       tool(name, "");

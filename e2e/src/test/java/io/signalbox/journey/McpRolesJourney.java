@@ -10,18 +10,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Each role sees a server of its own: what it may not use is not there. */
+/** Checks that each role sees only the MCP items that it may use. */
 class McpRolesJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
-  private static Node.Server fixture;
+  private static NodeJsRunner.Server fixture;
 
   private final Client admin = GATEWAY.client();
 
   @BeforeAll
   static void federate() throws Exception {
     Client admin = GATEWAY.client();
-    fixture = Node.serve(Map.of(), "fixture.mjs");
+    fixture = NodeJsRunner.serve(Map.of(), "fixture.mjs");
     admin
         .put(
             "/v1/mcp-servers/fix",

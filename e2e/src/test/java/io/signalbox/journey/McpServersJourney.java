@@ -15,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Servers that other people wrote, over stdio and streamable HTTP: their tools are the gateway's,
- * for workflows, agents and clients of the protocol alike, and a server that dies is back by
- * itself.
+ * Tests third-party MCP servers over stdio and streamable HTTP. Workflows, agents and MCP clients
+ * can use their tools, and a server that dies is restarted.
  */
 class McpServersJourney {
   @RegisterExtension
@@ -60,7 +59,8 @@ class McpServersJourney {
   }
 
   private static Process remote() throws Exception {
-    return Node.started(Map.of("PORT", "" + port), Node.of(EVERYTHING), "streamableHttp");
+    return NodeJsRunner.started(
+        Map.of("PORT", "" + port), NodeJsRunner.of(EVERYTHING), "streamableHttp");
   }
 
   private static void stdio(String name, String program, String argument, String environment)
@@ -69,7 +69,7 @@ class McpServersJourney {
     put(
         name,
         "{transport: stdio, command: '%s', args: ['%s'%s], env: %s}"
-            .formatted(Node.program(), Node.of(program), more, environment));
+            .formatted(NodeJsRunner.program(), NodeJsRunner.of(program), more, environment));
   }
 
   private static void put(String name, String definition) throws Exception {
@@ -157,7 +157,7 @@ class McpServersJourney {
                 transport: {stdio: {command: '%2$s', arguments: ['%3$s', stdio]}}
               output: {as: '${ $context + {prompt: .messages[0].content.text} }'}
         """
-            .formatted(port, Node.program(), Node.of(EVERYTHING)));
+            .formatted(port, NodeJsRunner.program(), NodeJsRunner.of(EVERYTHING)));
     JsonNode run = client.completed(client.start("standard", ""));
     assertThat(run.at("/output/sum").asText()).contains("42");
     assertThat(run.at("/output/prompt").asText()).isNotEmpty();
@@ -228,7 +228,7 @@ class McpServersJourney {
     List<String> line = new ArrayList<>();
     line.addAll(
         List.of(
-            Node.of("@modelcontextprotocol/inspector/cli/build/cli.js"),
+            NodeJsRunner.of("@modelcontextprotocol/inspector/cli/build/cli.js"),
             "--cli",
             client.gateway() + "/mcp",
             "--header",
@@ -236,7 +236,7 @@ class McpServersJourney {
             "--method",
             method));
     line.addAll(List.of(more));
-    Node.Ended ended = Node.run(Map.of(), line.toArray(String[]::new));
+    NodeJsRunner.Ended ended = NodeJsRunner.run(Map.of(), line.toArray(String[]::new));
     assertThat(ended.code()).as(ended.output()).isZero();
     return Json.MAPPER.readTree(ended.output().substring(ended.output().indexOf("\n{") + 1));
   }

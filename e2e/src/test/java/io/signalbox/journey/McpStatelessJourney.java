@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Revision 2026-07-28: no sessions, and people's decisions within a call by asking once more. */
+/**
+ * Tests MCP revision 2026-07-28, which has no sessions and continues a call by repeating the
+ * request.
+ */
 class McpStatelessJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -71,7 +74,8 @@ class McpStatelessJourney {
 
   @Test
   void aDecisionComesWithTheRequestThatIsSentOnceMore() throws Exception {
-    try (Outside outside = Outside.open().on("/delete", _ -> Said.json(200, "{\"deleted\":3}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/delete", _ -> Said.json(200, "{\"deleted\":3}"))) {
       admin
           .put(
               "/v1/tools/eraser",
@@ -130,7 +134,8 @@ class McpStatelessJourney {
 
   @Test
   void aCallThatWaitsForPeopleBecomesATaskOfAClientThatKnowsTasks() throws Exception {
-    try (Outside outside = Outside.open().on("/wipe", _ -> Said.json(200, "{\"wiped\":3}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/wipe", _ -> Said.json(200, "{\"wiped\":3}"))) {
       admin
           .put(
               "/v1/tools/wiper",
@@ -185,8 +190,8 @@ class McpStatelessJourney {
 
   @Test
   void aCallThatTakesLongIsAnsweredOverAStream() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on(
                 "/late",
                 _ -> {

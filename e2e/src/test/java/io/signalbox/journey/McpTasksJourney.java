@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,17 +14,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Calls of MCP clients that need a person, or long: asked about, put off, looked up, cancelled. */
+/**
+ * Tests MCP calls that need a person or take long: elicitation, deferral, lookup and cancellation.
+ */
 class McpTasksJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static Outside outside;
+  private static RecordingService outside;
 
   private final Client admin = GATEWAY.client();
 
   @BeforeAll
   static void serve() throws Exception {
-    outside = Outside.open();
+    outside = RecordingService.open();
     outside.on("/delete", _ -> Said.json(200, "{\"deleted\": 3}")).silent("/slow");
     tool(GATEWAY.client(), "cleaner", "/delete", "approvers: ['role:officer']");
     tool(GATEWAY.client(), "slow", "/slow", "");
@@ -176,7 +178,7 @@ class McpTasksJourney {
 
   @Test
   void aTaskOutlivesTheServer() throws Exception {
-    Path data = Folder.make("tasks");
+    Path data = TestDataFolders.make("tasks");
     String[] line = {"--port", "0", "--db-url", LiveGateway.address(DATABASE)};
     String task;
     ServerProcess first = ServerProcess.start(data, line);
@@ -207,6 +209,6 @@ class McpTasksJourney {
               again.ask("tasks/get", "{taskId: %s}".formatted(task)).at("/result/status").asText())
           .isEqualTo("completed");
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

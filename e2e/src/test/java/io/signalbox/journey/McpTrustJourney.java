@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A federated server is believed only as it was accepted, gets the gateway's credential and nobody
- * else's, and {@code /mcp} lets in who may come.
+ * Checks that a federated server is trusted only as accepted and receives only the gateway's
+ * credential, and that {@code /mcp} admits only authorized callers.
  */
 class McpTrustJourney {
   private static final String TOKEN = "token-that-must-not-show-4711";
   private static final String CLIENT = "client-secret-that-must-not-show";
-  private static final Outside ISSUER = issuer();
+  private static final RecordingService ISSUER = issuer();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -45,13 +45,13 @@ class McpTrustJourney {
           """
               .formatted(TOKEN, ISSUER.url(), CLIENT));
 
-  private static Node.Server fixture;
+  private static NodeJsRunner.Server fixture;
 
   private final Client client = GATEWAY.client();
 
-  private static Outside issuer() {
+  private static RecordingService issuer() {
     try {
-      return Outside.open()
+      return RecordingService.open()
           .on(
               "/token",
               _ ->
@@ -66,7 +66,7 @@ class McpTrustJourney {
 
   @BeforeAll
   static void serve() throws Exception {
-    fixture = Node.serve(Map.of("FIXTURE_TOKEN", TOKEN), "fixture.mjs");
+    fixture = NodeJsRunner.serve(Map.of("FIXTURE_TOKEN", TOKEN), "fixture.mjs");
   }
 
   @AfterAll

@@ -62,7 +62,7 @@ class MemoryJourney {
 
   @AfterAll
   static void tidy() throws Exception {
-    Folder.delete(HOME);
+    TestDataFolders.delete(HOME);
   }
 
   private long add(String scope, String yaml) throws Exception {
@@ -171,7 +171,8 @@ class MemoryJourney {
 
   @Test
   void aPoisonedMemoryNeverSteersAnEffectUnasked() throws Exception {
-    try (Outside outside = Outside.open().on("/mail", _ -> Outside.Said.json(200, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/mail", _ -> RecordingService.Said.json(200, "{}"))) {
       crews.put(
           "tools/send_mail",
           "{kind: http, description: Sends a mail, risk: write, config: {method: post, url: '"
@@ -203,12 +204,12 @@ class MemoryJourney {
 
   @Test
   void knowledgeFollowsItsFoldersAddressesAndUploads() throws Exception {
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on(
                 "/page",
                 _ ->
-                    new Outside.Said(
+                    new RecordingService.Said(
                         200,
                         "text/html",
                         "<html><h1>Parking</h1><p>Behind the hall.</p></html>"))) {
@@ -224,7 +225,7 @@ class MemoryJourney {
       is(
           search("knowledge:site", "where do I leave my car").at("/0/source"),
           "{document: '" + outside.url() + "/page', page: 1, heading: Parking}");
-      outside.on("/page", _ -> Outside.Said.json(503, "{}"));
+      outside.on("/page", _ -> RecordingService.Said.json(503, "{}"));
       Files.writeString(file, "# Lunch\nAt one.");
       knows("At one.", "Behind the hall.", "Doors close at six.");
       Files.delete(file);
@@ -289,7 +290,7 @@ class MemoryJourney {
 
   @Test
   void anotherNodeSeesEveryChangeAndTakesAnotherModelOver() throws Exception {
-    try (Outside outside = Outside.open();
+    try (RecordingService outside = RecordingService.open();
         HikariDataSource pool = new HikariDataSource()) {
       outside.on(
           "/embeddings",
@@ -309,7 +310,7 @@ class MemoryJourney {
                                     text.asText().matches(".*(plum|xyzzy).*")
                                         ? List.of(1, 0, 0)
                                         : List.of(0, 1, 0))));
-            return Outside.Said.json(200, answer.toString());
+            return RecordingService.Said.json(200, answer.toString());
           });
       pool.setJdbcUrl(LiveGateway.address(GATEWAY.database()));
       Config config =

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A live run goes on with another version of its workflow, if its history fits it. */
+/** Checks that a live run continues with another workflow version if its history is compatible. */
 class MigrationJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -58,7 +58,7 @@ class MigrationJourney {
         "the list tells the new version",
         () -> client.get("/v1/runs?workflow=moved").json().path("items"),
         items -> items.findValuesAsText("version").contains("1.1.0"));
-    Chain.isWhole(GATEWAY.database(), run);
+    JournalChainReader.isWhole(GATEWAY.database(), run);
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CountDownLatch;
@@ -12,9 +12,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What models draw counts in the budgets: calls, tokens, money and time, over HTTP. */
+/** Checks over HTTP that model calls count against call, token, cost and time budgets. */
 class ModelBudgetJourney {
-  private static final Outside MODEL = open();
+  private static final RecordingService MODEL = open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -30,9 +30,9 @@ class ModelBudgetJourney {
 
   private final Client client = GATEWAY.client();
 
-  private static Outside open() {
+  private static RecordingService open() {
     try {
-      return Outside.open();
+      return RecordingService.open();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -118,7 +118,8 @@ class ModelBudgetJourney {
 
   @Test
   void callsOfOneMessageCountOneByOneAndARunThatCatchesGoesOn() throws Exception {
-    try (Outside world = Outside.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
+    try (RecordingService world =
+        RecordingService.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
       client
           .put(
               "/v1/tools/look",

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A team's budget holds to the cent while 64 callers ask three nodes. */
+/** Checks that a team's budget is exact to the cent while 64 callers use three nodes. */
 @Tag("long")
 class ModelBudgetNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -37,14 +37,14 @@ class ModelBudgetNodesJourney {
 
   @Test
   void allOfItIsSpentAndNoMore() throws Exception {
-    Path data = Folder.make("three");
+    Path data = TestDataFolders.make("three");
     int port = Ports.forThreeNodes();
-    Thinker model = Thinker.open();
-    model.answers(_ -> Thinker.says("a cent"));
+    StubOpenAiModel model = StubOpenAiModel.open();
+    model.answers(_ -> StubOpenAiModel.says("a cent"));
     Files.writeString(
         data.resolve("models.conf"),
         model.settings().replace("input = 10000, output = 10000", "input = 0, output = 1000"));
-    try (Outside outside = model.outside();
+    try (RecordingService outside = model.outside();
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2);
         ServerProcess three = node(data, port, 3);
@@ -90,6 +90,6 @@ class ModelBudgetNodesJourney {
           it -> it.path("open").asInt() == 0 && it.at("/used/money").asDouble() == 1.57);
       assertThat(outside.received("/chat")).hasSize(157);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

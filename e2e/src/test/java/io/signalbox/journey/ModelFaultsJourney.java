@@ -18,11 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Whatever a provider does wrong, the caller gets the next model's answer or one clear error, and
- * pays for what was used. The provider is a stand-in.
+ * Checks that after any fault of a stub provider, the caller gets the next model's response or one
+ * clear error, and is charged for actual usage.
  */
 class ModelFaultsJourney {
-  private static final Thinker GOOD = Thinker.open();
+  private static final StubOpenAiModel GOOD = StubOpenAiModel.open();
   private static final String BEGUN =
       "data: {\"choices\":[{\"delta\":{\"content\":\"half of it..\"}}]}\n\n";
 
@@ -43,14 +43,14 @@ class ModelFaultsJourney {
   private final Crews crews = new Crews(client);
 
   private static String closed() {
-    try (Outside gone = Thinker.open().outside()) {
+    try (RecordingService gone = StubOpenAiModel.open().outside()) {
       return gone.url();
     }
   }
 
   @BeforeAll
   static void open() {
-    GOOD.answers(_ -> Thinker.says("whole"));
+    GOOD.answers(_ -> StubOpenAiModel.says("whole"));
     GOOD.outside().raw("/bad", ModelFaultsJourney::fail);
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.deploy.Tools;
+import io.signalbox.boot.deploy.DeploymentTools;
 import io.signalbox.protocol.Json;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Alerts and dashboard ask for what a working gateway really shows. */
+/** Checks that alerts and the dashboard query metrics that a running gateway exposes. */
 class MonitoringJourney {
   private static final Path MONITORING = Path.of("../deploy/monitoring");
 
@@ -46,7 +46,8 @@ class MonitoringJourney {
             """)
         .expect(201);
     client.post("/v1/agents/clerk/sessions/s/messages", "{content: Go}").expect(200);
-    try (Outside outside = Outside.open().on("/pay", _ -> Outside.Said.json(502, "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/pay", _ -> RecordingService.Said.json(502, "{}"))) {
       client
           .put(
               "/v1/tools/pay",
@@ -91,7 +92,7 @@ class MonitoringJourney {
   void everyMetricOfAlertsAndDashboardIsThere() throws Exception {
     Client client = GATEWAY.client();
     Set<String> wanted = new TreeSet<>();
-    for (JsonNode query : Tools.queries(queries())) {
+    for (JsonNode query : DeploymentTools.queries(queries())) {
       assertThat(query.path("wrong").isNull()).as(query.toString()).isTrue();
       query.path("metrics").forEach(metric -> wanted.add(metric.asText()));
     }

@@ -23,17 +23,17 @@ class NodeTlsTest {
   private static final String NODES = "dns:nodes.example";
 
   @TempDir static Path folder = Path.of("unset");
-  private static Authority old;
-  private static Authority next;
-  private static Authority.Issued ofOld;
-  private static Authority.Issued ofNext;
+  private static RevokingCertificateAuthority old;
+  private static RevokingCertificateAuthority next;
+  private static RevokingCertificateAuthority.Issued ofOld;
+  private static RevokingCertificateAuthority.Issued ofNext;
   private static Path both;
 
   /** Both authorities have one name, as when only the key is another: what counts is who signed. */
   @BeforeAll
   static void issue() throws Exception {
-    old = Authority.in(folder.resolve("old/authority"));
-    next = Authority.in(folder.resolve("next/authority"));
+    old = RevokingCertificateAuthority.in(folder.resolve("old/authority"));
+    next = RevokingCertificateAuthority.in(folder.resolve("next/authority"));
     ofOld = old.issue("first", NODES);
     ofNext = next.issue("second", NODES);
     both = join("both.pem", old.certificate(), next.certificate());
@@ -60,7 +60,8 @@ class NodeTlsTest {
     Path certificate = join("tls.crt", ofOld.certificate());
     Path key = join("tls.key", ofOld.key());
     Path authorities = join("ca.crt", old.certificate());
-    NodeTls node = node(new Authority.Issued(certificate, key, ofOld.shown()), authorities);
+    NodeTls node =
+        node(new RevokingCertificateAuthority.Issued(certificate, key, ofOld.shown()), authorities);
     NodeTls renewed = node(ofNext, next.certificate());
     assertThat(talk(node, renewed)).isFalse();
     join("tls.crt", ofNext.certificate());
@@ -72,11 +73,15 @@ class NodeTlsTest {
 
   @Test
   void aCertificateMayComeWithThoseBetweenItAndTheAuthority() throws Exception {
-    Authority.Issued between = old.issue("between", "dns:between", "-ext", "bc:c=ca:true");
-    Authority.Issued last = old.issue("last", NODES, "-signer", "between");
+    RevokingCertificateAuthority.Issued between =
+        old.issue("between", "dns:between", "-ext", "bc:c=ca:true");
+    RevokingCertificateAuthority.Issued last = old.issue("last", NODES, "-signer", "between");
     Path chain = join("chain.pem", last.certificate(), between.certificate());
     NodeTls node = node(ofOld, old.certificate());
-    NodeTls far = node(new Authority.Issued(chain, last.key(), last.shown()), old.certificate());
+    NodeTls far =
+        node(
+            new RevokingCertificateAuthority.Issued(chain, last.key(), last.shown()),
+            old.certificate());
     assertThat(talk(far, node)).isTrue();
     assertThat(talk(node, far)).isTrue();
   }
@@ -88,7 +93,8 @@ class NodeTlsTest {
     assertThat(talk(other, node)).isFalse();
   }
 
-  private static NodeTls node(Authority.Issued own, Path authorities) throws IOException {
+  private static NodeTls node(RevokingCertificateAuthority.Issued own, Path authorities)
+      throws IOException {
     return NodeTls.of(
         new TlsSettings(own.certificate(), own.key(), authorities, Duration.ofMillis(100)));
   }

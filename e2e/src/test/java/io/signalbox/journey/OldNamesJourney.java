@@ -16,7 +16,7 @@ class OldNamesJourney {
 
   @Test
   void theServerAppliesOldKeysWarnsOnceEachAndExportsOldMetrics() throws Exception {
-    Path data = Folder.make("old-names");
+    Path data = TestDataFolders.make("old-names");
     Path file =
         Files.writeString(
             data.resolve("old.conf"),
@@ -59,6 +59,6 @@ class OldNamesJourney {
         .hasSize(4)
         .anyMatch(line -> line.contains("Use signalbox.agents.tools.egress.hosts instead"))
         .anyMatch(line -> line.contains("Use SIGNALBOX_RUNTIME_RUNS_MAX_EVENTS_PER_BATCH instead"));
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

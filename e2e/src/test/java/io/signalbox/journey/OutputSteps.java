@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 
-/** What an execution has put out. */
+/** Defines the steps that check a run's output. */
 final class OutputSteps {
   private static final String OUTPUT = "the workflow output should ";
 
   private OutputSteps() {}
 
-  static void in(StepBook book) {
+  static void in(StepDefinitions book) {
     book.on(
             OUTPUT + "have properties (.+)",
             (stage, groups, _) ->
@@ -36,7 +36,7 @@ final class OutputSteps {
             (stage, groups, _) -> assertThat(at(stage, groups.group(1)).isMissingNode()).isTrue());
   }
 
-  private static JsonNode at(Stage stage, String path) {
+  private static JsonNode at(ScenarioContext stage, String path) {
     return stage.run().path("output").at("/" + path.replace('.', '/'));
   }
 }

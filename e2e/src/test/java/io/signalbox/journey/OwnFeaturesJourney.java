@@ -12,8 +12,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Every scenario below {@code src/test/resources/features}, over HTTP. {@code -Dfeatures=TEXT}
- * plays only the files and scenarios with this text in their names.
+ * Runs every scenario in {@code src/test/resources/features} over HTTP. {@code -Dfeatures=TEXT}
+ * selects the files and scenarios whose names contain the text.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnFeaturesJourney {
@@ -23,7 +23,7 @@ class OwnFeaturesJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY = LiveGateway.configured(FEATURES.resolve("gateway.conf"));
 
-  private final Scenes scenes = new Scenes(AT_ONCE);
+  private final ScenarioRunner scenes = new ScenarioRunner(AT_ONCE);
   private final List<Scenario> scenarios = wanted();
 
   OwnFeaturesJourney() throws Exception {}

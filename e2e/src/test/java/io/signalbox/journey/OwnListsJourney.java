@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Saved searches and lists of conversations show everybody their own. */
+/** Checks that users see only their own saved searches and conversations. */
 class OwnListsJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 

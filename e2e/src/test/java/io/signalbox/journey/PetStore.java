@@ -1,20 +1,20 @@
 package io.signalbox.journey;
 
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
 
-/** Stands in for the public hosts that the conformance kit calls. */
+/** A stub of the public hosts that the conformance kit calls. */
 final class PetStore {
   private static final String PET =
       "{\"id\":%s,\"name\":\"Milou\",\"status\":\"available\",\"photoUrls\":[],\"tags\":[]}";
 
   private PetStore() {}
 
-  static Outside open() throws IOException {
-    return HttpBin.in(Outside.open())
+  static RecordingService open() throws IOException {
+    return HttpBin.in(RecordingService.open())
         .on("/v2/pet/findByStatus", _ -> Said.json(200, "[" + PET.formatted(1) + "]"))
         .on(
             "/v2/pet/getPetByName/",
@@ -25,7 +25,7 @@ final class PetStore {
   }
 
   /** A definition with the public hosts replaced. */
-  static String local(String definition, Outside store) {
+  static String local(String definition, RecordingService store) {
     return definition.replaceAll("https://(petstore\\.swagger\\.io|httpbin\\.org)", store.url());
   }
 
@@ -35,14 +35,14 @@ final class PetStore {
     }
   }
 
-  private static Said pet(Outside.Received request) {
+  private static Said pet(RecordingService.Received request) {
     String id = request.path().substring("/v2/pet/".length());
     return id.matches("\\d+")
         ? Said.json(200, PET.formatted(id))
         : Said.json(404, "{\"code\":404,\"message\":\"Pet not found\"}");
   }
 
-  private static Said login(Outside.Received request) {
+  private static Said login(RecordingService.Received request) {
     String[] parts = request.path().split("/", -1);
     String wanted =
         "Basic "

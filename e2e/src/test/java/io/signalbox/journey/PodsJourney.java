@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.deploy.Chart;
+import io.signalbox.boot.deploy.HelmChart;
 import io.signalbox.boot.deploy.Manifests;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that are told what the chart tells its pods, and know nothing but Kubernetes. */
+/** Tests nodes that have the chart's pod configuration and find each other through Kubernetes. */
 @Tag("long")
 class PodsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -29,13 +29,13 @@ class PodsJourney {
 
   @Test
   void threePodsAreAClusterThatGoesOnWithWhoeverIsLeft() throws Exception {
-    Path data = Folder.make("pods");
+    Path data = TestDataFolders.make("pods");
     List<JsonNode> objects =
         Manifests.read(
-            Chart.render(
+            HelmChart.render(
                 "--set=secrets.tls=nodes,secrets.content=content,secrets.environment=more",
                 "--set=config=signalbox.log.level=WARNING"));
-    try (ApiServer server = new ApiServer(Manifests.only(objects, "Role"));
+    try (StubKubernetesApi server = new StubKubernetesApi(Manifests.only(objects, "Role"));
         KubernetesClient kubernetes = server.administrator()) {
       Kubelet kubelet = new Kubelet(server, objects, data, secrets(data));
       kubelet.crash("127.0.0.5");
@@ -80,14 +80,14 @@ class PodsJourney {
             .satisfies(lease -> assertThat(lease.getMetadata().getName()).isEqualTo("signalbox"));
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   @Test
   void aSinglePodWaitsForNoOtherAndIsReplacedInAnUpgrade() throws Exception {
-    Path data = Folder.make("pod");
-    List<JsonNode> objects = Manifests.read(Chart.render("--set=defaults.replicas=1"));
-    try (ApiServer server = new ApiServer(Manifests.only(objects, "Role"))) {
+    Path data = TestDataFolders.make("pod");
+    List<JsonNode> objects = Manifests.read(HelmChart.render("--set=defaults.replicas=1"));
+    try (StubKubernetesApi server = new StubKubernetesApi(Manifests.only(objects, "Role"))) {
       Kubelet kubelet = new Kubelet(server, objects, data, secrets(data));
       try (ServerProcess old = kubelet.start("127.0.0.2")) {
         assertThat(members(new Client(old.address(), ADMIN_KEY))).isEqualTo(1);
@@ -99,12 +99,12 @@ class PodsJourney {
         }
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   private static Map<String, Map<String, String>> secrets(Path data) throws Exception {
     Path folder = data.resolve("certificates");
-    new Certificates(folder).renew();
+    new PemCertificateAuthority(folder).renew();
     return Map.of(
         "signalbox",
         Map.of(

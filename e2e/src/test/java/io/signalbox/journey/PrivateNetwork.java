@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Two network namespaces: an edge, which reaches this machine and in which nothing listens, and
- * behind it a network with a web server, to which there is no way but from the edge.
+ * Creates two network namespaces. The edge reaches this machine and has no listener. The inner
+ * network has a web server that is reachable only from the edge.
  */
 final class PrivateNetwork implements AutoCloseable {
   static final int PORT = 8000;

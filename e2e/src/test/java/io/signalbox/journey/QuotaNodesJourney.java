@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.postgres.RetryPause;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,11 +42,12 @@ class QuotaNodesJourney {
 
   @Test
   void noMoreThanTheBudgetIsSentAndOnlyUnknownOutcomesAreMissing() throws Exception {
-    Path data = Folder.make("two");
+    Path data = TestDataFolders.make("two");
     int port = Ports.forThreeNodes();
     AtomicInteger asked = new AtomicInteger();
     AtomicInteger spent = new AtomicInteger();
-    try (Outside outside = Outside.open().on("/spend", _ -> answer(asked, spent));
+    try (RecordingService outside =
+            RecordingService.open().on("/spend", _ -> answer(asked, spent));
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2)) {
       Client first = one.ready();
@@ -110,7 +111,7 @@ class QuotaNodesJourney {
       assertThat(failed).isPositive();
       assertThat(asked.get()).isGreaterThan(sent);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   /** One in ten is refused by the other side, and so failed for certain. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The way back to a moment, as docs/operations/backup.md describes it: a base backup of the running
- * database, its archived log, and a moment of one's choice.
+ * Tests point-in-time recovery from a base backup and the archived log, as
+ * docs/operations/backup.md describes it.
  */
 @Tag("long")
 class RestoreJourney {
@@ -30,14 +30,14 @@ class RestoreJourney {
 
   @Test
   void aRestoredDatabaseGoesOnFromTheChosenMoment() throws Exception {
-    Path folder = Folder.make("restore");
+    Path folder = TestDataFolders.make("restore");
     Path archive = folder.resolve("archive");
     Files.createDirectory(archive);
     Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path data = Files.createDirectory(folder.resolve("old"));
     Path restored = Files.createDirectory(folder.resolve("new"));
     String moment;
-    try (Outside outside = Outside.open()) {
+    try (RecordingService outside = RecordingService.open()) {
       outside.on("/step", _ -> Said.json(200, "{\"ok\":true}"));
       try (RunningPostgres database = EmbeddedPostgres.start(data, archiving(archive))) {
         ServerProcess server = server(data, database, ALL);
@@ -65,9 +65,10 @@ class RestoreJourney {
       recover(restored, archive, moment);
       try (RunningPostgres database = EmbeddedPostgres.start(restored)) {
         String freeze;
-        try (ServerProcess door = server(restored, database, "api")) {
+        try (ServerProcess apiNode = server(restored, database, "api")) {
           freeze =
-              door.ready()
+              apiNode
+                  .ready()
                   .post("/v1/freezes", "{scope: everything, reason: compare first}")
                   .expect(201)
                   .json()
@@ -92,7 +93,7 @@ class RestoreJourney {
       assertThat(outside.received("/step/first")).hasSize(PLACES.length);
       assertThat(outside.received("/step/second")).hasSize(2);
     }
-    Folder.delete(folder);
+    TestDataFolders.delete(folder);
   }
 
   private static void begun(Client client, String run) throws Exception {

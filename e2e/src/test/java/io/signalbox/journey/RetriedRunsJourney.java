@@ -2,14 +2,12 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * What a run has done stays done when it is tried again, and it may wait for as long as it likes.
- */
+/** Checks that a retried run keeps its completed work and can wait indefinitely. */
 class RetriedRunsJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -18,8 +16,8 @@ class RetriedRunsJourney {
   @Test
   void whatAChildRunHasDoneIsNotDoneAgainWhenItsParentIsRetried() throws Exception {
     AtomicInteger sent = new AtomicInteger();
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on("/book", _ -> Said.json(200, "{}"))
             .on("/send", _ -> Said.json(sent.getAndIncrement() == 0 ? 422 : 200, "{\"sent\":1}"))) {
       client.deploy(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The server is killed while it undoes what a run did, and goes on with the right one. */
+/** Kills the server during compensation and checks that it continues with the correct task. */
 class SagaJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -17,7 +17,7 @@ class SagaJourney {
     return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE));
   }
 
-  private static String booking(String name, Outside outside) {
+  private static String booking(String name, RecordingService outside) {
     return """
       - %1$s:
           set: {id: %1$s}
@@ -32,8 +32,8 @@ class SagaJourney {
 
   @Test
   void whatIsUndoneStaysUndoneAndWhatWasUnderWayGoesOn() throws Exception {
-    Path data = Folder.make("saga");
-    try (Outside outside = Outside.open()) {
+    Path data = TestDataFolders.make("saga");
+    try (RecordingService outside = RecordingService.open()) {
       outside.on("/undo/hotel", _ -> Said.json(200, "{}"));
       outside.silent("/undo/flight");
       outside.on("/undo/car", _ -> Said.json(200, "{}"));
@@ -76,9 +76,9 @@ class SagaJourney {
                 "/do/2/hotel/metadata/signalbox/compensate",
                 "/do/1/flight/metadata/signalbox/compensate",
                 "/do/0/car/metadata/signalbox/compensate");
-        Chain.isWhole(DATABASE, "trip");
+        JournalChainReader.isWhole(DATABASE, "trip");
       }
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Workflows started by time: by the newest version alone, and also after the server was down. */
+/** Checks that schedules start only the newest workflow version, including after downtime. */
 class SchedulesJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -115,7 +115,7 @@ class SchedulesJourney {
 
   @Test
   void aScheduleOutlivesTheServer() throws Exception {
-    Path data = Folder.make("schedules");
+    Path data = TestDataFolders.make("schedules");
     String[] arguments = {"--port", "0", "--db-url", LiveGateway.address(DATABASE)};
     ServerProcess first = ServerProcess.start(data, arguments);
     try {
@@ -133,6 +133,6 @@ class SchedulesJourney {
       after.completed(told.path("lastRun").asText());
       Eventually.get("it is listed", () -> runs(after, "outlives"), it -> it.size() == 1);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 }

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,9 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 /**
- * Secrets with values that would be recognised anywhere are used by a workflow, a tool, an agent
- * and a notification, which also answer with them; then everything that is kept or shown is
- * searched.
+ * Uses recognizable secrets in a workflow, a tool, an agent and a notification whose services echo
+ * them. It then searches everything that is stored or shown for their values.
  */
 class SecretsJourney {
   private static final String IN_FILE = "kx9~Wanderfalke/77?mount&42";
@@ -40,7 +39,7 @@ class SecretsJourney {
   /** A variable that every process has, read as one of those under {@code SIGNALBOX_SECRET_}. */
   private static final String IN_ENVIRONMENT = System.getenv("PATH");
 
-  private static final Outside MODEL = open();
+  private static final RecordingService MODEL = open();
   private static final Path MOUNT = mount();
 
   @RegisterExtension
@@ -68,9 +67,9 @@ class SecretsJourney {
   private final Client client = GATEWAY.client();
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
-  private static Outside open() {
+  private static RecordingService open() {
     try {
-      return Outside.open();
+      return RecordingService.open();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -79,7 +78,7 @@ class SecretsJourney {
   /** As Kubernetes mounts a secret with fields. */
   private static Path mount() {
     try {
-      Path folder = Folder.make("mount");
+      Path folder = TestDataFolders.make("mount");
       Files.createDirectory(folder.resolve("service"));
       Files.writeString(folder.resolve("service").resolve("password"), IN_FILE);
       Files.writeString(folder.resolve("service").resolve("username"), "gateway");
@@ -103,12 +102,12 @@ class SecretsJourney {
   @AfterAll
   static void close() throws Exception {
     MODEL.close();
-    Folder.delete(MOUNT);
+    TestDataFolders.delete(MOUNT);
   }
 
   @Test
   void aSecretIsUsedAndNowhereKeptOrShown() throws Exception {
-    try (Outside world = Outside.open().on("/", SecretsJourney::echo)) {
+    try (RecordingService world = RecordingService.open().on("/", SecretsJourney::echo)) {
       String failing = used(world);
       assertThat(world.received("/use").toString()).contains(IN_FILE, IN_ENVIRONMENT);
       assertThat(world.received("/mcp").toString()).contains(TOKEN);
@@ -135,7 +134,7 @@ class SecretsJourney {
           "prompts", MODEL.received("/v1/chat").stream().map(it -> it.body()).toList().toString());
       List<ILoggingEvent> lines = List.copyOf(logged.list);
       shown.put("log", lines.stream().map(SecretsJourney::line).toList().toString());
-      shown.putAll(Stored.everything(GATEWAY.database()));
+      shown.putAll(DatabaseDump.everything(GATEWAY.database()));
       assertThat(shown).containsKeys("event_journal");
       List<String> found = new ArrayList<>();
       shown.forEach((place, text) -> search(place, text, found));
@@ -144,7 +143,7 @@ class SecretsJourney {
   }
 
   /** Answers with all it was sent, and its encodings. */
-  private static Said echo(Outside.Received request) {
+  private static Said echo(RecordingService.Received request) {
     String got = request.body() + " " + request.query() + " " + request.headers();
     int status = request.path().equals("/fails") ? 500 : 200;
     return Said.json(
@@ -159,7 +158,7 @@ class SecretsJourney {
             .toString());
   }
 
-  private String used(Outside world) throws Exception {
+  private String used(RecordingService world) throws Exception {
     String definition =
         """
         use: {secrets: [service, TH]}

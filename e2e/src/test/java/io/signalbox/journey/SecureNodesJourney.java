@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that know each other by certificates, which are renewed while they run. */
+/** Tests nodes that authenticate each other with certificates that are renewed while they run. */
 @Tag("long")
 class SecureNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -42,9 +42,9 @@ class SecureNodesJourney {
 
   @Test
   void whoHasTheWrongCertificateStaysOutAndARenewedOneNeedsNoRestart() throws Exception {
-    Path data = Folder.make("secure");
-    Certificates own = new Certificates(data.resolve("own"));
-    Certificates foreign = new Certificates(data.resolve("foreign"));
+    Path data = TestDataFolders.make("secure");
+    PemCertificateAuthority own = new PemCertificateAuthority(data.resolve("own"));
+    PemCertificateAuthority foreign = new PemCertificateAuthority(data.resolve("foreign"));
     X509Certificate first = own.renew();
     foreign.renew();
     List<Integer> ports = freePorts();
@@ -75,7 +75,7 @@ class SecureNodesJourney {
           serial -> serial.equals(second.getSerialNumber()));
       assertThat(members(client)).isEqualTo(2);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   private static int members(Client client) throws Exception {
@@ -83,7 +83,12 @@ class SecureNodesJourney {
   }
 
   private static ServerProcess node(
-      Path data, String name, Certificates certificates, int port, int contact, String more)
+      Path data,
+      String name,
+      PemCertificateAuthority certificates,
+      int port,
+      int contact,
+      String more)
       throws Exception {
     Path own = Files.createDirectory(data.resolve(name));
     Path settings =

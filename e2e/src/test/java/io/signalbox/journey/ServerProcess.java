@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A server as a process of its own, as the launcher starts one, so that it can be killed. */
+/** Runs a server as a separate process, as the launcher does, so that a test can kill it. */
 final class ServerProcess implements AutoCloseable {
   private final Process process;
   private final Path data;

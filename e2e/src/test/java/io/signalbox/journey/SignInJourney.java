@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Somebody signs in at an issuer on loopback, and others try to do so in their place. */
+/** Tests sign-in at an issuer on loopback, and attempts to sign in as another user. */
 class SignInJourney {
   private static final LocalIssuer ISSUER = LocalIssuer.open();
 

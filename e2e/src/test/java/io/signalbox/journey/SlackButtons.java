@@ -68,6 +68,6 @@ record SlackButtons(Client anybody, String secret) {
         .putObject("headers")
         .put("x-slack-signature", signature)
         .put("x-slack-request-timestamp", Long.parseLong(timestamp));
-    return Counterparts.ask(order).path("ok").asBoolean();
+    return ReferenceLibraries.ask(order).path("ok").asBoolean();
   }
 }

@@ -3,14 +3,16 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** People are asked in Slack, decide there, and only those who are mapped to an approver count. */
+/**
+ * Checks that approvals are requested and decided in Slack, and that only mapped approvers count.
+ */
 class SlackJourney {
   private static final String SECRET = "8f742231b10e8888abcd99yyyzzz85a5";
 
@@ -31,7 +33,7 @@ class SlackJourney {
     return Said.json(200, "{\"ok\": true, \"channel\": \"C1\", \"ts\": \"17.01\"}");
   }
 
-  private void channel(Outside slack) throws Exception {
+  private void channel(RecordingService slack) throws Exception {
     admin.put(
         "/v1/channels/ops",
         """
@@ -44,7 +46,7 @@ class SlackJourney {
             .formatted(slack.url()));
   }
 
-  private static JsonNode message(Outside slack, String approval) throws Exception {
+  private static JsonNode message(RecordingService slack, String approval) throws Exception {
     return Eventually.get(
         "Slack has the message",
         () ->
@@ -66,8 +68,8 @@ class SlackJourney {
 
   @Test
   void aButtonDecidesOnceForWhoIsMappedAndTheMessageIsUpdated() throws Exception {
-    try (Outside slack =
-        Outside.open().on("/api/", _ -> posted()).on("/pay", _ -> Said.json(200, "{}"))) {
+    try (RecordingService slack =
+        RecordingService.open().on("/api/", _ -> posted()).on("/pay", _ -> Said.json(200, "{}"))) {
       channel(slack);
       admin
           .put(
@@ -132,7 +134,7 @@ class SlackJourney {
     return Eventually.get(
         "the audit trail has every refusal",
         () -> {
-          try (var connection = Chain.open(GATEWAY.database());
+          try (var connection = JournalChainReader.open(GATEWAY.database());
               var statement = connection.createStatement();
               var rows =
                   statement.executeQuery(

@@ -57,7 +57,7 @@ class StoredDataJourney {
   private static void restore(int format) throws Exception {
     Path dump = Path.of("src/test/resources/released/format-" + format + ".sql.gz");
     try (InputStream sql = new GZIPInputStream(Files.newInputStream(dump));
-        Connection connection = Chain.open(DATABASE);
+        Connection connection = JournalChainReader.open(DATABASE);
         Statement statement = connection.createStatement()) {
       statement.execute("drop schema public cascade; create schema public");
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
@@ -85,10 +85,10 @@ class StoredDataJourney {
     assertThat(client.completed("approval").at("/output/decision").asText()).isEqualTo("approve");
     assertThat(client.tasks("approval", "task.started")).containsOnlyOnce("/do/0/say");
 
-    new Publisher(client).publish("go", "released.go", "{n: 1}");
+    new ExternalEventPublisher(client).publish("go", "released.go", "{n: 1}");
     assertThat(client.completed("event").path("output")).isEqualTo(Client.yaml("[{n: 1}]"));
-    Chain.isWhole(DATABASE, "approval");
-    Chain.isWhole(DATABASE, "event");
+    JournalChainReader.isWhole(DATABASE, "approval");
+    JournalChainReader.isWhole(DATABASE, "event");
   }
 
   private static void theSessionContinues(Client client) throws Exception {

@@ -2,12 +2,12 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A run is suspended while its call is under way, and the answer takes its time. */
+/** Suspends a run while a slow call is in flight. */
 class SuspendedCallJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY = new LiveGateway("signalbox.runtime.runs.idle-timeout = 10 ms");
@@ -16,7 +16,7 @@ class SuspendedCallJourney {
 
   @Test
   void theAnswerIsKnownHoweverLongTheRunWasIdle() throws Exception {
-    try (Outside outside = Outside.open()) {
+    try (RecordingService outside = RecordingService.open()) {
       CountDownLatch gate = new CountDownLatch(1);
       outside.on(
           "/pay",

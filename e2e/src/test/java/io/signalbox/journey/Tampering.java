@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** One random change of the stored journal, behind everybody's back. */
+/** Makes one random change to the stored journal, bypassing the gateway. */
 final class Tampering {
   private final Connection connection;
   private final Random random;

@@ -3,7 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,9 +12,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A card in Teams leads to a page; who is not answered is followed by who may answer as well. */
+/** Checks that a Teams card links to the approval page and that an unanswered request escalates. */
 class TeamsJourney {
-  private static final Outside TEAMS = open();
+  private static final RecordingService TEAMS = open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -29,9 +29,9 @@ class TeamsJourney {
 
   private final Client admin = GATEWAY.client();
 
-  private static Outside open() {
+  private static RecordingService open() {
     try {
-      return Outside.open()
+      return RecordingService.open()
           .on("/olga", _ -> Said.json(202, ""))
           .on("/chief", _ -> Said.json(202, ""))
           .on("/gone", _ -> Said.json(404, "{}"));

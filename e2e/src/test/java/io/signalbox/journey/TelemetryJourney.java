@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +18,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An OpenTelemetry collector gets metrics and traces, and tools learn which trace they are in. */
+/**
+ * Checks that an OpenTelemetry collector receives metrics and traces, and that tools receive the
+ * trace context.
+ */
 class TelemetryJourney {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final String SPANS = "/resourceSpans/0/scopeSpans/0/spans";
-  private static final Outside OUTSIDE =
+  private static final RecordingService OUTSIDE =
       open()
           .on("/v1/metrics", _ -> Said.json(200, "{}"))
           .on("/v1/traces", _ -> Said.json(200, "{}"))
@@ -39,9 +42,9 @@ class TelemetryJourney {
 
   private final Client client = GATEWAY.client();
 
-  private static Outside open() {
+  private static RecordingService open() {
     try {
-      return Outside.open();
+      return RecordingService.open();
     } catch (java.io.IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

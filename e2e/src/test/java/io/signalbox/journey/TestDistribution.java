@@ -17,7 +17,7 @@ final class TestDistribution {
 
   /** Returns a new temporary folder that contains the distribution. */
   static Path create(String name) throws IOException {
-    Path folder = Folder.make(name);
+    Path folder = TestDataFolders.make(name);
     Files.copy(
         Path.of("../signalbox"), folder.resolve("signalbox"), StandardCopyOption.COPY_ATTRIBUTES);
     Files.createSymbolicLink(

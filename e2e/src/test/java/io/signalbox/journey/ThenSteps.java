@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** How executions end, and what the outside has seen of them. */
+/** Defines the steps that check how runs end and which requests the services received. */
 final class ThenSteps {
   private ThenSteps() {}
 
-  static void in(StepBook book) {
+  static void in(StepDefinitions book) {
     book.on("the workflow should complete", (stage, _, _) -> is(stage, "completed"))
         .on("the workflow should be cancelled", (stage, _, _) -> is(stage, "cancelled"))
         .on("the workflow should fault", (stage, _, _) -> is(stage, "faulted"))
@@ -80,19 +80,19 @@ final class ThenSteps {
             (stage, groups, text) -> {
               JsonNode wanted = Client.yaml(text);
               assertThat(stage.service(groups.group(1)).received())
-                  .anyMatch(request -> Service.fits(wanted, request));
+                  .anyMatch(request -> ScenarioStubService.fits(wanted, request));
             });
   }
 
-  private static void is(Stage stage, String status) throws Exception {
+  private static void is(ScenarioContext stage, String status) throws Exception {
     assertThat(stage.ended().path("status").asText()).isEqualTo(status);
   }
 
-  private static List<JsonNode> refusals(Stage stage) throws Exception {
+  private static List<JsonNode> refusals(ScenarioContext stage) throws Exception {
     return stage.refusal().problem(422).path("errors").valueStream().toList();
   }
 
-  private static void took(Stage stage, String bound, Duration length) throws Exception {
+  private static void took(ScenarioContext stage, String bound, Duration length) throws Exception {
     JsonNode run = stage.ended();
     Duration took =
         Duration.between(

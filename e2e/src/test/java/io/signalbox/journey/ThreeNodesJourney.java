@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Three servers on one database; what one of them carried goes on at the others when it is killed.
+ * Runs three servers on one database and checks that the others continue the work of a killed one.
  */
 class ThreeNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -40,10 +40,10 @@ class ThreeNodesJourney {
 
   @Test
   void theRunsAndSessionsOfAKilledNodeGoOnElsewhere() throws Exception {
-    Path data = Folder.make("three");
+    Path data = TestDataFolders.make("three");
     int port = Ports.forThreeNodes();
     CountDownLatch gate = new CountDownLatch(1);
-    try (Outside outside = Outside.open().on("/slow", _ -> slowly(gate));
+    try (RecordingService outside = RecordingService.open().on("/slow", _ -> slowly(gate));
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2);
         ServerProcess three = node(data, port, 3)) {
@@ -80,14 +80,14 @@ class ThreeNodesJourney {
       }
       assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(Duration.ofSeconds(60));
       for (String run : runs) {
-        Chain.isWhole(DATABASE, run);
+        JournalChainReader.isWhole(DATABASE, run);
       }
       Eventually.get(
           "two members",
           () -> survivor.get("/v1/cluster").expect(200).json(),
           cluster -> cluster.path("members").size() == 2);
     }
-    Folder.delete(data);
+    TestDataFolders.delete(data);
   }
 
   private static void whatIsWaitedForBeginsWhereItWasAsked(List<Client> nodes) throws Exception {
@@ -122,7 +122,7 @@ class ThreeNodesJourney {
     return Said.json(200, "{\"found\":true}");
   }
 
-  private static void prepare(Client client, Outside outside) throws Exception {
+  private static void prepare(Client client, RecordingService outside) throws Exception {
     client
         .put(
             "/v1/tools/slow",

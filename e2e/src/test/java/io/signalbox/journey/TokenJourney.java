@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tokens of an issuer that signs real ones: who gets in, with which rights, and who does not. */
+/** Checks which signed tokens are accepted and which permissions they get. */
 class TokenJourney {
   private static final LocalIssuer ISSUER = LocalIssuer.open();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetupTest;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two servers of one cluster: a freeze is obeyed by both in time, a link decides once. */
+/** Checks that both nodes of a cluster obey a freeze in time and that a link decides once. */
 @Tag("long")
 class TwoNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -37,7 +37,7 @@ class TwoNodesJourney {
   static void start() throws Exception {
     MAIL.setUser("gate@example.com", "gate", "post-office");
     MAIL.start();
-    Path data = Folder.make("pair");
+    Path data = TestDataFolders.make("pair");
     Path settings =
         Files.writeString(
             data.resolve("settings.conf"),
@@ -148,8 +148,8 @@ class TwoNodesJourney {
   @Test
   void whatIsFrozenStandsStillOnBothWithinTwoSecondsWithAllItStarted() throws Exception {
     AtomicInteger ticks = new AtomicInteger();
-    try (Outside outside =
-        Outside.open()
+    try (RecordingService outside =
+        RecordingService.open()
             .on(
                 "/tick",
                 _ -> {

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.http.hooks.WebhookSignatures;
-import io.signalbox.journey.Outside.Received;
-import io.signalbox.journey.Outside.Said;
+import io.signalbox.journey.RecordingService.Received;
+import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Messages are signed, retried, given up where everybody sees it, and outlive their node. */
+/**
+ * Checks that webhook notifications are signed, retried, reported when abandoned, and survive their
+ * node.
+ */
 class WebhookJourney {
   private static final String SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
   private static final String SETTINGS =
@@ -31,7 +34,7 @@ class WebhookJourney {
 
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private static void channel(Client admin, Outside outside) throws Exception {
+  private static void channel(Client admin, RecordingService outside) throws Exception {
     admin
         .put(
             "/v1/channels/hook",
@@ -59,7 +62,7 @@ class WebhookJourney {
     for (String name : List.of("webhook-id", "webhook-timestamp", "webhook-signature")) {
       headers.put(name, request.header(name).orElseThrow());
     }
-    return Counterparts.ask(order).path("ok").asBoolean();
+    return ReferenceLibraries.ask(order).path("ok").asBoolean();
   }
 
   private static JsonNode deadLetters(Client admin, int wanted) throws Exception {
@@ -73,10 +76,11 @@ class WebhookJourney {
   @Test
   void messagesAreSignedRetriedGivenUpSentAgainAndGoOnAtAnotherNode() throws Exception {
     AtomicInteger status = new AtomicInteger(503);
-    Path one = Folder.make("one");
-    Path two = Folder.make("two");
+    Path one = TestDataFolders.make("one");
+    Path two = TestDataFolders.make("two");
     String address = LiveGateway.address(DATABASE);
-    try (Outside outside = Outside.open().on("/hook", _ -> Said.json(status.get(), "{}"))) {
+    try (RecordingService outside =
+        RecordingService.open().on("/hook", _ -> Said.json(status.get(), "{}"))) {
       String run;
       try (GatewayNode gateway = LiveGateway.start(one, address, SETTINGS)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -145,8 +149,8 @@ class WebhookJourney {
             it -> it.contains("approval.settled"));
       }
     } finally {
-      Folder.delete(one);
-      Folder.delete(two);
+      TestDataFolders.delete(one);
+      TestDataFolders.delete(two);
     }
   }
 
@@ -154,7 +158,7 @@ class WebhookJourney {
   void githubsOwnCodeSignsWhatTheGatewayTakes() throws Exception {
     ObjectNode order =
         Json.object().put("what", "githubSign").put("secret", "It's a Secret").put("body", "{}");
-    String signature = Counterparts.ask(order).path("ok").asText();
+    String signature = ReferenceLibraries.ask(order).path("ok").asText();
     assertThat(
             WebhookSignatures.verifyGitHub(
                 "It's a Secret", "{}".getBytes(java.nio.charset.StandardCharsets.UTF_8), signature))

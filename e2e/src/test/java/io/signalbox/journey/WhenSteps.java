@@ -8,22 +8,24 @@ import io.signalbox.protocol.Json;
 import java.util.List;
 import java.util.UUID;
 
-/** What is done: executions, events, and what people decide. */
+/** Defines the steps that start runs, publish events and make decisions. */
 final class WhenSteps {
-  private static final String PATIENTLY = "?wait=PT30S";
+  private static final String WAIT_QUERY = "?wait=PT30S";
 
   private WhenSteps() {}
 
-  static void in(StepBook book) {
-    book.on("the workflow is executed", (stage, _, _) -> stage.execute(stage.workflow(), PATIENTLY))
+  static void in(StepDefinitions book) {
+    book.on(
+            "the workflow is executed",
+            (stage, _, _) -> stage.execute(stage.workflow(), WAIT_QUERY))
         .on("the workflow is started", (stage, _, _) -> stage.execute(stage.workflow(), ""))
         .on(
             "the workflow '([^']+)' is executed",
-            (stage, groups, _) -> stage.execute(stage.workflow(groups.group(1)), PATIENTLY))
+            (stage, groups, _) -> stage.execute(stage.workflow(groups.group(1)), WAIT_QUERY))
         .on(
             "the workflow is executed as '([^']+)'",
             (stage, groups, _) -> {
-              stage.execute(stage.workflow(), PATIENTLY);
+              stage.execute(stage.workflow(), WAIT_QUERY);
               stage.name(groups.group(1));
             })
         .on("execution '([^']+)' is looked at", (stage, groups, _) -> stage.look(groups.group(1)))
@@ -41,7 +43,7 @@ final class WhenSteps {
             (stage, groups, _) -> decide(stage, groups.group(1)));
   }
 
-  private static void scheduled(Stage stage) throws Exception {
+  private static void scheduled(ScenarioContext stage) throws Exception {
     JsonNode of = stage.workflow();
     List<JsonNode> runs =
         Eventually.get(
@@ -50,7 +52,7 @@ final class WhenSteps {
   }
 
   /** Publishes what the run waits for, and waits until the run has taken it. */
-  private static void receives(Stage stage, String text) throws Exception {
+  private static void receives(ScenarioContext stage, String text) throws Exception {
     stage.client.waiting(stage.id(), "event");
     int before = stage.client.tasks(stage.id(), "event.received").size();
     publish(stage, Client.yaml(text));
@@ -60,7 +62,7 @@ final class WhenSteps {
         taken -> taken > before);
   }
 
-  private static void publish(Stage stage, JsonNode given) throws Exception {
+  private static void publish(ScenarioContext stage, JsonNode given) throws Exception {
     ObjectNode event = Json.object();
     event.put("specversion", "1.0");
     event.put("id", UUID.randomUUID().toString());
@@ -73,7 +75,7 @@ final class WhenSteps {
         .expect(202);
   }
 
-  private static void control(Stage stage, String done) throws Exception {
+  private static void control(ScenarioContext stage, String done) throws Exception {
     String verb =
         switch (done) {
           case "cancelled" -> "cancel";
@@ -84,7 +86,7 @@ final class WhenSteps {
     stage.client.post("/v1/runs/" + stage.id() + "/" + verb, "{}").expect(202);
   }
 
-  private static void decide(Stage stage, String decision) throws Exception {
+  private static void decide(ScenarioContext stage, String decision) throws Exception {
     JsonNode run = stage.client.waiting(stage.id(), "approval");
     List<String> ids =
         run.path("waitingFor")

@@ -3,7 +3,7 @@ package io.signalbox.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import java.util.ArrayList;
@@ -17,12 +17,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Holds the OpenAPI document against what is really served, in both directions. */
+/** Checks that the OpenAPI document and the served routes match in both directions. */
 class ApiDocumentTest {
   private static final Pattern PARAMETER = Pattern.compile("\\{([^}]+)}");
-  private static final JsonNode DOCUMENT = Served.get("/openapi.json").body();
+  private static final JsonNode DOCUMENT = TestHttpServer.get("/openapi.json").body();
   private static final List<HttpEndpoint> SERVED =
-      HttpModule.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors());
+      HttpModule.endpoints(
+          TestHttpServer.KIT.system(), TestHttpServer.SETTINGS, TestHttpServer.doors());
 
   private record Operation(String method, String path, JsonNode node) {
     String line() {
@@ -57,7 +58,7 @@ class ApiDocumentTest {
   void everyDocumentedOperationIsReallyRouted() {
     for (Operation operation : operations()) {
       String path = PARAMETER.matcher(operation.path()).replaceAll("none");
-      Told told = Served.with(operation.method(), path, "{}");
+      Told told = TestHttpServer.with(operation.method(), path, "{}");
       assertThat(told.status()).as(operation.line()).isNotEqualTo(405);
       assertThat(told.body().path("detail").asText())
           .as(operation.line())

@@ -3,14 +3,16 @@ package io.signalbox.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What may be a channel and a standing grant; every fault at once, with its place. */
+/**
+ * Checks that every validation error of a channel or standing grant is reported with its location.
+ */
 class ChannelRoutesTest {
   private static Told put(String path, String json) {
-    return Served.with("PUT", path, json);
+    return TestHttpServer.with("PUT", path, json);
   }
 
   private static List<String> faults(Told told) {
@@ -27,7 +29,7 @@ class ChannelRoutesTest {
             {"kind": "email", "people": [{"address": "o@example.com", "principal": "user:o"}],
              "config": {"host": "smtp.example.com", "from": "gate@example.com"}}""");
     assertThat(told.status()).as(told.raw().body()).isEqualTo(201);
-    JsonNode kept = Served.get("/v1/channels/mail").body();
+    JsonNode kept = TestHttpServer.get("/v1/channels/mail").body();
     assertThat(kept.at("/config/host").asText()).isEqualTo("smtp.example.com");
     assertThat(kept.at("/people/0/principal").asText()).isEqualTo("user:o");
   }

@@ -3,7 +3,7 @@ package io.signalbox.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.protocol.RunId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,13 +16,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One tenant's streams and long waits leave connections to the others: here they may hold two. */
+/**
+ * Checks that one tenant's streams and long polls, limited to two here, leave connections for other
+ * tenants.
+ */
 class ConnectionsTest {
   private static final HttpSettings FEW =
       HttpSettings.from(
           ConfigFactory.parseString(
                   "signalbox.http { connections = 8, admission.long-request-share = 0.25 }")
-              .withFallback(Served.KIT.system().settings().config()));
+              .withFallback(TestHttpServer.KIT.system().settings().config()));
   private static final String RUN =
       """
       {"workflow":{"namespace":"acme","name":"hello"},"id":"watched","input":{"be":"running"}}\
@@ -33,7 +36,7 @@ class ConnectionsTest {
   private final URI base =
       URI.create(
           "http://127.0.0.1:"
-              + HttpModule.start(Served.KIT.system(), FEW, Served.doors())
+              + HttpModule.start(TestHttpServer.KIT.system(), FEW, TestHttpServer.doors())
                   .toCompletableFuture()
                   .join()
                   .localAddress()
@@ -42,30 +45,30 @@ class ConnectionsTest {
   @Test
   @Timeout(60)
   void oneMoreIsTurnedAwayUntilOneHasEndedOrItsClientIsGone() throws Exception {
-    Served.WORLD.workflow("other", "acme", "hello", "1.0.0");
+    TestHttpServer.WORLD.workflow("other", "acme", "hello", "1.0.0");
     assertThat(start("/v1/runs", MINE).status()).isEqualTo(201);
     assertThat(start("/v1/runs", ANOTHERS).status()).isEqualTo(201);
     HttpResponse<InputStream> first = watch(MINE);
     HttpResponse<InputStream> second = watch(MINE);
 
-    Told third = Served.send(history(MINE));
+    Told third = TestHttpServer.send(history(MINE));
     assertThat(third.status()).isEqualTo(503);
     assertThat(third.header("Content-Type")).contains("application/problem+json");
     assertThat(third.header("Retry-After")).isEqualTo("5");
     assertThat(start("/v1/runs?wait=PT1S", MINE).status()).isEqualTo(503);
-    assertThat(Served.send(to("/mcp", MINE).header("Accept", "text/event-stream")).status())
+    assertThat(TestHttpServer.send(to("/mcp", MINE).header("Accept", "text/event-stream")).status())
         .isEqualTo(503);
     for (String version : List.of("2025-11-25", "2026-07-28")) {
       assertThat(call(version).status()).as(version).isEqualTo(503);
     }
-    assertThat(Served.send(to("/v1/runs/watched", MINE)).status()).isEqualTo(200);
+    assertThat(TestHttpServer.send(to("/v1/runs/watched", MINE)).status()).isEqualTo(200);
     try (InputStream others = watch(ANOTHERS).body()) {
       assertThat(others.read()).isPositive();
     }
 
     first.body().close();
     HttpResponse<InputStream> next = untilServed();
-    Served.WORLD.happened(new RunId("default", "watched"), "workflow.completed");
+    TestHttpServer.WORLD.happened(new RunId("default", "watched"), "workflow.completed");
     second.body().readAllBytes();
     next.body().readAllBytes();
     untilServed().body().readAllBytes();
@@ -85,7 +88,7 @@ class ConnectionsTest {
   /** Begins to read: a stream counts from then on. */
   private HttpResponse<InputStream> watch(String key) throws IOException, InterruptedException {
     HttpResponse<InputStream> stream =
-        Served.CLIENT.send(history(key).build(), BodyHandlers.ofInputStream());
+        TestHttpServer.CLIENT.send(history(key).build(), BodyHandlers.ofInputStream());
     assertThat(stream.body().read()).isPositive();
     return stream;
   }
@@ -95,7 +98,7 @@ class ConnectionsTest {
   }
 
   private Told start(String path, String key) {
-    return Served.send(
+    return TestHttpServer.send(
         to(path, key)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(RUN)));
@@ -103,7 +106,7 @@ class ConnectionsTest {
 
   /** A tool, over the Model Context Protocol. */
   private Told call(String version) {
-    return Served.send(
+    return TestHttpServer.send(
         to("/mcp", MINE)
             .header("MCP-Protocol-Version", version)
             .header("Mcp-Session-Id", "mcp-0")

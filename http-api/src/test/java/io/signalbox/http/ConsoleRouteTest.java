@@ -99,7 +99,9 @@ class ConsoleRouteTest {
           .isInstanceOf(ProblemException.class);
     }
     assertThat(
-            HttpModule.endpoints(Served.KIT.system(), Served.SETTINGS, Served.doors()).stream()
+            HttpModule.endpoints(
+                    TestHttpServer.KIT.system(), TestHttpServer.SETTINGS, TestHttpServer.doors())
+                .stream()
                 .map(endpoint -> endpoint.segments().getFirst())
                 .filter(first -> !first.isEmpty()))
         .isSubsetOf(ConsoleRoute.API_PATH_PREFIXES);

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleRoutesTest {
   private static JsonNode as(String key, String path) {
-    return Served.send(Served.to(path).setHeader("Authorization", "Bearer " + key).GET()).body();
+    return TestHttpServer.send(
+            TestHttpServer.to(path).setHeader("Authorization", "Bearer " + key).GET())
+        .body();
   }
 
   @Test
@@ -40,36 +42,39 @@ class ConsoleRoutesTest {
 
   @Test
   void approvalsThatAreMineAreOpenOnes() {
-    assertThat(Served.get("/v1/approvals?mine=true").status()).isEqualTo(200);
-    assertThat(Served.get("/v1/approvals?mine=true&status=rejected").status()).isEqualTo(422);
-    assertThat(Served.get("/v1/approvals?mine=perhaps").status()).isEqualTo(422);
+    assertThat(TestHttpServer.get("/v1/approvals?mine=true").status()).isEqualTo(200);
+    assertThat(TestHttpServer.get("/v1/approvals?mine=true&status=rejected").status())
+        .isEqualTo(422);
+    assertThat(TestHttpServer.get("/v1/approvals?mine=perhaps").status()).isEqualTo(422);
   }
 
   @Test
   void aDefinitionIsCheckedAndNotKept() {
-    Served.Told bad =
-        Served.post("/v1/workflows/check", "bad: {}", "Content-Type", "application/yaml");
+    TestHttpServer.Told bad =
+        TestHttpServer.post("/v1/workflows/check", "bad: {}", "Content-Type", "application/yaml");
     assertThat(bad.status()).isEqualTo(200);
     assertThat(bad.body().at("/faults/0/pointer").asText()).isEqualTo("/do/0/x");
-    Served.Told good = Served.post("/v1/workflows/check", "{\"document\":{}}");
+    TestHttpServer.Told good = TestHttpServer.post("/v1/workflows/check", "{\"document\":{}}");
     assertThat(good.body().path("faults").isArray()).isTrue();
     assertThat(good.body().path("faults")).isEmpty();
   }
 
   @Test
   void anExpressionGivesAValueOrAnError() {
-    Served.Told value = Served.post("/v1/expressions", "{\"expression\":\".\",\"input\":null}");
+    TestHttpServer.Told value =
+        TestHttpServer.post("/v1/expressions", "{\"expression\":\".\",\"input\":null}");
     assertThat(value.body().has("value")).isTrue();
     assertThat(value.body().path("value").isNull()).isTrue();
-    Served.Told error = Served.post("/v1/expressions", "{\"expression\":\"?\",\"input\":1}");
+    TestHttpServer.Told error =
+        TestHttpServer.post("/v1/expressions", "{\"expression\":\"?\",\"input\":1}");
     assertThat(error.status()).isEqualTo(200);
     assertThat(error.body().path("error").asText()).isEqualTo("is wrong");
-    assertThat(Served.post("/v1/expressions", "{\"input\":1}").status()).isEqualTo(422);
+    assertThat(TestHttpServer.post("/v1/expressions", "{\"input\":1}").status()).isEqualTo(422);
   }
 
   @Test
   void aRunIsDiagnosed() {
-    assertThat(Served.get("/v1/runs/any/diagnosis").body().path("state").asText())
+    assertThat(TestHttpServer.get("/v1/runs/any/diagnosis").body().path("state").asText())
         .isEqualTo("well");
   }
 
@@ -79,8 +84,8 @@ class ConsoleRoutesTest {
     assertThat(page.path("items").findValuesAsText("status")).containsExactly("faulted", "idle");
     assertThat(page.path("position").asText()).isEqualTo("1-2");
     var stream =
-        Served.CLIENT.send(
-            Served.to("/v1/changes")
+        TestHttpServer.CLIENT.send(
+            TestHttpServer.to("/v1/changes")
                 .header("Accept", "text/event-stream")
                 .header("Last-Event-ID", "1-1")
                 .GET()

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
  * The API validates checks against the catalog that it is given, here {@link TicketDetectorSpec}.
  */
 class DetectorCatalogTest {
-  private static Served.Told putGuardrail(String check) {
-    return Served.with(
+  private static TestHttpServer.Told putGuardrail(String check) {
+    return TestHttpServer.with(
         "PUT", "/v1/guardrails/tickets", "{\"checks\":[" + check.replace('\'', '"') + "]}");
   }
 

@@ -2,13 +2,16 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.protocol.event.CloudEvent;
 import org.junit.jupiter.api.Test;
 
 class EventRoutesTest {
   private static CloudEvent event(String id) {
-    return Served.WORLD.events.stream().filter(e -> e.id().equals(id)).findFirst().orElseThrow();
+    return TestHttpServer.WORLD.events.stream()
+        .filter(e -> e.id().equals(id))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -18,10 +21,12 @@ class EventRoutesTest {
         {"specversion":"1.0","id":"e1","source":"/t","type":"a.b","time":"2026-01-31T12:00:00+01:00",
          "tenantref":"x","data":{"n":1}}\
         """;
-    Told told = Served.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
+    Told told =
+        TestHttpServer.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
     assertThat(told.status()).isEqualTo(202);
     assertThat(told.body().path("fresh").asInt()).isEqualTo(1);
-    Told again = Served.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
+    Told again =
+        TestHttpServer.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
     assertThat(again.status()).isEqualTo(202);
     assertThat(again.body().path("fresh").asInt()).isZero();
     assertThat(event("e1").time()).hasToString("2026-01-31T11:00:00Z");
@@ -34,7 +39,7 @@ class EventRoutesTest {
         """
         {"specversion":"1.0","id":"e9","source":"/t","type":"a.b","priority":3,"urgent":true,"code":"7"}\
         """;
-    Served.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
+    TestHttpServer.post("/v1/events", body, "Content-Type", "application/cloudevents+json");
     assertThat(event("e9").toJson().path("priority").isInt()).isTrue();
     assertThat(event("e9").toJson().path("urgent").isBoolean()).isTrue();
     assertThat(event("e9").toJson().path("code").isTextual()).isTrue();
@@ -44,28 +49,32 @@ class EventRoutesTest {
   void aNumberWithoutEndIsRefusedAndNotStoredAsText() {
     String body =
         "{\"specversion\":\"1.0\",\"id\":\"e8\",\"source\":\"/t\",\"type\":\"a\",\"data\":[-1e400]}";
-    assertThat(Served.post("/v1/events", body).status()).isEqualTo(422);
-    assertThat(Served.WORLD.events).noneMatch(e -> e.id().equals("e8"));
+    assertThat(TestHttpServer.post("/v1/events", body).status()).isEqualTo(422);
+    assertThat(TestHttpServer.WORLD.events).noneMatch(e -> e.id().equals("e8"));
   }
 
   @Test
   void aBatchIsTakenWholeOrNotAtAll() {
     String type = "application/cloudevents-batch+json";
     String good = "{\"specversion\":\"1.0\",\"id\":\"b1\",\"source\":\"/t\",\"type\":\"a\"}";
-    Told bad = Served.post("/v1/events", "[" + good + ",{\"id\":7}]", "Content-Type", type);
+    Told bad = TestHttpServer.post("/v1/events", "[" + good + ",{\"id\":7}]", "Content-Type", type);
     assertThat(bad.status()).isEqualTo(422);
     assertThat(bad.body().path("errors").findValuesAsText("pointer"))
         .contains("/1/specversion", "/1/id", "/1/source", "/1/type");
-    assertThat(Served.WORLD.events).noneMatch(e -> e.id().equals("b1"));
+    assertThat(TestHttpServer.WORLD.events).noneMatch(e -> e.id().equals("b1"));
     String two = "[" + good + "," + good.replace("b1", "b2") + "]";
-    assertThat(Served.post("/v1/events", two, "Content-Type", type).body().path("accepted").asInt())
+    assertThat(
+            TestHttpServer.post("/v1/events", two, "Content-Type", type)
+                .body()
+                .path("accepted")
+                .asInt())
         .isEqualTo(2);
   }
 
   @Test
   void aBinaryEventHasItsAttributesInHeaders() {
     Told told =
-        Served.post(
+        TestHttpServer.post(
             "/v1/events",
             "{\"n\":2}",
             "ce-specversion",
@@ -83,8 +92,8 @@ class EventRoutesTest {
 
   @Test
   void whatIsNoEventIsRefused() {
-    assertThat(Served.post("/v1/events", "{}").status()).isEqualTo(422);
-    assertThat(Served.post("/v1/events", "hello", "Content-Type", "text/plain").status())
+    assertThat(TestHttpServer.post("/v1/events", "{}").status()).isEqualTo(422);
+    assertThat(TestHttpServer.post("/v1/events", "hello", "Content-Type", "text/plain").status())
         .isEqualTo(415);
   }
 }

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** An audit trail that answers with what it was asked. */
+/** An audit trail that echoes the query. */
 final class FakeArchive implements AuditArchive {
   @Override
   public CompletionStage<JsonNode> search(Search search) {

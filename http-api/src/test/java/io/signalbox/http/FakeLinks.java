@@ -4,7 +4,7 @@ import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A keeper of links who knows none. */
+/** An approval link service that has no links. */
 final class FakeLinks {
   private FakeLinks() {}
 

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class FakeRun {
   private FakeRun() {}
 
-  static Behavior<RunCommand> create(World world, RunId id) {
+  static Behavior<RunCommand> create(FakeBackendState world, RunId id) {
     return Behaviors.receiveMessage(
         command -> {
           world.commands.add(command);
@@ -49,7 +49,7 @@ final class FakeRun {
         });
   }
 
-  private static void tell(World world, RunId id, ActorRef<RunReply> replyTo) {
+  private static void tell(FakeBackendState world, RunId id, ActorRef<RunReply> replyTo) {
     replyTo.tell(
         world
             .run(id)
@@ -57,7 +57,7 @@ final class FakeRun {
             .orElseGet(() -> new RunReply.Refused(new Refusal.NotFound("no run " + id.id()))));
   }
 
-  private static RunReply start(World world, RunId id, StartRun order) {
+  private static RunReply start(FakeBackendState world, RunId id, StartRun order) {
     String be = be(order.input());
     if (be.equals("busy")) {
       return new RunReply.Refused(Fakes.BUSY);
@@ -109,7 +109,7 @@ final class FakeRun {
                     "/do/0/a"))
             : Optional.empty(),
         order.labels(),
-        World.T,
+        FakeBackendState.T,
         Optional.empty(),
         waiting,
         List.of(),
@@ -143,7 +143,7 @@ final class FakeRun {
         "user:root",
         List.of("role:compliance"),
         1,
-        World.T,
+        FakeBackendState.T,
         Optional.empty(),
         List.of(),
         0,

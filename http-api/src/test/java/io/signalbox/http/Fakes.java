@@ -29,9 +29,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stand-ins for the other rooms: they keep to the protocol, in memory.
+ * In-memory fakes of the other modules that follow the protocol.
  *
- * <p>Longer than 300 lines because every room that this one asks has its stand-in here.
+ * <p>Longer than 300 lines because it holds the fake of every module that this one calls.
  */
 final class Fakes {
   private static final Map<String, Principal> KEYS =
@@ -42,7 +42,7 @@ final class Fakes {
 
   private Fakes() {}
 
-  static Behavior<CatalogCommand> catalog(World world) {
+  static Behavior<CatalogCommand> catalog(FakeBackendState world) {
     return Behaviors.receiveMessage(
         command -> {
           if (world.awake) {
@@ -52,7 +52,7 @@ final class Fakes {
         });
   }
 
-  private static CatalogReply answer(World world, CatalogCommand command) {
+  private static CatalogReply answer(FakeBackendState world, CatalogCommand command) {
     return switch (command) {
       case CatalogCommand.DeployWorkflow it when it.text().contains("bad") ->
           new CatalogReply.Refused(
@@ -63,7 +63,8 @@ final class Fakes {
                       new ValidationError("/do/1", "is missing"))));
       case CatalogCommand.DeployWorkflow it -> {
         CatalogResource made =
-            World.resource("workflow", "acme", "sent", "1.0.0", Json.object(), it.text());
+            FakeBackendState.resource(
+                "workflow", "acme", "sent", "1.0.0", Json.object(), it.text());
         String key = it.tenant() + "|workflow|acme|sent|1.0.0";
         yield new CatalogReply.Saved(made, world.catalog.put(key, made) == null);
       }
@@ -110,24 +111,30 @@ final class Fakes {
           kept(
               world,
               it.tenant(),
-              World.resource("agent", "", it.agent().name(), "1", it.body(), ""));
+              FakeBackendState.resource("agent", "", it.agent().name(), "1", it.body(), ""));
       case CatalogCommand.PutTool it ->
           kept(
-              world, it.tenant(), World.resource("tool", "", it.tool().name(), "1", it.body(), ""));
+              world,
+              it.tenant(),
+              FakeBackendState.resource("tool", "", it.tool().name(), "1", it.body(), ""));
       case CatalogCommand.PutCrew _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot compile crews."));
       case CatalogCommand.PutPolicy it ->
           kept(
               world,
               it.tenant(),
-              World.resource("policy", "", it.policy().name(), "1", it.body(), ""));
+              FakeBackendState.resource("policy", "", it.policy().name(), "1", it.body(), ""));
       case CatalogCommand.PutGuardrail it ->
           kept(
               world,
               it.tenant(),
-              World.resource("guardrail", "", it.guardrail().name(), "1", it.body(), ""));
+              FakeBackendState.resource(
+                  "guardrail", "", it.guardrail().name(), "1", it.body(), ""));
       case CatalogCommand.Put it ->
-          kept(world, it.tenant(), World.resource(it.kind(), "", it.name(), "1", it.body(), ""));
+          kept(
+              world,
+              it.tenant(),
+              FakeBackendState.resource(it.kind(), "", it.name(), "1", it.body(), ""));
       case CatalogCommand.HasTool it ->
           switch (find(world, key(it.tenant(), "tool", it.tool()))) {
             case CatalogReply.Found _ -> new CatalogReply.Exists();
@@ -146,12 +153,13 @@ final class Fakes {
     return tenant + "|" + kind + "||" + name + "|1";
   }
 
-  private static CatalogReply kept(World world, String tenant, CatalogResource resource) {
+  private static CatalogReply kept(
+      FakeBackendState world, String tenant, CatalogResource resource) {
     String key = key(tenant, resource.kind(), resource.name());
     return new CatalogReply.Saved(resource, world.catalog.put(key, resource) == null);
   }
 
-  private static CatalogReply find(World world, String prefix) {
+  private static CatalogReply find(FakeBackendState world, String prefix) {
     return world.catalog.entrySet().stream()
         .filter(e -> e.getKey().startsWith(prefix))
         .findFirst()
@@ -159,7 +167,7 @@ final class Fakes {
         .orElseGet(() -> new CatalogReply.Refused(new Refusal.NotFound("no " + prefix)));
   }
 
-  private static CatalogReply page(World world, String prefix, int limit) {
+  private static CatalogReply page(FakeBackendState world, String prefix, int limit) {
     List<CatalogResource> all =
         world.catalog.entrySet().stream()
             .filter(e -> e.getKey().startsWith(prefix))
@@ -170,13 +178,13 @@ final class Fakes {
         all.size() > limit ? Optional.of("more") : Optional.empty());
   }
 
-  private static CatalogReply gone(World world, String key) {
+  private static CatalogReply gone(FakeBackendState world, String key) {
     return world.catalog.remove(key) == null
         ? new CatalogReply.Refused(new Refusal.NotFound("no " + key))
         : new CatalogReply.Deleted();
   }
 
-  static Behavior<EventCommand> events(World world) {
+  static Behavior<EventCommand> events(FakeBackendState world) {
     return Behaviors.receiveMessage(
         command -> {
           switch (command) {
@@ -202,7 +210,7 @@ final class Fakes {
         });
   }
 
-  private static void publish(World world, EventCommand.Publish publish) {
+  private static void publish(FakeBackendState world, EventCommand.Publish publish) {
     int before = world.events.size();
     publish.events().stream()
         .filter(
@@ -213,7 +221,7 @@ final class Fakes {
     publish.replyTo().tell(new EventCommand.Reply.Accepted(world.events.size() - before));
   }
 
-  static Behavior<ViewQuery> views(World world) {
+  static Behavior<ViewQuery> views(FakeBackendState world) {
     return Behaviors.receiveMessage(
         query -> {
           switch (query) {
@@ -229,7 +237,7 @@ final class Fakes {
                                     "1.0.0",
                                     it.status().orElse("running"),
                                     Map.of(),
-                                    World.T,
+                                    FakeBackendState.T,
                                     Optional.empty(),
                                     List.of())),
                             Optional.of("c2")));
@@ -255,7 +263,7 @@ final class Fakes {
                                     new WorkflowRef("acme", "hello", "1.0.0"),
                                     "cron",
                                     "0 0 * * *",
-                                    Optional.of(World.T),
+                                    Optional.of(FakeBackendState.T),
                                     Optional.empty(),
                                     Optional.empty())),
                             it.cursor()));
@@ -300,7 +308,7 @@ final class Fakes {
         });
   }
 
-  private static ViewQuery.Reply history(World world, ViewQuery.History it) {
+  private static ViewQuery.Reply history(FakeBackendState world, ViewQuery.History it) {
     List<HistoryEvent> all = world.histories.getOrDefault(it.run(), List.of());
     List<HistoryEvent> wanted =
         all.stream().filter(e -> e.seq() > it.after()).limit(it.limit()).toList();
@@ -347,7 +355,7 @@ final class Fakes {
                                 "k1",
                                 it.principal(),
                                 it.roles(),
-                                World.T,
+                                FakeBackendState.T,
                                 it.expires(),
                                 it.scopes()),
                             "s3cret"));

@@ -2,7 +2,7 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.protocol.RunId;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,23 +19,23 @@ class HistoryTest {
     String body =
         "{\"workflow\":{\"namespace\":\"acme\",\"name\":\"hello\"},\"input\":{\"be\":\"running\"},"
             + "\"id\":\"ID\"}";
-    assertThat(Served.post("/v1/runs", body.replace("ID", id)).status()).isEqualTo(201);
+    assertThat(TestHttpServer.post("/v1/runs", body.replace("ID", id)).status()).isEqualTo(201);
     return id;
   }
 
   @Test
   void pagesGoForwardFromTheCursor() {
     RunId run = new RunId("default", start("paged"));
-    Served.WORLD.happened(run, "task.created");
-    Served.WORLD.happened(run, "task.started");
-    Told first = Served.get("/v1/runs/paged/history?limit=2");
+    TestHttpServer.WORLD.happened(run, "task.created");
+    TestHttpServer.WORLD.happened(run, "task.started");
+    Told first = TestHttpServer.get("/v1/runs/paged/history?limit=2");
     assertThat(first.body().path("items").findValuesAsText("seq")).containsExactly("1", "2");
     String next = first.body().path("nextCursor").asText();
-    Told rest = Served.get("/v1/runs/paged/history?limit=2&after=" + next);
+    Told rest = TestHttpServer.get("/v1/runs/paged/history?limit=2&after=" + next);
     assertThat(rest.body().at("/items/0/type").asText()).isEqualTo("task.started");
     assertThat(rest.body().has("nextCursor")).isFalse();
-    assertThat(Served.get("/v1/runs/nobody/history").status()).isEqualTo(404);
-    assertThat(Served.get("/v1/runs/paged/history?after=x").status()).isEqualTo(422);
+    assertThat(TestHttpServer.get("/v1/runs/nobody/history").status()).isEqualTo(404);
+    assertThat(TestHttpServer.get("/v1/runs/paged/history?after=x").status()).isEqualTo(422);
   }
 
   @Test
@@ -49,9 +49,9 @@ class HistoryTest {
       assertThat(upTo(lines, "id: 1")).contains("event: workflow.started");
       // quiet for longer than the heartbeat
       assertThat(upTo(lines, ": still here")).isNotEmpty();
-      Served.WORLD.happened(run, "task.created");
+      TestHttpServer.WORLD.happened(run, "task.created");
       assertThat(upTo(lines, "id: 2")).contains("event: task.created");
-      Served.WORLD.happened(run, "workflow.completed");
+      TestHttpServer.WORLD.happened(run, "workflow.completed");
       List<String> rest = lines.lines().toList();
       assertThat(rest).contains("id: 3", "event: workflow.completed");
     }
@@ -60,8 +60,8 @@ class HistoryTest {
   @Test
   void aReaderComesBackWhereItLeft() throws Exception {
     RunId run = new RunId("default", start("resumed"));
-    Served.WORLD.happened(run, "task.created");
-    Served.WORLD.happened(run, "workflow.completed");
+    TestHttpServer.WORLD.happened(run, "task.created");
+    TestHttpServer.WORLD.happened(run, "workflow.completed");
     HttpResponse<InputStream> stream = open("/v1/runs/resumed/history", "2");
     String all = new String(stream.body().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(all).contains("id: 3\nevent: workflow.completed\ndata: {").doesNotContain("id: 2");
@@ -71,11 +71,11 @@ class HistoryTest {
 
   private static HttpResponse<InputStream> open(String path, String last)
       throws IOException, InterruptedException {
-    var request = Served.to(path).header("Accept", "text/event-stream");
+    var request = TestHttpServer.to(path).header("Accept", "text/event-stream");
     if (!last.isEmpty()) {
       request.header("Last-Event-ID", last);
     }
-    return Served.CLIENT.send(request.build(), BodyHandlers.ofInputStream());
+    return TestHttpServer.CLIENT.send(request.build(), BodyHandlers.ofInputStream());
   }
 
   /** Reads on to the wanted line and two further. */

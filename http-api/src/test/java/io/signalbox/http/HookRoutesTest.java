@@ -2,7 +2,7 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.protocol.event.CloudEvent;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -28,10 +28,10 @@ class HookRoutesTest {
 
   private static Told deliver(String hook, String type, String body, String... headers) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(Served.BASE.resolve("/v1/hooks/" + hook))
+        HttpRequest.newBuilder(TestHttpServer.BASE.resolve("/v1/hooks/" + hook))
             .POST(BodyPublishers.ofString(body))
             .header("Content-Type", type);
-    return Served.send(headers.length == 0 ? request : request.headers(headers));
+    return TestHttpServer.send(headers.length == 0 ? request : request.headers(headers));
   }
 
   private static Told github(String id, String signature) {
@@ -48,7 +48,10 @@ class HookRoutesTest {
   }
 
   private static CloudEvent event(String id) {
-    return Served.WORLD.events.stream().filter(e -> e.id().equals(id)).findFirst().orElseThrow();
+    return TestHttpServer.WORLD.events.stream()
+        .filter(e -> e.id().equals(id))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -70,7 +73,7 @@ class HookRoutesTest {
     assertThat(told.header("Content-Type")).contains("problem+json");
     assertThat(github("d-2", "sha1=abc").status()).isEqualTo(401);
     assertThat(deliver("github", "application/json", "{]").status()).isEqualTo(401);
-    assertThat(Served.WORLD.events).noneMatch(e -> e.id().equals("d-2"));
+    assertThat(TestHttpServer.WORLD.events).noneMatch(e -> e.id().equals("d-2"));
     assertThat(deliver("unknown", "application/json", "{}").status()).isEqualTo(404);
   }
 

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /** What happens at the door is told to the audit trail. */
 class HttpAuditorTest {
-  private final TestProbe<Object> probe = Served.KIT.createTestProbe();
+  private final TestProbe<Object> probe = TestHttpServer.KIT.createTestProbe();
 
   private AuditNote noted(Predicate<AuditNote> which) {
     return probe.awaitAssert(
         Duration.ofSeconds(5),
         () -> {
-          var found = Served.WORLD.notes.stream().filter(which).findFirst();
+          var found = TestHttpServer.WORLD.notes.stream().filter(which).findFirst();
           assertThat(found).isPresent();
           return found.orElseThrow();
         });
@@ -28,7 +28,10 @@ class HttpAuditorTest {
   @Test
   void aCredentialThatIsNotKnownIsNoted() {
     assertThat(
-            Served.send(Served.to("/v1/schedules").setHeader("Authorization", "Bearer who").GET())
+            TestHttpServer.send(
+                    TestHttpServer.to("/v1/schedules")
+                        .setHeader("Authorization", "Bearer who")
+                        .GET())
                 .status())
         .isEqualTo(401);
     AuditNote note = noted(it -> it.target().equals("GET /v1/schedules"));
@@ -42,8 +45,8 @@ class HttpAuditorTest {
   @Test
   void whatAStrangerNamesIsNotKept() {
     assertThat(
-            Served.send(
-                    Served.to("/v1/roles/of-somebody")
+            TestHttpServer.send(
+                    TestHttpServer.to("/v1/roles/of-somebody")
                         .setHeader("Authorization", "Bearer x")
                         .PUT(BodyPublishers.noBody()))
                 .status())
@@ -55,7 +58,8 @@ class HttpAuditorTest {
   @Test
   void administrationIsNotedWithWhatItMadeAndWithoutSecrets() {
     var made =
-        Served.post("/v1/keys", "{\"principal\": \"service:noting\", \"roles\": [\"runner\"]}");
+        TestHttpServer.post(
+            "/v1/keys", "{\"principal\": \"service:noting\", \"roles\": [\"runner\"]}");
     assertThat(made.status()).isEqualTo(201);
     AuditNote note =
         noted(
@@ -70,11 +74,12 @@ class HttpAuditorTest {
 
   @Test
   void comingInIsNotedOnceAnHour() {
-    Served.get("/v1/schedules");
+    TestHttpServer.get("/v1/schedules");
     noted(HttpAuditorTest::cameIn);
-    List<AuditNote> before = Served.WORLD.notes.stream().filter(HttpAuditorTest::cameIn).toList();
-    Served.get("/v1/schedules");
-    assertThat(Served.WORLD.notes).filteredOn(HttpAuditorTest::cameIn).isEqualTo(before);
+    List<AuditNote> before =
+        TestHttpServer.WORLD.notes.stream().filter(HttpAuditorTest::cameIn).toList();
+    TestHttpServer.get("/v1/schedules");
+    assertThat(TestHttpServer.WORLD.notes).filteredOn(HttpAuditorTest::cameIn).isEqualTo(before);
   }
 
   private static boolean cameIn(AuditNote note) {

@@ -2,7 +2,7 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.runs.RunIds;
 import java.nio.charset.StandardCharsets;
@@ -13,27 +13,28 @@ class IdempotencyFilterTest {
 
   @Test
   void theSameRequestActsOnceAndIsAnsweredTheSame() {
-    Told first = Served.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
-    int acted = Served.WORLD.orders.size();
-    Told second = Served.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
+    Told first = TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
+    int acted = TestHttpServer.WORLD.orders.size();
+    Told second = TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
     assertThat(second.status()).isEqualTo(201);
     assertThat(second.body()).isEqualTo(first.body());
     assertThat(second.header("Location")).isEqualTo(first.header("Location"));
     assertThat(second.header("Idempotency-Replayed")).isEqualTo("true");
-    assertThat(Served.WORLD.orders).hasSize(acted);
+    assertThat(TestHttpServer.WORLD.orders).hasSize(acted);
   }
 
   @Test
   void anotherBodyUnderTheSameKeyIsRefused() {
-    Served.post("/v1/runs", HELLO, "Idempotency-Key", "i-2");
+    TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "i-2");
     String other = HELLO.replace("}}", "},\"input\":{\"a\":1}}");
-    assertThat(Served.post("/v1/runs", other, "Idempotency-Key", "i-2").status()).isEqualTo(422);
+    assertThat(TestHttpServer.post("/v1/runs", other, "Idempotency-Key", "i-2").status())
+        .isEqualTo(422);
   }
 
   @Test
   void theRunIdFollowsFromTheKeySoACrashInTheMiddleActsOnce() {
     String target = "/v1/runs";
-    Told first = Served.post(target, HELLO, "Idempotency-Key", "i-3");
+    Told first = TestHttpServer.post(target, HELLO, "Idempotency-Key", "i-3");
     String id = first.body().path("id").asText();
     assertThat(id)
         .isEqualTo(
@@ -49,20 +50,22 @@ class IdempotencyFilterTest {
   @Test
   void aFinalNoIsKeptAndATransientOneIsNot() {
     String unknown = HELLO.replace("hello", "later");
-    assertThat(Served.post("/v1/runs", unknown, "Idempotency-Key", "i-4").status()).isEqualTo(404);
-    Told kept = Served.post("/v1/runs", unknown, "Idempotency-Key", "i-4");
+    assertThat(TestHttpServer.post("/v1/runs", unknown, "Idempotency-Key", "i-4").status())
+        .isEqualTo(404);
+    Told kept = TestHttpServer.post("/v1/runs", unknown, "Idempotency-Key", "i-4");
     assertThat(kept.header("Idempotency-Replayed")).isEqualTo("true");
     assertThat(kept.header("Content-Type")).contains("problem+json");
     String busy = HELLO.replace("}}", "},\"input\":{\"be\":\"busy\"}}");
-    assertThat(Served.post("/v1/runs", busy, "Idempotency-Key", "i-5").status()).isEqualTo(503);
-    Told again = Served.post("/v1/runs", busy, "Idempotency-Key", "i-5");
+    assertThat(TestHttpServer.post("/v1/runs", busy, "Idempotency-Key", "i-5").status())
+        .isEqualTo(503);
+    Told again = TestHttpServer.post("/v1/runs", busy, "Idempotency-Key", "i-5");
     assertThat(again.status()).isEqualTo(503);
     assertThat(again.header("Idempotency-Replayed")).isEmpty();
   }
 
   @Test
   void aKeyIsNotTooLong() {
-    assertThat(Served.post("/v1/runs", HELLO, "Idempotency-Key", "k".repeat(257)).status())
+    assertThat(TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "k".repeat(257)).status())
         .isEqualTo(422);
   }
 }

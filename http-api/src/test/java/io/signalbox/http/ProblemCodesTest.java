@@ -28,13 +28,13 @@ class ProblemCodesTest {
 
   @Test
   void anUnknownPathHasItsOwnCode() {
-    assertThat(Served.post("/v1/no-such-path", "{}").body().path("code").asText())
+    assertThat(TestHttpServer.post("/v1/no-such-path", "{}").body().path("code").asText())
         .isEqualTo("endpoint_not_found");
   }
 
   @Test
   void theOpenAiFormatKeepsItsOwnCode() {
-    JsonNode error = Served.post("/v1/chat/completions", "{").body().path("error");
+    JsonNode error = TestHttpServer.post("/v1/chat/completions", "{").body().path("error");
     assertThat(error.path("code").asText()).isEqualTo("invalid_request");
     assertThat(error.path("signalbox_code").asText()).isEqualTo("malformed_request");
   }

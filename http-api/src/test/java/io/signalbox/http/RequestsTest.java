@@ -2,7 +2,7 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,25 +17,32 @@ import org.junit.jupiter.api.Test;
 class RequestsTest {
   @Test
   void withoutAKnownKeyNothingIsServed() {
-    HttpRequest.Builder none = HttpRequest.newBuilder(Served.BASE.resolve("/v1/runs"));
-    Told told = Served.send(none);
+    HttpRequest.Builder none = HttpRequest.newBuilder(TestHttpServer.BASE.resolve("/v1/runs"));
+    Told told = TestHttpServer.send(none);
     assertThat(told.status()).isEqualTo(401);
     assertThat(told.header("WWW-Authenticate")).startsWith("Bearer");
     assertThat(told.header("Content-Type")).contains("application/problem+json");
-    assertThat(Served.send(Served.to("/v1/runs").setHeader("Authorization", "Bearer no")).status())
+    assertThat(
+            TestHttpServer.send(
+                    TestHttpServer.to("/v1/runs").setHeader("Authorization", "Bearer no"))
+                .status())
         .isEqualTo(401);
-    assertThat(Served.send(Served.to("/v1/runs").setHeader("Authorization", "Basic abc")).status())
+    assertThat(
+            TestHttpServer.send(
+                    TestHttpServer.to("/v1/runs").setHeader("Authorization", "Basic abc"))
+                .status())
         .isEqualTo(401);
   }
 
   @Test
   void onlyAdministratorsManageKeys() {
     assertThat(
-            Served.send(Served.to("/v1/keys").setHeader("Authorization", "Bearer carol-key"))
+            TestHttpServer.send(
+                    TestHttpServer.to("/v1/keys").setHeader("Authorization", "Bearer carol-key"))
                 .status())
         .isEqualTo(403);
     Told made =
-        Served.post(
+        TestHttpServer.post(
             "/v1/keys",
             "{\"principal\":\"user:ada\",\"roles\":[\"dev\"]}",
             "Idempotency-Key",
@@ -43,7 +50,7 @@ class RequestsTest {
     assertThat(made.status()).isEqualTo(201);
     assertThat(made.body().path("secret").asText()).isEqualTo("s3cret");
     Told again =
-        Served.post(
+        TestHttpServer.post(
             "/v1/keys",
             "{\"principal\":\"user:ada\",\"roles\":[\"dev\"]}",
             "Idempotency-Key",
@@ -51,38 +58,38 @@ class RequestsTest {
     assertThat(again.status()).isEqualTo(201);
     assertThat(again.body().path("id").asText()).isEqualTo("k1");
     assertThat(again.body().has("secret")).isFalse();
-    assertThat(Served.post("/v1/keys", "{\"principal\":\"ada\"}").status()).isEqualTo(422);
-    assertThat(Served.with("DELETE", "/v1/keys/k9", "").status()).isEqualTo(404);
+    assertThat(TestHttpServer.post("/v1/keys", "{\"principal\":\"ada\"}").status()).isEqualTo(422);
+    assertThat(TestHttpServer.with("DELETE", "/v1/keys/k9", "").status()).isEqualTo(404);
   }
 
   @Test
   void anUnknownPathIs404AndAWrongMethod405() {
-    Told nowhere = Served.get("/v1/nowhere");
+    Told nowhere = TestHttpServer.get("/v1/nowhere");
     assertThat(nowhere.status()).isEqualTo(404);
     assertThat(nowhere.body().path("instance").asText()).isEqualTo("/v1/nowhere");
-    assertThat(Served.get("/v1/runs/a/nowhere").status()).isEqualTo(404);
-    assertThat(Served.get("/v1/runs/").status()).isEqualTo(404);
-    Told method = Served.with("PUT", "/v1/runs", "{}");
+    assertThat(TestHttpServer.get("/v1/runs/a/nowhere").status()).isEqualTo(404);
+    assertThat(TestHttpServer.get("/v1/runs/").status()).isEqualTo(404);
+    Told method = TestHttpServer.with("PUT", "/v1/runs", "{}");
     assertThat(method.status()).isEqualTo(405);
     assertThat(method.header("Allow")).isEqualTo("GET, POST");
   }
 
   @Test
   void malformedJsonIsToldWithItsPlace() {
-    Told told = Served.post("/v1/runs", "{\"workflow\":\n  {]}");
+    Told told = TestHttpServer.post("/v1/runs", "{\"workflow\":\n  {]}");
     assertThat(told.status()).isEqualTo(400);
     assertThat(told.body().path("detail").asText()).contains("line 2, column");
-    assertThat(Served.post("/v1/runs", "").status()).isEqualTo(400);
-    assertThat(Served.post("/v1/runs", "{} {}").status()).isEqualTo(400);
-    assertThat(Served.post("/v1/runs", "{\"a\":1,\"a\":2}").status()).isEqualTo(400);
-    assertThat(Served.post("/v1/runs", "[".repeat(5000)).status()).isEqualTo(400);
-    assertThat(Served.post("/v1/runs", "[]").status()).isEqualTo(422);
+    assertThat(TestHttpServer.post("/v1/runs", "").status()).isEqualTo(400);
+    assertThat(TestHttpServer.post("/v1/runs", "{} {}").status()).isEqualTo(400);
+    assertThat(TestHttpServer.post("/v1/runs", "{\"a\":1,\"a\":2}").status()).isEqualTo(400);
+    assertThat(TestHttpServer.post("/v1/runs", "[".repeat(5000)).status()).isEqualTo(400);
+    assertThat(TestHttpServer.post("/v1/runs", "[]").status()).isEqualTo(422);
   }
 
   @Test
   void charactersThatAreNoTextAreRefusedWithTheirPlace() {
     Told told =
-        Served.post(
+        TestHttpServer.post(
             "/v1/runs",
             """
             {"workflow":{"namespace":"acme","name":"hello"},
@@ -90,20 +97,21 @@ class RequestsTest {
     assertThat(told.status()).isEqualTo(422);
     assertThat(told.body().path("errors").findValuesAsText("pointer"))
         .containsExactly("/input/a/0", "/input/b");
-    assertThat(Served.get("/v1/runs?q=a%00b").status()).isEqualTo(400);
-    assertThat(Served.get("/v1/workflows/acme/hello/1%00").status()).isEqualTo(404);
+    assertThat(TestHttpServer.get("/v1/runs?q=a%00b").status()).isEqualTo(400);
+    assertThat(TestHttpServer.get("/v1/workflows/acme/hello/1%00").status()).isEqualTo(404);
   }
 
   @Test
   void aSlashTooManyFitsNothing() {
-    assertThat(Served.get("/v1//runs").status()).isEqualTo(404);
+    assertThat(TestHttpServer.get("/v1//runs").status()).isEqualTo(404);
   }
 
   @Test
   void otherMediaTypesAreNotRead() {
-    assertThat(Served.post("/v1/runs", "a=b", "Content-Type", "text/plain").status())
+    assertThat(TestHttpServer.post("/v1/runs", "a=b", "Content-Type", "text/plain").status())
         .isEqualTo(415);
-    assertThat(Served.post("/v1/runs", "{}", "Content-Encoding", "gzip").status()).isEqualTo(415);
+    assertThat(TestHttpServer.post("/v1/runs", "{}", "Content-Encoding", "gzip").status())
+        .isEqualTo(415);
   }
 
   /**
@@ -111,7 +119,7 @@ class RequestsTest {
    */
   @Test
   void aBodyOver16MiBIsTooLargeBeforeItIsSent() throws IOException {
-    HttpRequest request = Served.to("/v1/runs").build();
+    HttpRequest request = TestHttpServer.to("/v1/runs").build();
     StringBuilder head = new StringBuilder("POST /v1/runs HTTP/1.1\r\nHost: localhost\r\n");
     request
         .headers()
@@ -134,8 +142,8 @@ class RequestsTest {
   void aBodyOfUnknownLengthIsTooLargeOnceItIsOver16MiB() {
     byte[] large = new byte[16 * 1024 * 1024 + 1];
     Told chunked =
-        Served.send(
-            Served.to("/v1/runs")
+        TestHttpServer.send(
+            TestHttpServer.to("/v1/runs")
                 .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))
                 .header("Content-Type", "application/json"));
     assertThat(chunked.status()).isEqualTo(413);
@@ -151,7 +159,7 @@ class RequestsTest {
   }
 
   private static String raw(String request) throws IOException {
-    try (Socket socket = new Socket(Served.BASE.getHost(), Served.BASE.getPort())) {
+    try (Socket socket = new Socket(TestHttpServer.BASE.getHost(), TestHttpServer.BASE.getPort())) {
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       socket.shutdownOutput();
       InputStream in = socket.getInputStream();
@@ -163,9 +171,9 @@ class RequestsTest {
 
   @Test
   void anActorThatDoesNotAnswerIs503() {
-    Served.WORLD.awake = false;
-    Told told = Served.get("/v1/tools");
-    Served.WORLD.awake = true;
+    TestHttpServer.WORLD.awake = false;
+    Told told = TestHttpServer.get("/v1/tools");
+    TestHttpServer.WORLD.awake = true;
     assertThat(told.status()).isEqualTo(503);
     assertThat(told.header("Retry-After")).isEqualTo("2");
     assertThat(told.body().path("detail").asText()).doesNotContain("Actor");
@@ -174,29 +182,34 @@ class RequestsTest {
   @Test
   void healthIsOpenToAll() {
     for (String what : new String[] {"live", "ready", "started"}) {
-      Told told = Served.send(HttpRequest.newBuilder(Served.BASE.resolve("/health/" + what)));
+      Told told =
+          TestHttpServer.send(
+              HttpRequest.newBuilder(TestHttpServer.BASE.resolve("/health/" + what)));
       assertThat(told.status()).isEqualTo(200);
       assertThat(told.body().path("status").asText()).isEqualTo("up");
     }
-    assertThat(Served.get("/health/ready").body().at("/checks/0/name").asText())
+    assertThat(TestHttpServer.get("/health/ready").body().at("/checks/0/name").asText())
         .isEqualTo("database");
   }
 
   @Test
   void theGatewayDescribesItself() {
-    assertThat(Served.get("/openapi.json").body().path("openapi").asText()).isEqualTo("3.1.0");
-    assertThat(Served.get("/metrics").raw().body()).startsWith("# metrics");
-    Told front = Served.get("/");
+    assertThat(TestHttpServer.get("/openapi.json").body().path("openapi").asText())
+        .isEqualTo("3.1.0");
+    assertThat(TestHttpServer.get("/metrics").raw().body()).startsWith("# metrics");
+    Told front = TestHttpServer.get("/");
     assertThat(front.header("Content-Type")).startsWith("text/html");
     assertThat(front.raw().body()).contains("/openapi.json");
     assertThat(
-            Served.send(Served.to("/health/live").method("HEAD", BodyPublishers.noBody())).status())
+            TestHttpServer.send(
+                    TestHttpServer.to("/health/live").method("HEAD", BodyPublishers.noBody()))
+                .status())
         .isEqualTo(200);
   }
 
   @Test
   void theClusterIsTold() {
-    Told told = Served.get("/v1/cluster");
+    Told told = TestHttpServer.get("/v1/cluster");
     assertThat(told.status()).isEqualTo(200);
     assertThat(told.body().at("/members/0/status").asText()).isEqualTo("up");
     assertThat(told.body().path("leader").asText()).startsWith("pekko://");

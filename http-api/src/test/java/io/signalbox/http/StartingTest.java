@@ -2,7 +2,7 @@ package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.Served.Told;
+import io.signalbox.http.TestHttpServer.Told;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.List;
@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class StartingTest {
   @Test
-  void beforeTheOtherRoomsAreThereAndOnceTheNodeLeavesOnlyHealthAnswers() {
+  void onlyHealthRespondsDuringStartupAndShutdown() {
     CompletableFuture<HttpDependencies> doors = new CompletableFuture<>();
     HttpModule.Listening there =
         HttpModule.start(
-                Served.KIT.system(),
-                Served.SETTINGS,
+                TestHttpServer.KIT.system(),
+                TestHttpServer.SETTINGS,
                 () -> "",
                 () -> List.of(new HealthCheck("database", doors.isDone(), "cannot be reached")),
                 doors)
@@ -34,7 +34,7 @@ class StartingTest {
     assertThat(runs.header("Retry-After")).isNotEmpty();
     assertThat(runs.header("Content-Type")).contains("problem+json");
 
-    doors.complete(Served.doors());
+    doors.complete(TestHttpServer.doors());
     assertThat(get(base, "/health/ready").status()).isEqualTo(200);
     assertThat(get(base, "/health/started").status()).isEqualTo(200);
     assertThat(get(base, "/v1/runs").status()).isEqualTo(200);
@@ -46,7 +46,7 @@ class StartingTest {
   }
 
   private static Told get(URI base, String path) {
-    return Served.send(
+    return TestHttpServer.send(
         HttpRequest.newBuilder(base.resolve(path)).header("Authorization", "Bearer admin-key"));
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.signalbox.agents.Watches;
+import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class DetectorRegistryTest {
-  private static final DetectorRegistry BUILT_IN = Watches.standard().detectors();
+  private static final DetectorRegistry BUILT_IN = TestGuardrails.standard().detectors();
 
   private record TicketDescriptor() implements DetectorDescriptor {
     @Override

@@ -1,11 +1,11 @@
 package io.signalbox.agents.session;
 
-import static io.signalbox.agents.session.Samples.agent;
-import static io.signalbox.agents.session.Samples.call;
-import static io.signalbox.agents.session.Samples.converse;
-import static io.signalbox.agents.session.Samples.json;
-import static io.signalbox.agents.session.Samples.text;
-import static io.signalbox.agents.session.Samples.wants;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.json;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.model.provider.ModelRequest;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PromptBuilderTest {
-  private final Play play = new Play();
+  private final SessionSimulator play = new SessionSimulator();
 
   private ModelRequest prompt() {
     return PromptBuilder.build(

@@ -1,13 +1,13 @@
 package io.signalbox.agents.session;
 
-import static io.signalbox.agents.session.Samples.RUN;
-import static io.signalbox.agents.session.Samples.agent;
-import static io.signalbox.agents.session.Samples.call;
-import static io.signalbox.agents.session.Samples.converse;
-import static io.signalbox.agents.session.Samples.done;
-import static io.signalbox.agents.session.Samples.json;
-import static io.signalbox.agents.session.Samples.text;
-import static io.signalbox.agents.session.Samples.wants;
+import static io.signalbox.agents.session.SessionFixtures.RUN;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.json;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.SessionId;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SessionDeciderTest {
-  private final Play play = new Play();
+  private final SessionSimulator play = new SessionSimulator();
 
   @Test
   void aMessageIsNotedAndTheModelAsked() {
@@ -170,7 +170,7 @@ class SessionDeciderTest {
         IntStream.of(401, 403, 422, 500)
             .mapToObj(
                 status ->
-                    new Play()
+                    new SessionSimulator()
                         .converse(converse("k1", agent()))
                         .model("k1", 1, new ModelAnswer.Failed(status, "no"))
                         .told())

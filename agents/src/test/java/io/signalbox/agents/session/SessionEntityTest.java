@@ -1,10 +1,10 @@
 package io.signalbox.agents.session;
 
-import static io.signalbox.agents.session.Samples.SESSION;
-import static io.signalbox.agents.session.Samples.agent;
-import static io.signalbox.agents.session.Samples.converse;
-import static io.signalbox.agents.session.Samples.done;
-import static io.signalbox.agents.session.Samples.scripted;
+import static io.signalbox.agents.session.SessionFixtures.SESSION;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.model.provider.PromptMessage;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class SessionEntityTest {
   private static final String READS_A_DIFF =
       "[{'tool':'github.get-diff','arguments':{'number':'{{data.number}}'}},{'reply':'all fine'}]";
-  private final Stand stand = new Stand();
+  private final SessionEntityHarness stand = new SessionEntityHarness();
   private final TestProbe<RunCommand> run = stand.run;
 
   @AfterEach
@@ -100,12 +100,12 @@ class SessionEntityTest {
               try {
                 int call = calls.incrementAndGet();
                 under.countDown();
-                return call == 1 ? late.take() : Samples.text("second");
+                return call == 1 ? late.take() : SessionFixtures.text("second");
               } catch (InterruptedException e) {
                 return new ModelAnswer.Failed(500, "interrupted");
               }
             },
-            Stand.SETTINGS);
+            SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));
     assertThat(under.await(30, TimeUnit.SECONDS)).isTrue();
     session.restart();
@@ -116,7 +116,7 @@ class SessionEntityTest {
 
   @Test
   void aFailedWriteIsSurvivedAndTheMessageSentAgainGoesThrough() {
-    var behavior = stand.entity(_ -> Samples.text("hi"), Stand.SETTINGS);
+    var behavior = stand.entity(_ -> SessionFixtures.text("hi"), SessionEntityHarness.SETTINGS);
     var journal = stand.session().persistenceTestKit();
     journal.clearAll();
     journal.failNextPersisted("session|" + SESSION.text());
@@ -142,7 +142,7 @@ class SessionEntityTest {
                     return new ModelAnswer.Failed(500, "interrupted");
                   }
                 },
-                Stand.SETTINGS));
+                SessionEntityHarness.SETTINGS));
     session.tell(converse("k9", agent()));
     begun.await();
     stand.kit.stop(session);
@@ -198,7 +198,7 @@ class SessionEntityTest {
             0,
             Duration.ofMillis(1),
             Duration.ofMillis(1));
-    stand.session(_ -> Samples.text("hi"), brief);
+    stand.session(_ -> SessionFixtures.text("hi"), brief);
     assertThat(stand.shard.receiveMessage()).isInstanceOf(Passivate.class);
   }
 
@@ -209,13 +209,13 @@ class SessionEntityTest {
             request -> {
               try {
                 return request.scriptInputs().path("message").asText().isEmpty()
-                    ? Samples.text("never")
+                    ? SessionFixtures.text("never")
                     : new LinkedBlockingQueue<ModelAnswer>().take();
               } catch (InterruptedException e) {
                 return new ModelAnswer.Failed(500, "interrupted");
               }
             },
-            Stand.SETTINGS);
+            SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));
     var result = session.runCommand(new SessionCommand.Abandon("k1"));
     assertThat(result.events().getFirst().batch().facts())

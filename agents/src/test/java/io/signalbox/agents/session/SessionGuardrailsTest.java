@@ -3,8 +3,8 @@ package io.signalbox.agents.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.BlobsInMemory;
-import io.signalbox.agents.Watches;
+import io.signalbox.agents.InMemoryBlobStore;
+import io.signalbox.agents.TestGuardrails;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.BlobExternalizer;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Data too large to travel with a message is read by guardrails like all other. */
 class SessionGuardrailsTest {
-  private final BlobsInMemory blobs = new BlobsInMemory();
-  private final SessionGuardrails talk = new SessionGuardrails(Watches.standard(), blobs);
+  private final InMemoryBlobStore blobs = new InMemoryBlobStore();
+  private final SessionGuardrails talk = new SessionGuardrails(TestGuardrails.standard(), blobs);
 
   private SessionCommand.Converse large(GuardrailAction action) {
     JsonNode data =
@@ -38,10 +38,10 @@ class SessionGuardrailsTest {
             GuardrailAction.BLOCK);
     var message =
         new SessionCommand.Converse(
-            Samples.RUN,
+            SessionFixtures.RUN,
             "k1",
             1,
-            Samples.agent(),
+            SessionFixtures.agent(),
             List.of(),
             "Review this",
             data,

@@ -1,7 +1,7 @@
 package io.signalbox.agents.session;
 
-import static io.signalbox.agents.session.Samples.agent;
-import static io.signalbox.agents.session.Samples.converse;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.converse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SessionModelServiceTest {
-  private final Stand stand = new Stand();
+  private final SessionEntityHarness stand = new SessionEntityHarness();
 
   @AfterEach
   void stop() {
@@ -30,9 +30,9 @@ class SessionModelServiceTest {
                 calls.incrementAndGet() < 3
                     ? new ModelAnswer.Failed(503, "busy", Optional.of(Duration.ofMillis(2)))
                     : request.scriptInputs().path("message").asText().isEmpty()
-                        ? Samples.text("never")
+                        ? SessionFixtures.text("never")
                         : new ModelAnswer.Failed(401, "who are you"),
-            Stand.SETTINGS);
+            SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));
     var failed = (Outcome.Failed) stand.outcome();
     assertThat(failed.status()).isEqualTo(401);
@@ -41,12 +41,13 @@ class SessionModelServiceTest {
 
   @Test
   void aModelIsGivenUpAfterTheLastTryAndWhenItAsksForTooMuchTime() {
-    var session = stand.session(_ -> new ModelAnswer.Failed(503, "busy"), Stand.SETTINGS);
+    var session =
+        stand.session(_ -> new ModelAnswer.Failed(503, "busy"), SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));
     assertThat(((Outcome.Failed) stand.outcome()).status()).isEqualTo(503);
     assertThat(stand.asked).hasSize(3);
     var slow = new ModelAnswer.Failed(429, "later", Optional.of(Duration.ofHours(1)));
-    var other = stand.session(_ -> slow, Stand.SETTINGS);
+    var other = stand.session(_ -> slow, SessionEntityHarness.SETTINGS);
     other.runCommand(converse("k2", agent()));
     assertThat(((Outcome.Failed) stand.outcome()).retryAfter()).contains(Duration.ofHours(1));
     assertThat(stand.asked).hasSize(4);
@@ -79,7 +80,7 @@ class SessionModelServiceTest {
             _ -> {
               throw new IllegalStateException("a bug");
             },
-            Stand.SETTINGS);
+            SessionEntityHarness.SETTINGS);
     broken.runCommand(converse("k2", agent()));
     assertThat(((Outcome.Failed) stand.outcome()).status()).isEqualTo(500);
   }

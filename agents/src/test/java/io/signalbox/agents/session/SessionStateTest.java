@@ -1,11 +1,11 @@
 package io.signalbox.agents.session;
 
-import static io.signalbox.agents.session.Samples.agent;
-import static io.signalbox.agents.session.Samples.call;
-import static io.signalbox.agents.session.Samples.converse;
-import static io.signalbox.agents.session.Samples.done;
-import static io.signalbox.agents.session.Samples.text;
-import static io.signalbox.agents.session.Samples.wants;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class SessionStateTest {
-  private final Play play = new Play();
+  private final SessionSimulator play = new SessionSimulator();
 
   @Test
   void everyTurnCarriesTheDigestOfTheOneBefore() {

@@ -1,12 +1,12 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.StandIn.Received;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Received;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.run.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * beside the others.
  */
 class AuthenticationTest {
-  private final Workbench bench = Workbench.with("");
+  private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
 
   @AfterEach
   void close() {
@@ -33,7 +33,7 @@ class AuthenticationTest {
   @Test
   void digestAnswersTheChallengeAndSendsTheBodyAgain() {
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             request ->
                 request.header("Authorization").startsWith("Digest ")
                     ? Reply.json(200, "{\"in\":true}")
@@ -60,7 +60,7 @@ class AuthenticationTest {
   @Test
   void aWrongPasswordIsAnAuthenticationErrorAfterOneTry() {
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             _ ->
                 Reply.json(401, "{}")
                     .with("WWW-Authenticate", "Digest realm=\"r\", nonce=\"n\", qop=\"auth\""))) {
@@ -81,7 +81,8 @@ class AuthenticationTest {
   @Test
   void a403IsAnAuthorizationErrorAndOthersAreOfCommunication() {
     try (var server =
-        StandIn.of(request -> Reply.json(Integer.parseInt(request.path().substring(1)), "{}"))) {
+        StubHttpService.of(
+            request -> Reply.json(Integer.parseInt(request.path().substring(1)), "{}"))) {
       assertThat(failure(bench.http(PlainHttpTest.get(server.url() + "/403"))).kind())
           .isEqualTo("authorization");
       assertThat(failure(bench.http(PlainHttpTest.get(server.url() + "/401"))).kind())
@@ -237,13 +238,14 @@ class AuthenticationTest {
   @Test
   void aRefusingTokenEndpointIsToldByItsOwnWordsAndAFailingOneIsOfCommunication() {
     try (var server =
-        StandIn.of(_ -> Reply.json(400, "{\"error\":\"invalid_client\",\"sent\":\"s3cr3t&\"}"))) {
+        StubHttpService.of(
+            _ -> Reply.json(400, "{\"error\":\"invalid_client\",\"sent\":\"s3cr3t&\"}"))) {
       var failed = failure(bench.http(client(server.url(), "client_secret_post")));
       assertThat(failed.kind()).isEqualTo("authentication");
       assertThat(failed.status()).isEqualTo(401);
       assertThat(failed.detail()).contains("invalid_client");
     }
-    try (var server = StandIn.of(_ -> Reply.json(503, "{}").with("Retry-After", "7"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(503, "{}").with("Retry-After", "7"))) {
       var failed = failure(bench.http(client(server.url(), "client_secret_post")));
       assertThat(failed.kind()).isEqualTo("communication");
       assertThat(failed.status()).isEqualTo(503);
@@ -253,9 +255,10 @@ class AuthenticationTest {
 
   @Test
   void changingCallsCarryTheirKeyUnlessTheyBringOne() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       bench.http(PlainHttpTest.post(server.url()));
-      assertThat(server.received().getFirst().header("Idempotency-Key")).isEqualTo(Workbench.KEY);
+      assertThat(server.received().getFirst().header("Idempotency-Key"))
+          .isEqualTo(ToolExecutionHarness.KEY);
       bench.http(PlainHttpTest.get(server.url()));
       assertThat(server.received().get(1).header("Idempotency-Key")).isEmpty();
       bench.http(
@@ -299,11 +302,11 @@ class AuthenticationTest {
     private final String more;
     private volatile boolean refreshing = true;
     private volatile String issuer = "";
-    private final StandIn server;
+    private final StubHttpService server;
 
     TokenServer(String more) {
       this.more = more;
-      this.server = StandIn.of(this::answer);
+      this.server = StubHttpService.of(this::answer);
     }
 
     private Reply answer(Received request) {

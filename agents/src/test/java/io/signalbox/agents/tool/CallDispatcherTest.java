@@ -1,11 +1,11 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.Watches;
-import io.signalbox.agents.tool.BrokenStandIn.Manner;
+import io.signalbox.agents.TestGuardrails;
+import io.signalbox.agents.tool.MisbehavingServer.Manner;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
@@ -33,45 +33,46 @@ class CallDispatcherTest {
     KIT.shutdownTestKit();
   }
 
-  private static ToolCircuitBreakers fuses(ToolSettings settings) {
+  private static ToolCircuitBreakers circuitBreakers(ToolSettings settings) {
     return new ToolCircuitBreakers(
         settings.circuitBreaker(), KIT.system().classicSystem().scheduler());
   }
 
   @Test
   void theAnswerGoesToTheRunWithTheSameKeyAndAttempt() {
-    var settings = Workbench.settings("", Optional.empty());
+    var settings = ToolExecutionHarness.settings("", Optional.empty());
     var run = KIT.createTestProbe(RunCommand.class);
-    var hands =
+    var dispatcher =
         KIT.spawn(
             CallDispatcher.create(
                 settings,
                 (_, command) -> run.ref().tell(command),
                 uncounted(),
-                Watches.standard(),
-                fuses(settings)));
-    hands.tell(call(find(settings, "echo"), "{\"a\": 1}", 3));
+                TestGuardrails.standard(),
+                circuitBreakers(settings)));
+    dispatcher.tell(call(find(settings, "echo"), "{\"a\": 1}", 3));
     var performed = run.expectMessageClass(RunCommand.Performed.class);
     assertThat(performed.key()).isEqualTo("r1-7");
     assertThat(performed.attempt()).isEqualTo(3);
-    assertThat(Workbench.result(performed.outcome())).isEqualTo(json("{\"a\": 1}"));
+    assertThat(ToolExecutionHarness.result(performed.outcome())).isEqualTo(json("{\"a\": 1}"));
   }
 
   @Test
   void beyondTheBoundCallsWaitAndThenAreAnsweredAtOnceWithATimeToComeBack() {
-    var settings = Workbench.settings("max-in-flight = 1, http.timeout = 1s", Optional.empty());
+    var settings =
+        ToolExecutionHarness.settings("max-in-flight = 1, http.timeout = 1s", Optional.empty());
     var run = KIT.createTestProbe(RunCommand.class);
-    var hands =
+    var dispatcher =
         KIT.spawn(
             CallDispatcher.create(
                 settings,
                 (_, command) -> run.ref().tell(command),
                 uncounted(),
-                Watches.standard(),
-                fuses(settings)));
-    try (var server = BrokenStandIn.that(Manner.HANG)) {
+                TestGuardrails.standard(),
+                circuitBreakers(settings)));
+    try (var server = MisbehavingServer.that(Manner.HANG)) {
       for (int i = 0; i < 3; i++) {
-        hands.tell(Workbench.httpOrder(PlainHttpTest.post(server.url())));
+        dispatcher.tell(ToolExecutionHarness.httpOrder(PlainHttpTest.post(server.url())));
       }
       var refused = failure(run.expectMessageClass(RunCommand.Performed.class).outcome());
       assertThat(refused.status()).isEqualTo(503);
@@ -85,7 +86,7 @@ class CallDispatcherTest {
 
   @Test
   void everyBuiltinDeclaresWhatItTakesAndRisks() {
-    var builtins = CallDispatcher.builtins(Workbench.settings("", Optional.empty()));
+    var builtins = CallDispatcher.builtins(ToolExecutionHarness.settings("", Optional.empty()));
     assertThat(builtins.stream().map(ToolDefinition::name))
         .containsExactlyInAnyOrder(
             "echo",
@@ -112,7 +113,7 @@ class CallDispatcherTest {
 
   @Test
   void argumentsThatDoNotFitAreAllNamedAndNothingIsSent() {
-    try (var bench = Workbench.with("")) {
+    try (var bench = ToolExecutionHarness.with("")) {
       var failed =
           failure(bench.call("github.set-status", "{\"owner\": \"o\", \"state\": \"fine\"}"));
       assertThat(failed.kind()).isEqualTo("validation");

@@ -1,12 +1,12 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.BrokenStandIn.Manner;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.MisbehavingServer.Manner;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -23,7 +23,7 @@ class HttpToolTest {
       {"type": "object", "properties": {"id": {"type": "string"}, "n": {"type": "integer"}},
        "required": ["id"]}\
       """;
-  private final Workbench bench = Workbench.with("");
+  private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
 
   @AfterEach
   void close() {
@@ -32,7 +32,7 @@ class HttpToolTest {
 
   @Test
   void argumentsFillTheAddressAndCannotClimbOutOfIt() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var tool = reading("{\"url\": \"%s/items/{id}\"}".formatted(server.url()));
       result(bench.call(tool, "{\"id\": \"../admin?x=1#y\", \"n\": 3}"));
       var got = server.received().getFirst();
@@ -44,7 +44,7 @@ class HttpToolTest {
 
   @Test
   void placesInQueryHeadersAndBodyKeepTheirTypes() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var tool =
           writing(
               """
@@ -66,7 +66,7 @@ class HttpToolTest {
 
   @Test
   void withoutABodyOfItsOwnAPostCarriesTheArgumentsLeftOver() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var rest = "{\"method\": \"post\", \"url\": \"%s/{id}\"}".formatted(server.url());
       bench.call(writing(rest), "{\"id\": \"a\", \"n\": 3}");
       assertThat(server.received().get(0).json()).isEqualTo(json("{\"n\": 3}"));
@@ -80,9 +80,9 @@ class HttpToolTest {
   @Test
   void aProbeLooksForTheKeyAndBelievesOnlyAClearAnswer() {
     try (var server =
-            StandIn.of(got -> Reply.json(got.path().endsWith("/r1-7") ? 200 : 500, "{}"));
-        var none = StandIn.of(_ -> Reply.json(404, "{}"));
-        var torn = StandIn.of(_ -> Reply.json(500, "{}"))) {
+            StubHttpService.of(got -> Reply.json(got.path().endsWith("/r1-7") ? 200 : 500, "{}"));
+        var none = StubHttpService.of(_ -> Reply.json(404, "{}"));
+        var torn = StubHttpService.of(_ -> Reply.json(500, "{}"))) {
       var found = bench.probe(looking(server), "{\"id\": \"a b\"}");
       assertThat(found).isInstanceOf(Outcome.Succeeded.class);
       assertThat(server.received().getFirst().method()).isEqualTo("GET");
@@ -94,7 +94,7 @@ class HttpToolTest {
     }
   }
 
-  private static ToolDefinition looking(StandIn server) {
+  private static ToolDefinition looking(StubHttpService server) {
     return writing(
         """
         {"method": "post", "url": "%s/items",
@@ -105,10 +105,10 @@ class HttpToolTest {
 
   @Test
   void aCredentialGoesToItsOwnOriginOnly() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"));
-        var other = StandIn.of(_ -> Reply.json(200, "{}"));
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"));
+        var other = StubHttpService.of(_ -> Reply.json(200, "{}"));
         var bench =
-            Workbench.with(
+            ToolExecutionHarness.with(
                 "credentials.shop { origin = \"%s\", header = X-Api-Key, value = s3cr3t }"
                     .formatted(server.url()))) {
       var config = "{\"url\": \"%s/{id}\", \"credential\": \"shop\", \"output\": \"response\"}";
@@ -123,7 +123,7 @@ class HttpToolTest {
 
   @Test
   void aWriteWithoutAnAnswerIsUnknownAndAReadIsNot() {
-    try (var server = BrokenStandIn.that(Manner.RESET)) {
+    try (var server = MisbehavingServer.that(Manner.RESET)) {
       var config = "{\"method\": \"post\", \"url\": \"%s\"}".formatted(server.url());
       assertThat(bench.call(writing(config), "{\"id\": \"a\"}"))
           .isInstanceOf(Outcome.Unknown.class);
@@ -133,7 +133,7 @@ class HttpToolTest {
 
   @Test
   void aResultThatIsNotWhatWasDeclaredIsAFault() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{\"price\": \"free\"}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{\"price\": \"free\"}"))) {
       var declared =
           declaring(
               reading("{\"url\": \"%s\"}".formatted(server.url())),
@@ -146,11 +146,13 @@ class HttpToolTest {
   }
 
   private static ToolDefinition reading(String config) {
-    return Workbench.tool("http", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT, PARAMETERS, config);
+    return ToolExecutionHarness.tool(
+        "http", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT, PARAMETERS, config);
   }
 
   private static ToolDefinition writing(String config) {
-    return Workbench.tool("http", ToolRisk.WRITE, OnUnknownOutcome.ASK, PARAMETERS, config);
+    return ToolExecutionHarness.tool(
+        "http", ToolRisk.WRITE, OnUnknownOutcome.ASK, PARAMETERS, config);
   }
 
   private static ToolDefinition declaring(ToolDefinition tool, String result) {

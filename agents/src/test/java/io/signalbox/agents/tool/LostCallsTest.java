@@ -2,12 +2,12 @@ package io.signalbox.agents.tool;
 
 import static io.signalbox.agents.tool.PlainHttpTest.get;
 import static io.signalbox.agents.tool.PlainHttpTest.post;
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.BrokenStandIn.Manner;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.MisbehavingServer.Manner;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the run hears when the other side is away, breaks off or never answers. */
+/** Tests the outcome of a call when the service is unreachable, disconnects or never responds. */
 class LostCallsTest {
-  private final Workbench bench = Workbench.with("");
-  private final Workbench hurried = Workbench.with("http.timeout = 700ms");
+  private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
+  private final ToolExecutionHarness hurried = ToolExecutionHarness.with("http.timeout = 700ms");
 
   @AfterEach
   void close() {
@@ -31,7 +31,7 @@ class LostCallsTest {
 
   @Test
   void aRefusedConnectionIsACertainFailureForReadsAndWrites() {
-    var gone = StandIn.of(_ -> Reply.json(200, "{}"));
+    var gone = StubHttpService.of(_ -> Reply.json(200, "{}"));
     gone.close();
     for (var arguments : new String[] {get(gone.url()), post(gone.url())}) {
       var failed = failure(bench.http(arguments));
@@ -45,8 +45,8 @@ class LostCallsTest {
       value = Manner.class,
       names = {"HANG", "RESET", "BABBLE", "BREAK_OFF"})
   void aWriteThatWasSentAndNotAnsweredIsUnknown(Manner manner) {
-    Workbench waiting = manner == Manner.HANG ? hurried : bench;
-    try (var server = BrokenStandIn.that(manner)) {
+    ToolExecutionHarness waiting = manner == Manner.HANG ? hurried : bench;
+    try (var server = MisbehavingServer.that(manner)) {
       assertThat(waiting.http(post(server.url()))).isInstanceOf(Outcome.Unknown.class);
       assertThat(server.received()).hasSize(1);
     }
@@ -54,7 +54,7 @@ class LostCallsTest {
 
   @Test
   void aReadThatIsNotAnsweredTimesOut() {
-    try (var server = BrokenStandIn.that(Manner.HANG)) {
+    try (var server = MisbehavingServer.that(Manner.HANG)) {
       var failed = failure(hurried.http(get(server.url())));
       assertThat(failed.kind()).isEqualTo("timeout");
       assertThat(failed.status()).isEqualTo(408);
@@ -66,7 +66,7 @@ class LostCallsTest {
       value = Manner.class,
       names = {"RESET", "BABBLE", "BREAK_OFF"})
   void aReadWhoseConnectionBreaksIsAPlainFailure(Manner manner) {
-    try (var server = BrokenStandIn.that(manner)) {
+    try (var server = MisbehavingServer.that(manner)) {
       var failed = failure(bench.http(get(server.url())));
       assertThat(failed.kind()).isEqualTo("communication");
       assertThat(failed.status()).isEqualTo(502);
@@ -75,7 +75,7 @@ class LostCallsTest {
 
   @Test
   void noTlsAtTheOtherSideIsAFailureAndNeverClaimedToBeMore() {
-    try (var server = BrokenStandIn.that(Manner.GREET)) {
+    try (var server = MisbehavingServer.that(Manner.GREET)) {
       var given = get(server.url().replace("http:", "https:"));
       // the JDK's client now and then tells a failed handshake only as a lost connection
       assertThat(failure(bench.http(given)).status()).isIn(502, 503);
@@ -84,11 +84,11 @@ class LostCallsTest {
 
   @Test
   void nothingIsSentOnceTheLeaseIsOver() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var late =
           new Perform(
-              Workbench.RUN,
-              Workbench.KEY,
+              ToolExecutionHarness.RUN,
+              ToolExecutionHarness.KEY,
               1,
               Perform.Mode.SEND,
               CallKind.HTTP,
@@ -102,9 +102,9 @@ class LostCallsTest {
 
   @Test
   void aProbeThatCannotLookSettlesNothing() {
-    var gone = StandIn.of(_ -> Reply.json(200, "{}"));
+    var gone = StubHttpService.of(_ -> Reply.json(200, "{}"));
     gone.close();
-    try (var bench = Workbench.with("github.base-url = \"" + gone.url() + "\"")) {
+    try (var bench = ToolExecutionHarness.with("github.base-url = \"" + gone.url() + "\"")) {
       var looked =
           bench.probe(
               "github.create-comment",

@@ -3,7 +3,7 @@ package io.signalbox.agents.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpSessionClient;
 import io.signalbox.protocol.Json;
@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Servers over HTTP that refuse a call, in the ways that servers do. */
+/** Tests the ways in which MCP servers reject a call over HTTP. */
 @Timeout(60)
 class McpHttpTest {
   private static final String ERROR =
@@ -38,8 +38,8 @@ class McpHttpTest {
   }
 
   private Outcome call(ToolRisk risk, IntFunction<Reply> answers) {
-    ToolSettings settings = Workbench.settings("", Optional.empty());
-    try (StandIn server = StandIn.of(it -> answer(it, answers));
+    ToolSettings settings = ToolExecutionHarness.settings("", Optional.empty());
+    try (StubHttpService server = StubHttpService.of(it -> answer(it, answers));
         McpConnectionPool servers =
             McpConnectionPool.open(
                 settings.mcp(),
@@ -59,9 +59,9 @@ class McpHttpTest {
               new McpTransportConfig.Http(
                   server.url() + "/mcp", Map.of(), Map.of(), Optional.empty())));
       return toolbox.execute(
-          Workbench.order(
+          ToolExecutionHarness.order(
               Perform.Mode.SEND,
-              Workbench.tool("mcp", risk, OnUnknownOutcome.ASK, "{}", config.toString()),
+              ToolExecutionHarness.tool("mcp", risk, OnUnknownOutcome.ASK, "{}", config.toString()),
               "{}"));
     }
   }
@@ -72,7 +72,7 @@ class McpHttpTest {
     return tool;
   }
 
-  private Reply answer(StandIn.Received it, IntFunction<Reply> answers) {
+  private Reply answer(StubHttpService.Received it, IntFunction<Reply> answers) {
     if (!it.method().equals("POST")) {
       return Reply.json(405, "");
     }

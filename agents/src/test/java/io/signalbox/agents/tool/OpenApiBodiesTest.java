@@ -1,14 +1,14 @@
 package io.signalbox.agents.tool;
 
 import static io.signalbox.agents.tool.OpenApiCall.body;
-import static io.signalbox.agents.tool.Workbench.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is sent as a body, and under which name. */
+/** Tests how OpenAPI request bodies are named and encoded. */
 class OpenApiBodiesTest {
   private static final String FORM = "application/x-www-form-urlencoded";
 

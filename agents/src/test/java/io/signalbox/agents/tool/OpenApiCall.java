@@ -1,25 +1,27 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 
-import io.signalbox.agents.tool.StandIn.Received;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Received;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Calls the operation {@code it} of a document, and tells what the service then received. */
+/**
+ * Calls the operation {@code it} of a document and returns the request that the service received.
+ */
 final class OpenApiCall implements AutoCloseable {
-  private final Workbench bench;
+  private final ToolExecutionHarness bench;
 
   OpenApiCall() {
     this("");
   }
 
   OpenApiCall(String settings) {
-    this.bench = Workbench.with(settings);
+    this.bench = ToolExecutionHarness.with(settings);
   }
 
   /** An operation of version 3.0, with all that is said of it. */
@@ -42,14 +44,14 @@ final class OpenApiCall implements AutoCloseable {
     String target() {
       return received
           .map(it -> it.path() + (it.query().isEmpty() ? "" : "?" + it.query()))
-          .orElseGet(() -> "failed: " + Workbench.failure(outcome).detail());
+          .orElseGet(() -> "failed: " + ToolExecutionHarness.failure(outcome).detail());
     }
 
     /** What was sent, and as what. */
     String content() {
       return received
           .map(it -> it.header("Content-Type") + " " + it.body())
-          .orElseGet(() -> "failed: " + Workbench.failure(outcome).detail());
+          .orElseGet(() -> "failed: " + ToolExecutionHarness.failure(outcome).detail());
     }
 
     Received request() {
@@ -63,7 +65,7 @@ final class OpenApiCall implements AutoCloseable {
 
   Told call(String document, String operation, String arguments) {
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             request ->
                 request.path().equals("/doc")
                     ? Reply.of(200, "text/plain", document)
@@ -73,8 +75,8 @@ final class OpenApiCall implements AutoCloseable {
               .toolbox()
               .execute(
                   new Perform(
-                      Workbench.RUN,
-                      Workbench.KEY,
+                      ToolExecutionHarness.RUN,
+                      ToolExecutionHarness.KEY,
                       1,
                       Perform.Mode.SEND,
                       CallKind.OPENAPI,

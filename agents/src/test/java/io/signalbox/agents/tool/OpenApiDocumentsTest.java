@@ -1,9 +1,9 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** How documents are read, and how much of them is kept. */
+/** Tests how OpenAPI documents are parsed and cached. */
 class OpenApiDocumentsTest {
   @Test
   void wordsOfYamlAreTextsWhereTheDocumentMeansTexts() {
@@ -67,16 +67,16 @@ class OpenApiDocumentsTest {
 
   @Test
   void aLongerDocumentThanAllowedIsRefusedBeforeItIsRead() {
-    try (var bench = Workbench.with("openapi.max-bytes = 1 KiB");
+    try (var bench = ToolExecutionHarness.with("openapi.max-bytes = 1 KiB");
         var server = documents(2_000)) {
-      assertThat(Workbench.failure(call(bench, server, "a", "/1")).detail())
+      assertThat(ToolExecutionHarness.failure(call(bench, server, "a", "/1")).detail())
           .contains("more than 1024 bytes");
     }
   }
 
   @Test
-  void documentsAreKeptAsLongAsThereIsRoomForThem() {
-    try (var bench = Workbench.with("openapi.cache-size = 400 KiB");
+  void documentsAreCachedUntilTheCacheIsFull() {
+    try (var bench = ToolExecutionHarness.with("openapi.cache-size = 400 KiB");
         var server = documents(60_000)) {
       call(bench, server, "a", "/1");
       call(bench, server, "a", "/1");
@@ -91,15 +91,15 @@ class OpenApiDocumentsTest {
     }
   }
 
-  private static long loaded(StandIn server) {
+  private static long loaded(StubHttpService server) {
     return server.received().stream().filter(it -> !it.path().equals("/x")).count();
   }
 
   /** Documents that hold so many bytes that cannot be packed. */
-  private static StandIn documents(int bytes) {
+  private static StubHttpService documents(int bytes) {
     var noise = new StringBuilder();
     new Random(7).ints(bytes, 'A', 'z').filter(Character::isLetter).forEach(noise::appendCodePoint);
-    return StandIn.of(
+    return StubHttpService.of(
         request ->
             Reply.json(
                 200,
@@ -109,13 +109,14 @@ class OpenApiDocumentsTest {
                         .formatted(noise)));
   }
 
-  private static Outcome call(Workbench bench, StandIn server, String tenant, String path) {
+  private static Outcome call(
+      ToolExecutionHarness bench, StubHttpService server, String tenant, String path) {
     return bench
         .toolbox()
         .execute(
             new Perform(
                 new RunId(tenant, "r1"),
-                Workbench.KEY,
+                ToolExecutionHarness.KEY,
                 1,
                 Perform.Mode.SEND,
                 CallKind.OPENAPI,

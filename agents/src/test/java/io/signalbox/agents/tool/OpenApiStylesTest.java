@@ -6,7 +6,10 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How values are written, by the tables of the OpenAPI specification (3.1.1, section 4.8.12). */
+/**
+ * Tests parameter serialization against the tables of the OpenAPI specification (3.1.1, section
+ * 4.8.12).
+ */
 class OpenApiStylesTest {
   private static final String LIST = "[\"blue\", \"black\", \"brown\"]";
   private static final String OBJECT = "{\"R\": 100, \"G\": 200, \"B\": 150}";

@@ -1,12 +1,12 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.StandIn.Received;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Received;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -84,7 +84,7 @@ class OpenApiTest {
        "webhooks": {}}\
       """;
 
-  private final Workbench bench = Workbench.with("");
+  private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
 
   @AfterEach
   void close() {
@@ -107,7 +107,7 @@ class OpenApiTest {
       assertThat(got.header("Accept")).isEqualTo("application/json");
       call(server, "/docs/api.json", "put", "{\"id\": 7, \"pet\": {\"name\": \"Rex\"}}");
       assertThat(last(server).json()).isEqualTo(json("{\"name\": \"Rex\"}"));
-      assertThat(last(server).header("Idempotency-Key")).isEqualTo(Workbench.KEY);
+      assertThat(last(server).header("Idempotency-Key")).isEqualTo(ToolExecutionHarness.KEY);
       call(server, "/docs/api.json", "form", "{\"id\": 7, \"status\": \"a b\"}");
       assertThat(last(server).body()).isEqualTo("status=a%20b");
     }
@@ -219,7 +219,7 @@ class OpenApiTest {
   @Test
   void filesAreReadFromConfiguredFoldersAlone(@TempDir Path folder) throws Exception {
     try (var server = serving("/x", "");
-        var allowed = Workbench.with("openapi.folders = [\"" + folder + "\"]")) {
+        var allowed = ToolExecutionHarness.with("openapi.folders = [\"" + folder + "\"]")) {
       var file =
           Files.writeString(
               folder.resolve("api.json"),
@@ -271,7 +271,7 @@ class OpenApiTest {
     }
   }
 
-  private Outcome call(StandIn server, String path, String operation, String parameters) {
+  private Outcome call(StubHttpService server, String path, String operation, String parameters) {
     var outcome =
         bench
             .toolbox()
@@ -285,8 +285,8 @@ class OpenApiTest {
   private static Perform order(
       String document, String operation, String parameters, Perform.Mode mode) {
     return new Perform(
-        Workbench.RUN,
-        Workbench.KEY,
+        ToolExecutionHarness.RUN,
+        ToolExecutionHarness.KEY,
         1,
         mode,
         CallKind.OPENAPI,
@@ -297,12 +297,12 @@ class OpenApiTest {
         Instant.now().plusSeconds(60));
   }
 
-  private static Received last(StandIn server) {
+  private static Received last(StubHttpService server) {
     return server.received().getLast();
   }
 
-  private static StandIn serving(String path, String document) {
-    return StandIn.of(
+  private static StubHttpService serving(String path, String document) {
+    return StubHttpService.of(
         request ->
             request.path().equals("/missing")
                 ? Reply.json(404, "{}")

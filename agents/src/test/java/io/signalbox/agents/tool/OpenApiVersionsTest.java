@@ -7,7 +7,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Documents as services publish them, in the words of each version. */
+/** Tests realistic documents of each OpenAPI version. */
 class OpenApiVersionsTest {
   private final OpenApiCall service = new OpenApiCall();
 

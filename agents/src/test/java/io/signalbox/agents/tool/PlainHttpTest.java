@@ -1,11 +1,11 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -18,7 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class PlainHttpTest {
-  private final Workbench bench = Workbench.with("http.max-response-bytes = 4 KiB");
+  private final ToolExecutionHarness bench =
+      ToolExecutionHarness.with("http.max-response-bytes = 4 KiB");
 
   @AfterEach
   void close() {
@@ -28,7 +29,7 @@ class PlainHttpTest {
   @Test
   void jsonComesBackAsJsonAndTextAsText() {
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             request ->
                 request.path().equals("/json")
                     ? Reply.of(200, "application/vnd.api+json", "{\"a\":[1,2]}")
@@ -50,7 +51,8 @@ class PlainHttpTest {
           {"image/svg+xml", "3c7376672f3e", "<svg/>"},
         }) {
       var bytes = ByteString.fromArray(HexFormat.of().parseHex(answer[1]));
-      try (var server = StandIn.of(_ -> new Reply(200, Map.of("Content-Type", answer[0]), bytes))) {
+      try (var server =
+          StubHttpService.of(_ -> new Reply(200, Map.of("Content-Type", answer[0]), bytes))) {
         assertThat(result(bench.http(get(server.url()))).asText())
             .as(String.join(" ", answer))
             .isEqualTo(answer[2]);
@@ -60,7 +62,7 @@ class PlainHttpTest {
 
   @Test
   void methodHeadersQueryAndBodyArriveAsGiven() {
-    try (var server = StandIn.of(_ -> Reply.json(201, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(201, "{}"))) {
       var sent =
           bench.http(
               """
@@ -80,7 +82,7 @@ class PlainHttpTest {
 
   @Test
   void basicAndBearerCredentialsAreSentAndNotShownInTheResult() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       bench.http(
           """
           {"endpoint": {"uri": "%s", "authentication":
@@ -102,7 +104,8 @@ class PlainHttpTest {
 
   @Test
   void theWholeResponseOrItsRawBytesCanBeHad() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "{\"id\":1}").with("X-Kind", "cat"))) {
+    try (var server =
+        StubHttpService.of(_ -> Reply.json(200, "{\"id\":1}").with("X-Kind", "cat"))) {
       var whole = result(bench.http(wants(server.url() + "/pet", "response")));
       assertThat(whole.at("/request/method").asText()).isEqualTo("GET");
       assertThat(whole.at("/request/uri").asText()).isEqualTo(server.url() + "/pet");
@@ -116,7 +119,7 @@ class PlainHttpTest {
 
   @Test
   void whatIsNotSuccessFailsWithItsStatusAndWords() {
-    try (var server = StandIn.of(_ -> Reply.json(404, "{\"message\":\"no such pet\"}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(404, "{\"message\":\"no such pet\"}"))) {
       var failed = failure(bench.http(get(server.url() + "/pet/9")));
       assertThat(failed.kind()).isEqualTo("communication");
       assertThat(failed.status()).isEqualTo(404);
@@ -130,7 +133,7 @@ class PlainHttpTest {
         DateTimeFormatter.RFC_1123_DATE_TIME.format(
             ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(90));
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             request ->
                 request.path().equals("/seconds")
                     ? Reply.json(429, "{}").with("Retry-After", "17")
@@ -147,9 +150,9 @@ class PlainHttpTest {
 
   @Test
   void aRedirectFailsUnlessItIsToBeFollowedAndThenKeepsCredentialsAtHome() {
-    try (var other = StandIn.of(_ -> Reply.json(200, "\"there\""));
+    try (var other = StubHttpService.of(_ -> Reply.json(200, "\"there\""));
         var server =
-            StandIn.of(
+            StubHttpService.of(
                 _ ->
                     new Reply(
                         302,
@@ -171,7 +174,7 @@ class PlainHttpTest {
   @Test
   void anEndlessRedirectEnds() {
     try (var server =
-        StandIn.of(
+        StubHttpService.of(
             _ -> new Reply(307, Map.of("Location", "/again"), ByteString.emptyByteString()))) {
       var given = "{\"endpoint\": \"%s\", \"redirect\": true}".formatted(server.url());
       assertThat(failure(bench.http(given)).status()).isEqualTo(508);
@@ -180,7 +183,7 @@ class PlainHttpTest {
 
   @Test
   void garbageInPlaceOfJsonIsARuntimeFaultThatShowsIt() {
-    try (var server = StandIn.of(_ -> Reply.json(200, "<html>oops"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "<html>oops"))) {
       var failed = failure(bench.http(get(server.url())));
       assertThat(failed.kind()).isEqualTo("runtime");
       assertThat(failed.status()).isEqualTo(502);
@@ -191,7 +194,7 @@ class PlainHttpTest {
 
   @Test
   void aResponseBeyondTheBoundIsCutOff() {
-    try (var server = StandIn.of(_ -> Reply.of(200, "text/plain", "x".repeat(5_000)))) {
+    try (var server = StubHttpService.of(_ -> Reply.of(200, "text/plain", "x".repeat(5_000)))) {
       assertThat(failure(bench.http(get(server.url()))).detail()).contains("more than 4096 bytes");
     }
   }
@@ -200,7 +203,7 @@ class PlainHttpTest {
   void badInputIsRefusedBeforeAnythingIsSent() {
     assertThat(failure(bench.http(get("not an address"))).status()).isEqualTo(422);
     assertThat(failure(bench.http(get("file:///etc/passwd"))).detail()).contains("http");
-    try (var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var odd =
           bench.http(
               "{\"endpoint\": \"%s\", \"headers\": {\"X\": \"a\\r\\nY: b\"}}"

@@ -1,6 +1,6 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -170,7 +170,7 @@ class PolicyScanTest {
   }
 
   private static JsonNode scanWith(JsonNode arguments) {
-    try (var bench = Workbench.with("")) {
+    try (var bench = ToolExecutionHarness.with("")) {
       return result(bench.call("policy.scan", arguments.toString()));
     }
   }

@@ -1,11 +1,11 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.tool.StandIn.Reply;
+import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
 import java.nio.file.Files;
@@ -32,8 +32,8 @@ class SecretsTest {
 
   @Test
   void markersAreReplacedEverywhereInTheRequestAndNowhereElse() {
-    try (var bench = Workbench.with(VALUES);
-        var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var bench = ToolExecutionHarness.with(VALUES);
+        var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       bench.http(
           """
           {"method": "post", "endpoint": "%s/%s?k=%s", "headers": {"X-Key": "Key %s"},
@@ -59,9 +59,9 @@ class SecretsTest {
 
   @Test
   void whatAServerEchoesIsHiddenInEveryOutputAndEncoding() {
-    try (var bench = Workbench.with(VALUES);
+    try (var bench = ToolExecutionHarness.with(VALUES);
         var server =
-            StandIn.of(
+            StubHttpService.of(
                 request ->
                     Reply.json(
                             200,
@@ -104,9 +104,10 @@ class SecretsTest {
 
   @Test
   void anErrorNeverShowsAValueNorDoesACallThatDidNotAskForIt() {
-    try (var bench = Workbench.with(VALUES);
+    try (var bench = ToolExecutionHarness.with(VALUES);
         var server =
-            StandIn.of(_ -> Reply.json(500, "{\"message\":\"bad s3cr3tvalue and hunter22\"}"))) {
+            StubHttpService.of(
+                _ -> Reply.json(500, "{\"message\":\"bad s3cr3tvalue and hunter22\"}"))) {
       var failed =
           failure(
               bench.http(
@@ -132,7 +133,7 @@ class SecretsTest {
 
   @Test
   void aSecretThatIsNotThereIsToldByItsNameAndWhereToPutIt() {
-    try (var bench = Workbench.with(VALUES)) {
+    try (var bench = ToolExecutionHarness.with(VALUES)) {
       var failed =
           failure(
               bench.http(
@@ -148,10 +149,10 @@ class SecretsTest {
 
   @Test
   void aSecretStaysWithItsOriginWhenRedirected() {
-    try (var bench = Workbench.with(VALUES);
-        var other = StandIn.of(_ -> Reply.json(200, "\"there\""));
+    try (var bench = ToolExecutionHarness.with(VALUES);
+        var other = StubHttpService.of(_ -> Reply.json(200, "\"there\""));
         var server =
-            StandIn.of(
+            StubHttpService.of(
                 _ ->
                     new Reply(
                         307,
@@ -173,8 +174,8 @@ class SecretsTest {
 
   @Test
   void theAuthorizationCanBePutElsewhereInTheSameRequest() {
-    try (var bench = Workbench.with(VALUES);
-        var server = StandIn.of(_ -> Reply.json(200, "{}"))) {
+    try (var bench = ToolExecutionHarness.with(VALUES);
+        var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       bench.http(
           """
           {"endpoint": {"uri": "%s", "authentication": {"bearer": {"token": "%s"}}},
@@ -216,10 +217,11 @@ class SecretsTest {
 
   @Test
   void whatIsConfiguredIsKeptOutOfTheSettingsWords() {
-    assertThat(Workbench.settings(VALUES, Optional.empty()).toString()).doesNotContain("hunter22");
+    assertThat(ToolExecutionHarness.settings(VALUES, Optional.empty()).toString())
+        .doesNotContain("hunter22");
   }
 
-  private static String wanting(Workbench bench, String reference) {
+  private static String wanting(ToolExecutionHarness bench, String reference) {
     return failure(
             bench.http(
                 "{\"endpoint\": \"http://127.0.0.1:1/%s\", %s}"

@@ -1,8 +1,8 @@
 package io.signalbox.agents.tool;
 
-import static io.signalbox.agents.tool.Workbench.failure;
-import static io.signalbox.agents.tool.Workbench.json;
-import static io.signalbox.agents.tool.Workbench.result;
+import static io.signalbox.agents.tool.ToolExecutionHarness.failure;
+import static io.signalbox.agents.tool.ToolExecutionHarness.json;
+import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against a real PostgreSQL. */
+/** Tests SQL tools against a real PostgreSQL server. */
 class SqlToolTest {
   private static final String ANY = "{\"type\": \"object\"}";
   private static final String INIT =
@@ -40,14 +40,14 @@ class SqlToolTest {
 
   @TempDir private static Path folder;
   private static TestPostgres postgres;
-  private static Workbench bench;
+  private static ToolExecutionHarness bench;
 
   @BeforeAll
   static void start() throws IOException {
     postgres = TestPostgres.start();
     var script = Files.writeString(folder.resolve("init.sql"), INIT);
     bench =
-        Workbench.with(
+        ToolExecutionHarness.with(
             """
             datasources {
               internal { url = gateway, role = reader, schema = internal, init-script = "%s" }

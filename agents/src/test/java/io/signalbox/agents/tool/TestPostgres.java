@@ -20,7 +20,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
-/** A real PostgreSQL of its own for a test class, on loopback, gone afterwards. */
+/** Runs a real PostgreSQL server on loopback for one test class and removes it afterwards. */
 final class TestPostgres implements AutoCloseable {
   private static final String BINARIES = "/postgres-linux-x86_64.txz";
   private static final int NOBODY = 65534;

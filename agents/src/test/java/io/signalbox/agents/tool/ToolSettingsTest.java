@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ToolSettingsTest {
   @Test
   void withoutAnyWordTheServicesArePublicAndNothingIsConfigured() {
-    var settings = Workbench.settings("", Optional.empty());
+    var settings = ToolExecutionHarness.settings("", Optional.empty());
     assertThat(settings.maxInFlight()).isEqualTo(512);
     assertThat(settings.http().timeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.http().maxResponseBytes()).isEqualTo(8L * 1024 * 1024);
@@ -21,7 +21,7 @@ class ToolSettingsTest {
   @Test
   void everyKeyIsRead() {
     var settings =
-        Workbench.settings(
+        ToolExecutionHarness.settings(
             """
             max-in-flight = 7
             http { connect-timeout = 1s, timeout = 2s, max-response-bytes = 64 KiB }
@@ -45,7 +45,8 @@ class ToolSettingsTest {
 
   @Test
   void aDatasourceAtTheGatewaysOwnDatabaseNeedsARoleOrUser() {
-    assertThatThrownBy(() -> Workbench.settings("datasources.x.url = gateway", Optional.empty()))
+    assertThatThrownBy(
+            () -> ToolExecutionHarness.settings("datasources.x.url = gateway", Optional.empty()))
         .hasMessageContaining("datasources.x")
         .hasMessageContaining("role");
   }
@@ -54,7 +55,7 @@ class ToolSettingsTest {
   void anUnknownKeyOfADatasourceIsRefused() {
     assertThatThrownBy(
             () ->
-                Workbench.settings(
+                ToolExecutionHarness.settings(
                     "datasources.x { url = \"jdbc:postgresql:x\", passwort = y }",
                     Optional.empty()))
         .hasMessageContaining("datasources.x.passwort");

@@ -24,7 +24,7 @@ class FaultScheduleTest {
   }
 
   @Test
-  void allIsMendedInTheEnd() {
+  void everyFaultIsHealedInTheEnd() {
     assertThat(
             LongStream.range(0, 200)
                 .boxed()

@@ -1,10 +1,10 @@
 package io.signalbox.bench.partitions;
 
-import static io.signalbox.bench.partitions.Rows.call;
-import static io.signalbox.bench.partitions.Rows.completed;
-import static io.signalbox.bench.partitions.Rows.heard;
-import static io.signalbox.bench.partitions.Rows.settled;
-import static io.signalbox.bench.partitions.Rows.started;
+import static io.signalbox.bench.partitions.JournalRowBuilder.call;
+import static io.signalbox.bench.partitions.JournalRowBuilder.completed;
+import static io.signalbox.bench.partitions.JournalRowBuilder.heard;
+import static io.signalbox.bench.partitions.JournalRowBuilder.settled;
+import static io.signalbox.bench.partitions.JournalRowBuilder.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.bench.partitions.HistoryChecker.Violation;
@@ -34,15 +34,16 @@ class HistoryCheckerTest {
         .toList();
   }
 
-  private static List<String> broken(Rows run, ExternalEffect... effects) {
+  private static List<String> broken(JournalRowBuilder run, ExternalEffect... effects) {
     return broken(List.of(), List.of(effects), run.of("r"));
   }
 
-  private static Rows sent() {
-    return new Rows().row("a", "running", started("ask"), call("callDispatched", "r-2"));
+  private static JournalRowBuilder sent() {
+    return new JournalRowBuilder()
+        .row("a", "running", started("ask"), call("callDispatched", "r-2"));
   }
 
-  private static Rows whole() {
+  private static JournalRowBuilder whole() {
     return sent()
         .row("a", "waiting", settled("r-2", "succeeded"))
         .row("b", "completed", heard("e"), completed());
@@ -55,7 +56,7 @@ class HistoryCheckerTest {
 
   @Test
   void anEffectMayComeTwiceAfterAnUnknownOutcome() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("b", "running", call("callUnknown", "r-2"), call("callDispatched", "r-2"))
             .row("b", "completed", settled("r-2", "succeeded"), completed());
@@ -69,7 +70,7 @@ class HistoryCheckerTest {
 
   @Test
   void aCallSentAgainThoughNothingWasUnknown() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", call("callDispatched", "r-2"))
             .row("a", "completed", settled("r-2", "succeeded"), completed());
@@ -80,7 +81,7 @@ class HistoryCheckerTest {
   void aCallMayBeSentAgainWhoseLeaseWasOverBeforeItLeft() {
     String again =
         call("callDispatched", "r-2").replace("}", ",\"why\":\"nothing was sent: too late\"}");
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", again)
             .row("a", "completed", settled("r-2", "succeeded"), completed());
@@ -96,13 +97,13 @@ class HistoryCheckerTest {
 
   @Test
   void anEffectOfACallThatFailedForCertain() {
-    Rows run = sent().row("a", "completed", settled("r-2", "failed"), completed());
+    JournalRowBuilder run = sent().row("a", "completed", settled("r-2", "failed"), completed());
     assertThat(broken(run, EFFECT)).containsExactly("failed means nothing happened");
   }
 
   @Test
   void anEffectOfACallThatFailedThoughItsOutcomeWasUnknown() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", call("callUnknown", "r-2"), call("callDispatched", "r-2"))
             .row("a", "completed", settled("r-2", "failed"), completed());
@@ -111,7 +112,7 @@ class HistoryCheckerTest {
 
   @Test
   void anEffectThatCameAfterAPersonHadLookedForIt() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", call("callUnknown", "r-2"), call("callResolved", "r-2"))
             .row("a", "running", call("callDispatched", "r-2"))
@@ -126,7 +127,7 @@ class HistoryCheckerTest {
 
   @Test
   void aStepDoneAgain() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", settled("r-2", "succeeded"), call("callDispatched", "r-3"))
             .row("a", "completed", settled("r-3", "succeeded"), completed());
@@ -136,7 +137,7 @@ class HistoryCheckerTest {
 
   @Test
   void aCallSettledTwice() {
-    Rows run =
+    JournalRowBuilder run =
         sent()
             .row("a", "running", settled("r-2", "failed"))
             .row("a", "completed", settled("r-2", "succeeded"), completed());
@@ -151,7 +152,8 @@ class HistoryCheckerTest {
 
   @Test
   void anEventThatCameTwice() {
-    Rows run = new Rows().row("a", "completed", heard("e"), heard("e"), completed());
+    JournalRowBuilder run =
+        new JournalRowBuilder().row("a", "completed", heard("e"), heard("e"), completed());
     assertThat(broken(run)).containsExactly("events once");
   }
 
@@ -169,20 +171,21 @@ class HistoryCheckerTest {
 
   @Test
   void aRunStartedTwice() {
-    Rows run = new Rows().row("a", "completed", started("ask"), completed());
+    JournalRowBuilder run =
+        new JournalRowBuilder().row("a", "completed", started("ask"), completed());
     assertThat(broken(List.of(), List.of(), run.of("r"), run.of("s")))
         .containsExactly("started once");
   }
 
   @Test
   void aRunThatDoesNotEnd() {
-    assertThat(broken(new Rows().row("a", "running", started("ask"))))
+    assertThat(broken(new JournalRowBuilder().row("a", "running", started("ask"))))
         .containsExactly("all end well");
   }
 
   @Test
   void anEndThatWasToldAndIsNone() {
-    Rows run = new Rows().row("a", "waiting", started("ask"));
+    JournalRowBuilder run = new JournalRowBuilder().row("a", "waiting", started("ask"));
     assertThat(
             broken(
                 List.of(new ClientObservation.StatusReturned("r", "completed")),
@@ -205,8 +208,11 @@ class HistoryCheckerTest {
 
   @Test
   void aWriterThatComesBack() {
-    Rows run =
-        new Rows().row("a", "running").row("b", "running").row("a", "completed", completed());
+    JournalRowBuilder run =
+        new JournalRowBuilder()
+            .row("a", "running")
+            .row("b", "running")
+            .row("a", "completed", completed());
     assertThat(broken(run)).containsExactly("one writer");
   }
 }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AccessTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final ActorTestKit KIT = ActorTestKit.create();
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String ADMIN = "sbk_the-administrators-key";
 
@@ -108,7 +108,7 @@ class AccessTest {
       counting.tell(new AccessCommand.Authenticate(created.secret(), probe.ref()));
     }
     for (int i = 0; i < 200; i++) {
-      assertThat(probe.receiveMessage(PATIENCE)).isInstanceOf(Reply.Authenticated.class);
+      assertThat(probe.receiveMessage(TIMEOUT)).isInstanceOf(Reply.Authenticated.class);
     }
     assertThat(asked.get()).isLessThanOrEqualTo(2);
     pool.close();
@@ -182,7 +182,7 @@ class AccessTest {
     }
     KIT.createTestProbe()
         .awaitAssert(
-            PATIENCE, () -> assertThat(ask(other, claim)).isInstanceOf(Reply.Claimed.class));
+            TIMEOUT, () -> assertThat(ask(other, claim)).isInstanceOf(Reply.Claimed.class));
     ask(lost, to -> new AccessCommand.ReleaseIdempotencyKey("acme", "k4", to));
     ask(lost, to -> new AccessCommand.StoreResponse("acme", "k4", 200, Json.object(), to));
     assertThat(((Reply.Refused) ask(other, claim)).refusal()).isInstanceOf(Refusal.Conflict.class);
@@ -196,7 +196,7 @@ class AccessTest {
     }
     int fresh = 0;
     for (int i = 0; i < 50; i++) {
-      fresh += probe.receiveMessage(PATIENCE) instanceof Reply.Claimed ? 1 : 0;
+      fresh += probe.receiveMessage(TIMEOUT) instanceof Reply.Claimed ? 1 : 0;
     }
     assertThat(fresh).isEqualTo(1);
   }
@@ -232,7 +232,7 @@ class AccessTest {
       ActorRef<AccessCommand> actor, Function<ActorRef<Reply>, AccessCommand> question) {
     TestProbe<Reply> probe = KIT.createTestProbe();
     actor.tell(question.apply(probe.ref()));
-    return probe.receiveMessage(PATIENCE);
+    return probe.receiveMessage(TIMEOUT);
   }
 
   private static void sql(String sql) throws SQLException {

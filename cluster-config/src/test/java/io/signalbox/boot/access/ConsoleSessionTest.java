@@ -23,12 +23,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How long somebody stays signed in. Two keepers stand for two nodes, or one before and after. */
+/**
+ * Tests how long a console session lasts. Two actors represent two nodes, or one node before and
+ * after a restart.
+ */
 class ConsoleSessionTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static final ActorTestKit KIT = ActorTestKit.create();
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String ADMIN = "sbk_administrator";
 
   private final ActorRef<AccessCommand> here = start();
@@ -96,7 +99,7 @@ class ConsoleSessionTest {
     for (ActorRef<AccessCommand> node : Set.of(here, there)) {
       KIT.createTestProbe()
           .awaitAssert(
-              PATIENCE,
+              TIMEOUT,
               () -> assertThat(authenticate(node, session)).isInstanceOf(Reply.Unknown.class));
     }
   }
@@ -132,7 +135,7 @@ class ConsoleSessionTest {
       ActorRef<AccessCommand> node, Function<ActorRef<Reply>, AccessCommand> question) {
     TestProbe<Reply> probe = KIT.createTestProbe();
     node.tell(question.apply(probe.ref()));
-    return probe.receiveMessage(PATIENCE);
+    return probe.receiveMessage(TIMEOUT);
   }
 
   private static void sql(String update, String session) throws SQLException {

@@ -1,11 +1,11 @@
 package io.signalbox.boot.catalog;
 
-import static io.signalbox.boot.catalog.Desk.PATIENCE;
-import static io.signalbox.boot.catalog.Desk.agent;
-import static io.signalbox.boot.catalog.Desk.now;
-import static io.signalbox.boot.catalog.Desk.refusal;
-import static io.signalbox.boot.catalog.Desk.tool;
-import static io.signalbox.boot.catalog.Desk.workflow;
+import static io.signalbox.boot.catalog.CatalogHarness.TIMEOUT;
+import static io.signalbox.boot.catalog.CatalogHarness.agent;
+import static io.signalbox.boot.catalog.CatalogHarness.now;
+import static io.signalbox.boot.catalog.CatalogHarness.refusal;
+import static io.signalbox.boot.catalog.CatalogHarness.tool;
+import static io.signalbox.boot.catalog.CatalogHarness.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
@@ -40,8 +40,9 @@ class AgentsAndToolsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final ActorTestKit KIT = ActorTestKit.create();
 
-  private final Desk desk =
-      Desk.open(KIT, Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN)));
+  private final CatalogHarness catalog =
+      CatalogHarness.open(
+          KIT, TestCatalogs.open(DATABASE.database(), List.of(CatalogHarness.BUILTIN)));
 
   @AfterAll
   static void stop() {
@@ -50,38 +51,41 @@ class AgentsAndToolsTest {
 
   @Test
   void agentsAndToolsGetANewVersionWithEachNewBody() {
-    assertThat(desk.put("t9", tool("owners", "sql", "one")).resource().version()).isEqualTo("1");
-    assertThat(desk.put("t9", tool("owners", "sql", "one")).created()).isFalse();
-    assertThat(desk.put("t9", tool("owners", "sql", "two")).resource().version()).isEqualTo("2");
-    Found found = (Found) desk.ask(to -> new CatalogCommand.Get("t9", "tool", "owners", to));
+    assertThat(catalog.put("t9", tool("owners", "sql", "one")).resource().version()).isEqualTo("1");
+    assertThat(catalog.put("t9", tool("owners", "sql", "one")).created()).isFalse();
+    assertThat(catalog.put("t9", tool("owners", "sql", "two")).resource().version()).isEqualTo("2");
+    Found found = (Found) catalog.ask(to -> new CatalogCommand.Get("t9", "tool", "owners", to));
     assertThat(found.resource().body().path("description").asText()).isEqualTo("two");
     AgentDefinition agent = agent("reviewer", "scripted/review");
     assertThat(
-            ((Saved) desk.ask(to -> new CatalogCommand.PutAgent("t9", agent, Json.tree(agent), to)))
+            ((Saved)
+                    catalog.ask(
+                        to -> new CatalogCommand.PutAgent("t9", agent, Json.tree(agent), to)))
                 .resource()
                 .kind())
         .isEqualTo("agent");
     Page tools =
-        (Page) desk.ask(to -> new CatalogCommand.List("t9", "tool", 1, Optional.empty(), to));
+        (Page) catalog.ask(to -> new CatalogCommand.List("t9", "tool", 1, Optional.empty(), to));
     assertThat(tools.items()).extracting(CatalogResource::name).containsExactly("owners");
     Page rest =
-        (Page) desk.ask(to -> new CatalogCommand.List("t9", "tool", 1, tools.nextCursor(), to));
+        (Page) catalog.ask(to -> new CatalogCommand.List("t9", "tool", 1, tools.nextCursor(), to));
     assertThat(rest.items()).extracting(CatalogResource::name).containsExactly("github.comment");
     assertThat(rest.nextCursor()).isEmpty();
-    assertThat(desk.ask(to -> new CatalogCommand.Delete("t9", "tool", "owners", to)))
+    assertThat(catalog.ask(to -> new CatalogCommand.Delete("t9", "tool", "owners", to)))
         .isInstanceOf(Deleted.class);
-    assertThat(desk.put("t9", tool("owners", "sql", "one")).resource().version()).isEqualTo("3");
+    assertThat(catalog.put("t9", tool("owners", "sql", "one")).resource().version()).isEqualTo("3");
   }
 
   @Test
   void agentsAndToolsThatCannotWorkAreRefused() {
     ToolDefinition bad = tool("github.comment", "grpc", "x");
-    CatalogReply reply = desk.ask(to -> new CatalogCommand.PutTool("t10", bad, Json.tree(bad), to));
+    CatalogReply reply =
+        catalog.ask(to -> new CatalogCommand.PutTool("t10", bad, Json.tree(bad), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/name", "/kind");
     AgentDefinition agent = agent("a b", "gpt");
-    reply = desk.ask(to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), to));
+    reply = catalog.ask(to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/name", "/model");
@@ -89,12 +93,12 @@ class AgentsAndToolsTest {
 
   @Test
   void aRulebookIsCurrentAtOnceHereAndSoonElsewhere() throws Exception {
-    Catalog elsewhere = Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN));
+    Catalog elsewhere = TestCatalogs.open(DATABASE.database(), List.of(CatalogHarness.BUILTIN));
     KIT.spawn(elsewhere.actor());
     assertThat(elsewhere.tenantRules().current("t11").tools()).containsOnlyKeys("github.comment");
     assertThat(now(elsewhere.tenantRules().load("t11")).version()).isZero();
-    desk.put("t11", tool("owners", "sql", "one"));
-    assertThat(desk.catalog().tenantRules().current("t11").tools())
+    catalog.put("t11", tool("owners", "sql", "one"));
+    assertThat(catalog.catalog().tenantRules().current("t11").tools())
         .containsOnlyKeys("github.comment", "owners");
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     probe.awaitAssert(
@@ -109,7 +113,7 @@ class AgentsAndToolsTest {
   void withTheDatabaseAwayTheAnswerIsTooBusy() {
     ActorRef<CatalogCommand> lost =
         KIT.spawn(
-            Catalogs.open(
+            TestCatalogs.open(
                     new Database(nobodyThere(), Executors.newVirtualThreadPerTaskExecutor()),
                     List.of())
                 .actor());
@@ -117,7 +121,7 @@ class AgentsAndToolsTest {
     lost.tell(
         new CatalogCommand.DeployWorkflow(
             "t13", workflow("greet", "1.0.0", "set: {a: 1}"), probe.ref()));
-    assertThat(refusal(probe.receiveMessage(PATIENCE))).isInstanceOf(Refusal.TooBusy.class);
+    assertThat(refusal(probe.receiveMessage(TIMEOUT))).isInstanceOf(Refusal.TooBusy.class);
   }
 
   private static DataSource nobodyThere() {

@@ -1,9 +1,9 @@
 package io.signalbox.boot.catalog;
 
-import static io.signalbox.boot.catalog.Desk.PATIENCE;
-import static io.signalbox.boot.catalog.Desk.now;
-import static io.signalbox.boot.catalog.Desk.refusal;
-import static io.signalbox.boot.catalog.Desk.workflow;
+import static io.signalbox.boot.catalog.CatalogHarness.TIMEOUT;
+import static io.signalbox.boot.catalog.CatalogHarness.now;
+import static io.signalbox.boot.catalog.CatalogHarness.refusal;
+import static io.signalbox.boot.catalog.CatalogHarness.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,8 +45,9 @@ class WorkflowCatalogTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final ActorTestKit KIT = ActorTestKit.create();
 
-  private final Desk desk =
-      Desk.open(KIT, Catalogs.open(DATABASE.database(), List.of(Desk.BUILTIN)));
+  private final CatalogHarness catalog =
+      CatalogHarness.open(
+          KIT, TestCatalogs.open(DATABASE.database(), List.of(CatalogHarness.BUILTIN)));
 
   @AfterAll
   static void stop() {
@@ -56,27 +57,28 @@ class WorkflowCatalogTest {
   @Test
   void aDeployedWorkflowIsKeptOnceAndFoundAgain() throws Exception {
     String text = workflow("greet", "1.0.0", "set: {hello: world}");
-    Saved first = (Saved) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    Saved first = (Saved) catalog.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
     assertThat(first.created()).isTrue();
     assertThat(first.resource().source()).isEqualTo(text);
-    Saved again = (Saved) desk.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    Saved again = (Saved) catalog.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
     assertThat(again).isEqualTo(new Saved(first.resource(), false, Optional.of("1.0.0")));
 
-    assertThat(desk.get("t1", "greet", Optional.empty()))
+    assertThat(catalog.get("t1", "greet", Optional.empty()))
         .isInstanceOfSatisfying(
             Found.class, it -> assertThat(it.resource()).isEqualTo(first.resource()));
-    assertThat(desk.get("t1", "greet", Optional.of("1.0.0")))
+    assertThat(catalog.get("t1", "greet", Optional.of("1.0.0")))
         .isInstanceOfSatisfying(
             Found.class, it -> assertThat(it.resource()).isEqualTo(first.resource()));
-    assertThat(refusal(desk.get("t1", "greet", Optional.of("2.0.0"))))
+    assertThat(refusal(catalog.get("t1", "greet", Optional.of("2.0.0"))))
         .isInstanceOf(Refusal.NotFound.class);
-    assertThat(refusal(desk.get("t2", "greet", Optional.empty())))
+    assertThat(refusal(catalog.get("t2", "greet", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
 
     WorkflowDefinition definition =
-        now(desk.catalog().definitions().byDigest("t1", first.resource().digest()));
+        now(catalog.catalog().definitions().byDigest("t1", first.resource().digest()));
     assertThat(definition.steps()).containsOnlyKeys("/do/0/it");
-    assertThatThrownBy(() -> now(desk.catalog().definitions().byDigest("t2", definition.digest())))
+    assertThatThrownBy(
+            () -> now(catalog.catalog().definitions().byDigest("t2", definition.digest())))
         .hasCauseInstanceOf(NoSuchElementException.class);
   }
 
@@ -84,7 +86,7 @@ class WorkflowCatalogTest {
   void aCheckFindsWhatADeploymentWouldBeRefusedForAndKeepsNothing() {
     String good = workflow("draft", "1.0.0", "set: {hello: world}");
     assertThat(faults(good, Permissions.ALL)).isEmpty();
-    assertThat(refusal(desk.get("t9", "draft", Optional.empty())))
+    assertThat(refusal(catalog.get("t9", "draft", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
     assertThat(faults(workflow("draft", "1.0.0", "set: {hello: '${ $nobody }'}"), Permissions.ALL))
         .singleElement()
@@ -98,7 +100,7 @@ class WorkflowCatalogTest {
 
   private List<ValidationError> faults(String text, Permissions rights) {
     return ((CatalogReply.Validated)
-            desk.ask(to -> new CatalogCommand.ValidateWorkflow("t9", text, rights, to)))
+            catalog.ask(to -> new CatalogCommand.ValidateWorkflow("t9", text, rights, to)))
         .faults();
   }
 
@@ -117,16 +119,16 @@ class WorkflowCatalogTest {
     JsonNode input = Json.object().put("total", 5);
     Instant now = Instant.ofEpochSecond(7);
     return (CatalogReply.Evaluated)
-        desk.ask(
+        catalog.ask(
             to ->
                 new CatalogCommand.EvaluateExpression("t9", expression, input, variables, now, to));
   }
 
   @Test
   void theSameVersionWithOtherContentIsAConflict() {
-    desk.deploy("t3", workflow("greet", "1.0.0", "set: {hello: world}"));
+    catalog.deploy("t3", workflow("greet", "1.0.0", "set: {hello: world}"));
     CatalogReply other =
-        desk.ask(
+        catalog.ask(
             to ->
                 new CatalogCommand.DeployWorkflow(
                     "t3", workflow("greet", "1.0.0", "set: {hello: moon}"), to));
@@ -137,15 +139,15 @@ class WorkflowCatalogTest {
   void manyNodesDeployingAtOnceKeepOne() {
     String text = workflow("race", "1.0.0", "set: {hello: world}");
     ActorRef<CatalogCommand> other =
-        KIT.spawn(Catalogs.open(DATABASE.database(), List.of()).actor());
+        KIT.spawn(TestCatalogs.open(DATABASE.database(), List.of()).actor());
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     for (int i = 0; i < 20; i++) {
-      desk.actor().tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
+      catalog.actor().tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
       other.tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
     }
     long created = 0;
     for (int i = 0; i < 40; i++) {
-      created += ((Saved) probe.receiveMessage(PATIENCE)).created() ? 1 : 0;
+      created += ((Saved) probe.receiveMessage(TIMEOUT)).created() ? 1 : 0;
     }
     assertThat(created).isEqualTo(1);
   }
@@ -153,7 +155,7 @@ class WorkflowCatalogTest {
   @Test
   void anInvalidDefinitionIsRefusedWithEveryFault() {
     CatalogReply reply =
-        desk.ask(
+        catalog.ask(
             to ->
                 new CatalogCommand.DeployWorkflow(
                     "t5", workflow("bad", "1.0.0", "set: {a: '${ . + }', b: '${ $no }'}"), to));
@@ -166,25 +168,27 @@ class WorkflowCatalogTest {
   void builtInWorkflowsAreThereAndTheirNamespaceIsReserved() throws Exception {
     Found tool =
         (Found)
-            desk.ask(
+            catalog.ask(
                 to ->
                     new CatalogCommand.GetWorkflow(
                         "anyone", "signalbox", "call-tool", Optional.empty(), to));
     assertThat(
-            now(desk.catalog().definitions().byDigest("anyone", tool.resource().digest())).steps())
+            now(catalog.catalog().definitions().byDigest("anyone", tool.resource().digest()))
+                .steps())
         .containsOnlyKeys("/do/0/call");
     Found agent =
         (Found)
-            desk.ask(
+            catalog.ask(
                 to ->
                     new CatalogCommand.GetWorkflow(
                         "anyone", "signalbox", "ask-agent", Optional.empty(), to));
     assertThat(
-            now(desk.catalog().definitions().byDigest("anyone", agent.resource().digest())).steps())
+            now(catalog.catalog().definitions().byDigest("anyone", agent.resource().digest()))
+                .steps())
         .containsOnlyKeys("/do/0/ask");
     String mine =
         workflow("mine", "1.0.0", "set: {a: 1}").replace("namespace: test", "namespace: signalbox");
-    CatalogReply reply = desk.ask(to -> new CatalogCommand.DeployWorkflow("t6", mine, to));
+    CatalogReply reply = catalog.ask(to -> new CatalogCommand.DeployWorkflow("t6", mine, to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/document/namespace");
@@ -195,8 +199,8 @@ class WorkflowCatalogTest {
     List<String> deployed = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       String name = "w" + i;
-      desk.deploy("t7", workflow(name, "1.0.0", "set: {a: 1}"));
-      desk.deploy("t7", workflow(name, "1.1.0", "set: {a: 1}"));
+      catalog.deploy("t7", workflow(name, "1.0.0", "set: {a: 1}"));
+      catalog.deploy("t7", workflow(name, "1.1.0", "set: {a: 1}"));
       deployed.addFirst(name);
     }
     List<String> listed = new ArrayList<>();
@@ -205,7 +209,7 @@ class WorkflowCatalogTest {
       Optional<String> at = cursor;
       Page page =
           (Page)
-              desk.ask(
+              catalog.ask(
                   to ->
                       new CatalogCommand.ListWorkflows(
                           "t7", Optional.empty(), Optional.empty(), 2, at, to));
@@ -217,7 +221,7 @@ class WorkflowCatalogTest {
     assertThat(listed).isEqualTo(deployed);
     Page versions =
         (Page)
-            desk.ask(
+            catalog.ask(
                 to ->
                     new CatalogCommand.ListWorkflows(
                         "t7", Optional.of("test"), Optional.of("w3"), 50, Optional.empty(), to));
@@ -226,7 +230,7 @@ class WorkflowCatalogTest {
         .containsExactly("1.1.0", "1.0.0");
     assertThat(
             refusal(
-                desk.ask(
+                catalog.ask(
                     to ->
                         new CatalogCommand.ListWorkflows(
                             "t7", Optional.empty(), Optional.empty(), 2, Optional.of("x;"), to))))
@@ -235,38 +239,40 @@ class WorkflowCatalogTest {
 
   @Test
   void aWorkflowIsDeletedUnlessARunOfItGoesOn() throws Exception {
-    CatalogResource kept = desk.deploy("t8", workflow("greet", "1.0.0", "set: {a: 1}"));
+    CatalogResource kept = catalog.deploy("t8", workflow("greet", "1.0.0", "set: {a: 1}"));
     sql(
         "insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,"
             + " started_at, waiting_for, hidden, search, open) values ('t8', 'r', 'test', 'greet',"
             + " '1.0.0', '%s', 'waiting', '{}', now(), '[]', false, '', '[]')"
                 .formatted(kept.digest()));
-    assertThat(refusal(desk.delete("t8", "greet", "1.0.0"))).isInstanceOf(Refusal.Conflict.class);
+    assertThat(refusal(catalog.delete("t8", "greet", "1.0.0")))
+        .isInstanceOf(Refusal.Conflict.class);
     sql("update run_view set status = 'completed' where tenant = 't8'");
-    assertThat(desk.delete("t8", "greet", "1.0.0")).isInstanceOf(Deleted.class);
-    assertThat(refusal(desk.delete("t8", "greet", "1.0.0"))).isInstanceOf(Refusal.NotFound.class);
-    assertThat(refusal(desk.get("t8", "greet", Optional.empty())))
+    assertThat(catalog.delete("t8", "greet", "1.0.0")).isInstanceOf(Deleted.class);
+    assertThat(refusal(catalog.delete("t8", "greet", "1.0.0")))
+        .isInstanceOf(Refusal.NotFound.class);
+    assertThat(refusal(catalog.get("t8", "greet", Optional.empty())))
         .isInstanceOf(Refusal.NotFound.class);
     // a run that has ended still refers to it
-    Catalog elsewhere = Catalogs.open(DATABASE.database(), List.of());
+    Catalog elsewhere = TestCatalogs.open(DATABASE.database(), List.of());
     assertThat(now(elsewhere.definitions().byDigest("t8", kept.digest())).ref().name())
         .isEqualTo("greet");
-    assertThat(desk.deploy("t8", workflow("greet", "1.0.0", "set: {a: 2}")).version())
+    assertThat(catalog.deploy("t8", workflow("greet", "1.0.0", "set: {a: 2}")).version())
         .isEqualTo("1.0.0");
   }
 
   @Test
   void workflowsScheduledOnEventsAreKnownByTheirNewestVersion() throws Exception {
-    assertThat(now(desk.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
+    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
     String on = "schedule: {on: {one: {with: {type: com.example.opened}}}}\n";
-    desk.deploy("t12", on + workflow("hook", "1.0.0", "set: {a: 1}"));
-    desk.deploy("t12", on + workflow("hook", "1.1.0", "set: {a: 1}"));
-    desk.deploy("t12", workflow("other", "1.0.0", "set: {a: 1}"));
-    assertThat(now(desk.catalog().definitions().scheduledOnEvents("t12")))
+    catalog.deploy("t12", on + workflow("hook", "1.0.0", "set: {a: 1}"));
+    catalog.deploy("t12", on + workflow("hook", "1.1.0", "set: {a: 1}"));
+    catalog.deploy("t12", workflow("other", "1.0.0", "set: {a: 1}"));
+    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12")))
         .extracting(it -> it.ref().version())
         .containsExactly("1.1.0");
-    desk.deploy("t12", workflow("hook", "1.2.0", "set: {a: 1}"));
-    assertThat(now(desk.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
+    catalog.deploy("t12", workflow("hook", "1.2.0", "set: {a: 1}"));
+    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
   }
 
   private static void sql(String... statements) throws SQLException {

@@ -10,9 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Nodes work while the database is migrated, so no new index may lock a table that they write to.
- */
+/** Checks that no new index locks a table, because nodes keep writing during a migration. */
 class MigrationLocksTest {
   /** Databases hold the checksums of those up to this one, which therefore stay as they are. */
   private static final int SETTLED = 36;

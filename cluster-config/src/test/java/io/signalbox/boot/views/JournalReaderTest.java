@@ -1,7 +1,7 @@
 package io.signalbox.boot.views;
 
-import static io.signalbox.boot.views.Journal.begin;
-import static io.signalbox.boot.views.Journal.turn;
+import static io.signalbox.boot.views.TestJournalWriter.begin;
+import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -28,11 +28,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class JournalReaderTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final HikariDataSource pool = pool();
   private final Database database = new Database(pool, Executors.newVirtualThreadPerTaskExecutor());
-  private final Views views = new Views(database);
+  private final ViewsHarness views = new ViewsHarness(database);
 
   private static HikariDataSource pool() {
     HikariDataSource pool = new HikariDataSource();
@@ -62,8 +62,8 @@ class JournalReaderTest {
     views.reader();
     try (Connection slow = open();
         Connection quick = open()) {
-      Journal.write(slow, "t|slow", 1, begin());
-      Journal.write(quick, "t|quick", 1, begin());
+      TestJournalWriter.write(slow, "t|slow", 1, begin());
+      TestJournalWriter.write(quick, "t|quick", 1, begin());
       quick.commit();
       whileNothingElseHappens(() -> assertThat(views.ids("t")).isEmpty());
       slow.commit();
@@ -77,12 +77,12 @@ class JournalReaderTest {
     views.reader();
     try (Connection slow = open();
         Connection quick = open()) {
-      long early = Journal.ordering(slow);
-      Journal.write(quick, "t|quick", 1, begin());
+      long early = TestJournalWriter.ordering(slow);
+      TestJournalWriter.write(quick, "t|quick", 1, begin());
       quick.commit();
       views.caughtUp();
       assertThat(views.ids("t")).containsExactly("quick");
-      Journal.write(slow, "t|slow", 1, begin());
+      TestJournalWriter.write(slow, "t|slow", 1, begin());
       run(
           slow,
           "update event_journal set ordering = " + early + " where persistence_id = 'run|t|slow'");
@@ -102,7 +102,7 @@ class JournalReaderTest {
       writers.add(database.call(_ -> writeRuns("w" + number, 25, 30)));
     }
     for (CompletionStage<Integer> writer : writers) {
-      assertThat(writer.toCompletableFuture()).succeedsWithin(PATIENCE);
+      assertThat(writer.toCompletableFuture()).succeedsWithin(TIMEOUT);
     }
     views.caughtUp();
     assertThat(views.ids("t")).hasSize(100);
@@ -118,7 +118,7 @@ class JournalReaderTest {
               sequence % 2 == 0
                   ? new RunEvent.RunSuspended("user:ada", java.util.Optional.empty())
                   : new RunEvent.RunResumed("user:ada");
-          Journal.write(
+          TestJournalWriter.write(
               connection,
               "t|" + name + "-" + run,
               sequence,
@@ -137,11 +137,12 @@ class JournalReaderTest {
   }
 
   @Test
-  void aMissingRowStopsTheViewsAndSaysSoUntilItIsMended() throws Exception {
+  void aMissingRowStopsTheViewsAndIsReportedUntilItIsRestored() throws Exception {
     views.reader();
     try (Connection connection = open()) {
-      Journal.write(connection, "t|a", 1, begin());
-      Journal.write(connection, "t|a", 3, turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x")));
+      TestJournalWriter.write(connection, "t|a", 1, begin());
+      TestJournalWriter.write(
+          connection, "t|a", 3, turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x")));
       connection.commit();
     }
     eventually(
@@ -162,10 +163,10 @@ class JournalReaderTest {
   }
 
   @Test
-  void rowsFromAnotherServersCountStopTheViewsAndTheAdviceMendsIt() throws Exception {
+  void rowsFromAnotherServerStopTheViewsUntilTheyAreRenumbered() throws Exception {
     views.reader();
     try (Connection connection = open()) {
-      Journal.write(connection, "t|a", 1, begin());
+      TestJournalWriter.write(connection, "t|a", 1, begin());
       connection.commit();
     }
     views.caughtUp();
@@ -173,7 +174,7 @@ class JournalReaderTest {
         "insert into lifecycle_sink (name, xid, ordering)"
             + " select 'told of a', xid, ordering from event_journal");
     try (Connection connection = open()) {
-      Journal.write(connection, "t|b", 1, begin());
+      TestJournalWriter.write(connection, "t|b", 1, begin());
       run(
           connection,
           "update event_journal set xid = '900000000' where persistence_id = 'run|t|b'");
@@ -195,7 +196,7 @@ class JournalReaderTest {
   void goesOnByItselfAfterTheDatabaseWasAway() throws Exception {
     views.reader();
     try (Connection connection = open()) {
-      Journal.write(connection, "t|before", 1, begin());
+      TestJournalWriter.write(connection, "t|before", 1, begin());
       connection.commit();
     }
     views.caughtUp();
@@ -216,7 +217,7 @@ class JournalReaderTest {
                                     Duration.ofSeconds(2)))));
     admin("alter database " + name + " allow_connections true");
     try (Connection connection = open()) {
-      Journal.write(connection, "t|after", 1, begin());
+      TestJournalWriter.write(connection, "t|after", 1, begin());
       connection.commit();
     }
     views.caughtUp();
@@ -234,7 +235,7 @@ class JournalReaderTest {
         .kit()
         .createTestProbe()
         .awaitAssert(
-            PATIENCE,
+            TIMEOUT,
             Duration.ofMillis(50),
             () -> {
               holds.run();

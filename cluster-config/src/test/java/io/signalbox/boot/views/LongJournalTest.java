@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is looked for again and again costs no more, however many runs there have been. */
+/** Checks that the cost of recurring queries does not grow with the number of runs. */
 class LongJournalTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int PAST = 30_000;
@@ -71,11 +71,13 @@ class LongJournalTest {
     }
     long before = read("event_journal_live");
     try (HikariDataSource pool = pool();
-        Views views = new Views(database(pool))) {
+        ViewsHarness views = new ViewsHarness(database(pool))) {
       TestProbe<WakePing> pings = views.kit().createTestProbe();
       var _ = views.reader();
       var _ =
-          views.kit().spawn(WakeService.create(database(pool), Views.SETTINGS, pings.ref()::tell));
+          views
+              .kit()
+              .spawn(WakeService.create(database(pool), ViewsHarness.SETTINGS, pings.ref()::tell));
       for (int i = 0; i < 3; i++) {
         write("run|t|new" + i);
         assertThat(pings.receiveMessage(Duration.ofSeconds(20)).entityId()).startsWith("t|new");
@@ -91,7 +93,7 @@ class LongJournalTest {
     ask("alter table run_view set (autovacuum_enabled = off)");
     long before = read("run_view");
     try (HikariDataSource pool = pool();
-        Views views = new Views(database(pool))) {
+        ViewsHarness views = new ViewsHarness(database(pool))) {
       pool.setMaximumPoolSize(1); // plans are kept by connection
       var _ = views.reader();
       for (int i = 0; i < 16; i++) {
@@ -100,7 +102,10 @@ class LongJournalTest {
         }
         write("run|t|grown" + i);
         views.caughtUp();
-        write("run|t|grown" + i, 2, Journal.turn(2, RunStatus.COMPLETED, Journal.completed()));
+        write(
+            "run|t|grown" + i,
+            2,
+            TestJournalWriter.turn(2, RunStatus.COMPLETED, TestJournalWriter.completed()));
         views.caughtUp();
       }
     }
@@ -108,7 +113,7 @@ class LongJournalTest {
   }
 
   private static void write(String run) throws SQLException {
-    write(run, 1, Journal.due(Journal.begin(), Instant.now()));
+    write(run, 1, TestJournalWriter.due(TestJournalWriter.begin(), Instant.now()));
   }
 
   private static void write(String run, long number, RunEventBatch turn) throws SQLException {
@@ -117,7 +122,7 @@ class LongJournalTest {
             .database()
             .callBlocking(
                 connection -> {
-                  Journal.write(connection, run, number, "turn", turn);
+                  TestJournalWriter.write(connection, run, number, "turn", turn);
                   return 1;
                 });
   }

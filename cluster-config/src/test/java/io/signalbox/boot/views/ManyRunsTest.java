@@ -1,7 +1,7 @@
 package io.signalbox.boot.views;
 
-import static io.signalbox.boot.views.Journal.begin;
-import static io.signalbox.boot.views.Journal.turn;
+import static io.signalbox.boot.views.TestJournalWriter.begin;
+import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** With 100 000 runs people still do not wait for a list. */
+/** Checks that list queries stay fast with 100 000 runs. */
 class ManyRunsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final Duration LIST = Duration.ofMillis(300);
@@ -47,7 +47,7 @@ class ManyRunsTest {
       from generate_series(1, 100000) i
       """;
 
-  private static Optional<Views> views = Optional.empty();
+  private static Optional<ViewsHarness> views = Optional.empty();
 
   /** What a list can be asked for; absent where a field is empty. */
   private record Filter(String status, String workflow, String label, String text, String from) {}
@@ -55,12 +55,12 @@ class ManyRunsTest {
   @BeforeAll
   static void fill() throws SQLException {
     var _ = DATABASE.database().callBlocking(ManyRunsTest::write);
-    views = Optional.of(new Views(DATABASE.database()));
+    views = Optional.of(new ViewsHarness(DATABASE.database()));
   }
 
   @AfterAll
   static void stop() {
-    views.ifPresent(Views::close);
+    views.ifPresent(ViewsHarness::close);
   }
 
   private static int write(Connection connection) throws SQLException {
@@ -68,16 +68,16 @@ class ManyRunsTest {
       statement.execute(FILL);
       statement.execute("analyze run_view");
     }
-    Journal.write(connection, "t|long", 1, begin());
+    TestJournalWriter.write(connection, "t|long", 1, begin());
     int seq = 2;
     for (int row = 2; seq < EVENTS; row++) {
       List<RunEvent> facts = new ArrayList<>();
       int first = seq;
       for (int i = 0; i < 5; i++) {
-        facts.add(Journal.task(seq, "/do/" + row + "/step"));
+        facts.add(TestJournalWriter.task(seq, "/do/" + row + "/step"));
         seq += 2;
       }
-      Journal.write(
+      TestJournalWriter.write(
           connection,
           "t|long",
           row,

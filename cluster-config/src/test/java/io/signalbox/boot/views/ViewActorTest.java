@@ -1,7 +1,7 @@
 package io.signalbox.boot.views;
 
-import static io.signalbox.boot.views.Journal.begin;
-import static io.signalbox.boot.views.Journal.turn;
+import static io.signalbox.boot.views.TestJournalWriter.begin;
+import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
@@ -40,12 +40,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ViewActorTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int LONG_TURNS = 1_000;
-  private static Optional<Views> views = Optional.empty();
+  private static Optional<ViewsHarness> views = Optional.empty();
 
   @BeforeAll
   static void fill() throws SQLException {
     var _ = DATABASE.database().callBlocking(ViewActorTest::write);
-    Views fresh = new Views(DATABASE.database());
+    ViewsHarness fresh = new ViewsHarness(DATABASE.database());
     views = Optional.of(fresh);
     fresh.reader();
     fresh.caughtUp();
@@ -53,55 +53,63 @@ class ViewActorTest {
 
   @AfterAll
   static void stop() {
-    views.ifPresent(Views::close);
+    views.ifPresent(ViewsHarness::close);
   }
 
   private static int write(Connection connection) throws SQLException {
     for (int i = 0; i < 25; i++) {
       Map<String, String> labels = Map.of("team", i % 2 == 0 ? "blue" : "red");
-      RunEvent start = Journal.started(i < 20 ? "order" : "refund", labels, i == 24);
+      RunEvent start = TestJournalWriter.started(i < 20 ? "order" : "refund", labels, i == 24);
       // several in the same instant: the order is still a total one
-      Instant at = Journal.BEGIN.plusSeconds(i / 5);
-      Journal.write(
-          connection, "t|r%02d".formatted(i), 1, Journal.at(turn(1, RunStatus.RUNNING, start), at));
+      Instant at = TestJournalWriter.BEGIN.plusSeconds(i / 5);
+      TestJournalWriter.write(
+          connection,
+          "t|r%02d".formatted(i),
+          1,
+          TestJournalWriter.at(turn(1, RunStatus.RUNNING, start), at));
     }
-    Journal.write(connection, "t|r00", 2, turn(2, RunStatus.COMPLETED, Journal.completed()));
-    Journal.write(connection, "other|r01", 1, begin());
-    RunEvent odd = Journal.started("odd\0name", Map.of("a\0b", "c\0d"), false);
-    Journal.write(connection, "odd|x", 1, turn(1, RunStatus.RUNNING, odd));
-    Journal.write(
+    TestJournalWriter.write(
+        connection, "t|r00", 2, turn(2, RunStatus.COMPLETED, TestJournalWriter.completed()));
+    TestJournalWriter.write(connection, "other|r01", 1, begin());
+    RunEvent odd = TestJournalWriter.started("odd\0name", Map.of("a\0b", "c\0d"), false);
+    TestJournalWriter.write(connection, "odd|x", 1, turn(1, RunStatus.RUNNING, odd));
+    TestJournalWriter.write(
         connection,
         "t|r01",
         2,
         turn(
             2,
             RunStatus.WAITING,
-            Journal.task(2, "/do/0/ask"),
-            Journal.asked(2, "/do/0/ask", "a1")));
-    Journal.write(connection, "talk|x", 1, begin());
-    RunEvent task = Journal.task(2, "/do/0/ask");
-    Journal.write(
-        connection, "talk|x", 2, turn(2, RunStatus.RUNNING, task, Journal.message(2, "x-2")));
-    Journal.talk(connection, "session|talk|ada|x-2", "x-2", "x-22");
-    Journal.write(connection, "long|x", 1, begin());
+            TestJournalWriter.task(2, "/do/0/ask"),
+            TestJournalWriter.asked(2, "/do/0/ask", "a1")));
+    TestJournalWriter.write(connection, "talk|x", 1, begin());
+    RunEvent task = TestJournalWriter.task(2, "/do/0/ask");
+    TestJournalWriter.write(
+        connection,
+        "talk|x",
+        2,
+        turn(2, RunStatus.RUNNING, task, TestJournalWriter.message(2, "x-2")));
+    TestJournalWriter.talk(connection, "session|talk|ada|x-2", "x-2", "x-22");
+    TestJournalWriter.write(connection, "long|x", 1, begin());
     for (int i = 2; i <= LONG_TURNS; i++) {
       boolean last = i == LONG_TURNS;
       RunEvent[] facts = {
         new RunEvent.RunResumed("user:ada"),
-        last ? Journal.completed() : new RunEvent.RunResumed("b")
+        last ? TestJournalWriter.completed() : new RunEvent.RunResumed("b")
       };
       RunStatus status = last ? RunStatus.COMPLETED : RunStatus.RUNNING;
-      Journal.write(connection, "long|x", i, turn(2L * i - 2, status, facts));
+      TestJournalWriter.write(connection, "long|x", i, turn(2L * i - 2, status, facts));
     }
     return 0;
   }
 
-  private static Views views() {
+  private static ViewsHarness views() {
     return views.orElseThrow();
   }
 
   private static Reply list(java.util.function.UnaryOperator<ViewQuery.ListRuns> change) {
-    return views().ask(replyTo -> change.apply(Views.all("t", 500, Optional.empty(), replyTo)));
+    return views()
+        .ask(replyTo -> change.apply(ViewsHarness.all("t", 500, Optional.empty(), replyTo)));
   }
 
   private static List<String> ids(Reply reply) {
@@ -170,7 +178,7 @@ class ViewActorTest {
   void whatCannotBeAskedForIsRefusedWithThePlaceAtFault() {
     assertThat(fault(list(q -> with(q, "done", "", "", "", "")))).isEqualTo("/status");
     assertThat(fault(list(q -> with(q, "", "", "team", "", "")))).isEqualTo("/label");
-    assertThat(fault(views().ask(to -> Views.all("t", 5, Optional.of("bad"), to))))
+    assertThat(fault(views().ask(to -> ViewsHarness.all("t", 5, Optional.of("bad"), to))))
         .isEqualTo("/cursor");
   }
 
@@ -259,13 +267,13 @@ class ViewActorTest {
     Database slow = new Database(DATABASE.database().pool(), reads::add);
     ActorTestKit kit = views().kit();
     ActorRef<ViewQuery> actor =
-        kit.spawn(ViewActor.create(slow, Views.settings("max-concurrent-queries = 1")));
+        kit.spawn(ViewActor.create(slow, ViewsHarness.settings("max-concurrent-queries = 1")));
     TestProbe<Reply> flood = kit.createTestProbe();
     TestProbe<Reply> quiet = kit.createTestProbe();
     for (int i = 0; i < 2; i++) {
-      actor.tell(Views.all("t", 5, Optional.empty(), flood.ref()));
+      actor.tell(ViewsHarness.all("t", 5, Optional.empty(), flood.ref()));
     }
-    actor.tell(Views.all("other", 5, Optional.empty(), quiet.ref()));
+    actor.tell(ViewsHarness.all("other", 5, Optional.empty(), quiet.ref()));
     actor.tell(new ViewQuery.GetLag(kit.<Reply>createTestProbe().ref()));
     Runnable first = reads.take();
     reads.take().run(); // readiness needs no place, and was asked last: the others are in line

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WakerClusterTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final Config CLUSTER =
       ConfigFactory.parseString(
               """
@@ -51,7 +51,7 @@ class WakerClusterTest {
   @Test
   void activeRunsArePingedAtTheStartAndAgainWhenANodeIsGone() throws Exception {
     write();
-    try (Views views = new Views(DATABASE.database())) {
+    try (ViewsHarness views = new ViewsHarness(DATABASE.database())) {
       views.reader();
       views.caughtUp();
       join(first.system());
@@ -59,18 +59,18 @@ class WakerClusterTest {
       first
           .createTestProbe()
           .awaitAssert(
-              PATIENCE,
+              TIMEOUT,
               () ->
                   assertThat(Cluster.get(second.system()).selfMember().status())
                       .isEqualTo(MemberStatus.up()));
       sharded(first.system());
       sharded(second.system());
-      WakeService.start(first.system(), DATABASE.database(), Views.SETTINGS);
-      WakeService.start(second.system(), DATABASE.database(), Views.SETTINGS);
-      assertThat(runs.receiveMessage(PATIENCE)).isEqualTo(new RunCommand.Wake(1));
+      WakeService.start(first.system(), DATABASE.database(), ViewsHarness.SETTINGS);
+      WakeService.start(second.system(), DATABASE.database(), ViewsHarness.SETTINGS);
+      assertThat(runs.receiveMessage(TIMEOUT)).isEqualTo(new RunCommand.Wake(1));
       Cluster leaving = Cluster.get(second.system());
       leaving.manager().tell(Leave.create(leaving.selfMember().address()));
-      assertThat(runs.receiveMessage(PATIENCE)).isEqualTo(new RunCommand.Wake(1));
+      assertThat(runs.receiveMessage(TIMEOUT)).isEqualTo(new RunCommand.Wake(1));
     } finally {
       second.shutdownTestKit();
       first.shutdownTestKit();
@@ -104,7 +104,11 @@ class WakerClusterTest {
             .database()
             .callBlocking(
                 connection -> {
-                  Journal.write(connection, "t|a", 1, Journal.due(Journal.begin(), later));
+                  TestJournalWriter.write(
+                      connection,
+                      "t|a",
+                      1,
+                      TestJournalWriter.due(TestJournalWriter.begin(), later));
                   return 0;
                 });
   }

@@ -1,8 +1,8 @@
 package io.signalbox.boot.views;
 
-import static io.signalbox.boot.views.Journal.begin;
-import static io.signalbox.boot.views.Journal.due;
-import static io.signalbox.boot.views.Journal.turn;
+import static io.signalbox.boot.views.TestJournalWriter.begin;
+import static io.signalbox.boot.views.TestJournalWriter.due;
+import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
@@ -34,12 +34,12 @@ class WakerTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Instant FAR = Instant.parse("2200-01-01T00:00:00Z");
   private static final ViewSettings SETTINGS =
-      Views.settings(
+      ViewsHarness.settings(
           "waker { interval = 100 ms, batch = 10, sweep-interval = 20 ms, min-backoff = 1 h,"
               + " max-backoff = 2 h }");
 
   private final Instant later = Instant.now().plus(Duration.ofHours(1));
-  private final Views views = new Views(DATABASE.database());
+  private final ViewsHarness views = new ViewsHarness(DATABASE.database());
   private final TestProbe<WakePing> pings = views.kit().createTestProbe();
 
   @BeforeEach
@@ -111,10 +111,10 @@ class WakerTest {
             .callBlocking(
                 connection -> {
                   for (int i = 0; i < 300; i++) {
-                    Journal.write(
+                    TestJournalWriter.write(
                         connection, "run|t|r" + i, 1, "turn", due(begin(), now.minusSeconds(60)));
                   }
-                  Journal.write(connection, "run|u|alone", 1, "turn", due(begin(), now));
+                  TestJournalWriter.write(connection, "run|u|alone", 1, "turn", due(begin(), now));
                   return 0;
                 });
     List<WakePing> order = Stream.generate(() -> pings.receiveMessage(SOON)).limit(301).toList();
@@ -129,7 +129,7 @@ class WakerTest {
     writeRuns(2, Instant.now());
     receive(2);
     RunEvent moved = new RunEvent.RunResumed("user:ada");
-    write("run|t|r1", 2, "turn", turn(2, RunStatus.COMPLETED, Journal.completed()));
+    write("run|t|r1", 2, "turn", turn(2, RunStatus.COMPLETED, TestJournalWriter.completed()));
     write("run|t|r0", 2, "turn", due(turn(2, RunStatus.RUNNING, moved), Instant.now()));
     assertThat(pings.receiveMessage(SOON)).isEqualTo(new WakePing("run", "t|r0", 2));
     assertThat(ask("select string_agg(entity_id, ',' order by entity_id) from wake"))
@@ -183,7 +183,7 @@ class WakerTest {
             .database()
             .callBlocking(
                 connection -> {
-                  Journal.write(connection, id, sequence, name, turn);
+                  TestJournalWriter.write(connection, id, sequence, name, turn);
                   return 0;
                 });
   }

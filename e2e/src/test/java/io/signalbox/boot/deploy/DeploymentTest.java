@@ -27,7 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the deployment files set is what the process reads; no container engine is needed. */
+/**
+ * Checks that the process reads the settings that the deployment files set. It needs no container
+ * engine.
+ */
 class DeploymentTest {
   private static final Path DEPLOY = Path.of("../deploy");
   private static final String MANIFESTS = "kubernetes/signalbox.yaml";

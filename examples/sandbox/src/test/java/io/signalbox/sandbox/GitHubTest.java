@@ -1,6 +1,6 @@
 package io.signalbox.sandbox;
 
-import static io.signalbox.sandbox.Rig.BEARER;
+import static io.signalbox.sandbox.SandboxHarness.BEARER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ class GitHubTest {
 
   @Test
   void aPullRequestComesAsJsonOrAsDiffByItsAcceptHeader() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var json = rig.get(REPO + "/pulls/42", "Authorization", BEARER);
       assertThat(json.at("/head/repo/full_name")).isEqualTo("acme/payments");
       var diff =
@@ -32,7 +32,7 @@ class GitHubTest {
 
   @Test
   void filesCarryTheirPatchAndCounts() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var files = rig.get(REPO + "/pulls/42/files?per_page=2&page=2", "Authorization", BEARER);
       assertThat(files.json()).hasSize(1);
       assertThat(files.at("/0/filename")).endsWith("NightlyExport.java");
@@ -44,7 +44,7 @@ class GitHubTest {
 
   @Test
   void credentialsAreJudgedAsGitHubDoes() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var wrong = rig.get(REPO + "/pulls/42", "Authorization", "Bearer wrong");
       assertThat(wrong.status()).isEqualTo(401);
       assertThat(wrong.at("/message")).isEqualTo("Bad credentials");
@@ -57,7 +57,7 @@ class GitHubTest {
 
   @Test
   void anIdempotencyKeyIsIgnoredSoTheSameCommentTwiceMakesTwo() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       for (int i = 0; i < 2; i++) {
         var made =
             rig.post(
@@ -78,7 +78,7 @@ class GitHubTest {
 
   @Test
   void faultyCommentsAndStatusesAreRefusedInGitHubsWords() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       assertThat(rig.post(COMMENTS, "{}", "Authorization", BEARER).status()).isEqualTo(422);
       var broken = rig.post(COMMENTS, "{\"body", "Authorization", BEARER);
       assertThat(broken.status()).isEqualTo(400);
@@ -96,7 +96,7 @@ class GitHubTest {
 
   @Test
   void aStatusIsListedNewestFirst() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       String sha = rig.get(REPO + "/pulls/42", "Authorization", BEARER).at("/head/sha");
       for (String state : new String[] {"pending", "success"}) {
         var made =

@@ -1,6 +1,6 @@
 package io.signalbox.sandbox;
 
-import static io.signalbox.sandbox.Rig.BASIC;
+import static io.signalbox.sandbox.SandboxHarness.BASIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URLEncoder;
@@ -23,7 +23,7 @@ class JiraTest {
 
   @Test
   void anIssueIsMadeWithPropertiesAndFoundByLabel() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var made = rig.post(API + "/issue", ISSUE, "Authorization", BASIC);
       assertThat(made.status()).isEqualTo(201);
       assertThat(made.at("/key")).isEqualTo("COMP-1");
@@ -40,7 +40,7 @@ class JiraTest {
 
   @Test
   void aSearchShowsTheFieldsThatAreAskedForAndRefusesWhatJiraRefuses() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(API + "/issue", ISSUE, "Authorization", BASIC);
       var found =
           rig.post(
@@ -58,7 +58,7 @@ class JiraTest {
 
   @Test
   void aTransitionMovesTheIssueAndAnUnknownOneIsRefused() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(API + "/issue", ISSUE, "Authorization", BASIC);
       String transitions = API + "/issue/COMP-1/transitions";
       assertThat(rig.get(transitions, "Authorization", BASIC).at("/transitions/2/to/name"))
@@ -77,7 +77,7 @@ class JiraTest {
 
   @Test
   void commentsKeepTheirProperties() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(API + "/issue", ISSUE, "Authorization", BASIC);
       String comments = API + "/issue/COMP-1/comment";
       assertThat(rig.post(comments, "{\"body\": \"text\"}", "Authorization", BASIC).status())
@@ -95,7 +95,7 @@ class JiraTest {
 
   @Test
   void faultsNameTheField() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var plain = ISSUE.replace("{\"type\": \"doc\", \"version\": 1, \"content\": []}", "\"text\"");
       assertThat(rig.post(API + "/issue", plain, "Authorization", BASIC).at("/errors/description"))
           .contains("Atlassian Document");
@@ -106,7 +106,7 @@ class JiraTest {
     }
   }
 
-  private static Rig.Reply search(Rig rig, String jql) throws Exception {
+  private static SandboxHarness.Reply search(SandboxHarness rig, String jql) throws Exception {
     String encoded = URLEncoder.encode(jql, StandardCharsets.UTF_8);
     return rig.get(API + "/search/jql?jql=" + encoded, "Authorization", BASIC);
   }

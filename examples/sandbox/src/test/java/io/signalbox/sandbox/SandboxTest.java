@@ -1,7 +1,7 @@
 package io.signalbox.sandbox;
 
-import static io.signalbox.sandbox.Rig.BASIC;
-import static io.signalbox.sandbox.Rig.BEARER;
+import static io.signalbox.sandbox.SandboxHarness.BASIC;
+import static io.signalbox.sandbox.SandboxHarness.BEARER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,10 +21,10 @@ class SandboxTest {
 
   @Test
   void whatWasReceivedOutlivesTheProcess() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(COMMENTS, "{\"body\": \"Held back\"}", "Authorization", BEARER);
     }
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       assertThat(rig.get(COMMENTS, "Authorization", BEARER).at("/0/body")).isEqualTo("Held back");
       var received = rig.get("/_sandbox/received?service=github&operation=create-comment");
       assertThat(received.json().path("items")).hasSize(1);
@@ -35,7 +35,7 @@ class SandboxTest {
 
   @Test
   void aHeldAnswerComesAfterItsEffect() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(
           "/_sandbox/delay",
           "{\"service\": \"jira\", \"operation\": \"create-issue\", \"untilReleased\": true}");
@@ -54,7 +54,7 @@ class SandboxTest {
 
   @Test
   void anAnswerCanBeLostOnTheWayAlthoughItsEffectHappened() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(
           "/_sandbox/delay",
           "{\"service\": \"jira\", \"operation\": \"create-issue\", \"untilReleased\": true}");
@@ -73,7 +73,7 @@ class SandboxTest {
 
   @Test
   void anOutageStopsEffectsAndPassesByItself() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post("/_sandbox/outage", "{\"seconds\": 0.3, \"service\": \"jira\"}");
       var down = rig.post("/jira/rest/api/3/issue", ISSUE, "Authorization", BASIC);
       assertThat(down.status()).isEqualTo(503);
@@ -91,7 +91,7 @@ class SandboxTest {
 
   @Test
   void aRateLimitIsAnsweredInEachServicesOwnWay() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(
           "/_sandbox/limit",
           "{\"service\": \"slack\", \"operation\": \"auth-test\", \"retryAfter\": 3}");
@@ -109,7 +109,7 @@ class SandboxTest {
 
   @Test
   void everyAnswerSaysThatItIsASandbox() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       assertThat(rig.get("/").text()).contains("sandbox");
       assertThat(rig.get("/").response().headers().firstValue("X-Sandbox")).isPresent();
       var wrong = rig.post("/_sandbox/delay", "{}");

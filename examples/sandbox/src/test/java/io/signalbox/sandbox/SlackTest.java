@@ -1,6 +1,6 @@
 package io.signalbox.sandbox;
 
-import static io.signalbox.sandbox.Rig.BEARER;
+import static io.signalbox.sandbox.SandboxHarness.BEARER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class SlackTest {
 
   @Test
   void refusalsAreTwoHundredsThatSayNotOk() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var nobody = rig.post(API + "chat.postMessage", MESSAGE);
       assertThat(nobody.status()).isEqualTo(200);
       assertThat(nobody.at("/error")).isEqualTo("not_authed");
@@ -34,7 +34,7 @@ class SlackTest {
 
   @Test
   void historyShowsMetadataOnlyWhenAskedFor() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       assertThat(post(rig, MESSAGE).json().path("ok").asBoolean()).isTrue();
       String history = API + "conversations.history?channel=C0COMPLIANCE";
       assertThat(rig.get(history, "Authorization", BEARER).json().at("/messages/0").has("metadata"))
@@ -46,7 +46,7 @@ class SlackTest {
 
   @Test
   void anUpdateReplacesTheMessageInItsPlace() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       String ts = post(rig, MESSAGE).at("/ts");
       post(rig, MESSAGE.replace("Look at this", "And this"));
       var updated =
@@ -72,7 +72,7 @@ class SlackTest {
 
   @Test
   void formsAreReadToo() throws Exception {
-    try (Rig rig = new Rig(data)) {
+    try (SandboxHarness rig = new SandboxHarness(data)) {
       var made =
           rig.post(
               API + "chat.postMessage?channel=C0GENERAL&text=hello", "", "Authorization", BEARER);
@@ -80,7 +80,7 @@ class SlackTest {
     }
   }
 
-  private static Rig.Reply post(Rig rig, String body) throws Exception {
+  private static SandboxHarness.Reply post(SandboxHarness rig, String body) throws Exception {
     return rig.post(API + "chat.postMessage", body, "Authorization", BEARER);
   }
 }

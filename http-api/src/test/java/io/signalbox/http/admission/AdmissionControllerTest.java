@@ -49,7 +49,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void requestsBeginAgainOnceThereIsRoom() {
+  void requestsAreAdmittedAgainOnceThereIsCapacity() {
     full.set(false);
     look();
     assertThat(admission.admit("acme", false)).isCompleted();

@@ -79,7 +79,7 @@ class ConnectorFrameBufferTest {
   }
 
   @Test
-  void whatWaitsForOneConnectorTakesRoomFromAllUntilItsConnectionIsOver() {
+  void queuedFramesUseSharedMemoryUntilTheirConnectionEnds() {
     assertThat(one.send(call(200_000))).isTrue();
     assertThat(other.send(call(200_000))).isFalse();
     assertThat(other.send(new ConnectorFrame.Echo(Instant.EPOCH))).isTrue();
@@ -90,7 +90,7 @@ class ConnectorFrameBufferTest {
   }
 
   @Test
-  void aLongCallLeavesWholeAndMakesRoom() throws Exception {
+  void aLongCallIsSentCompletelyAndReleasesItsMemory() throws Exception {
     assertThat(one.send(call(200_000))).isTrue();
     one.close();
     String sent =
@@ -104,7 +104,7 @@ class ConnectorFrameBufferTest {
   }
 
   @Test
-  void aLongAnswerForWhichThereIsNoRoomEndsItsConnectionAndShortOnesPass() throws Exception {
+  void aResponseOverTheMemoryLimitEndsItsConnectionAndShortOnesPass() throws Exception {
     assertThat(hear(other, answer(200_000))).hasSize(1);
     assertThat(room).hasValue(ROOM);
     assertThat(one.send(call(200_000))).isTrue();

@@ -98,7 +98,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void aValueAtHandIsNotWeighedAgain() {
+  void aLoadedValueIsNotMeasuredAgain() {
     JsonNode large = numbers(500);
     BlobReference claim = new BlobReference("0".repeat(64), 1);
     IdentityHashMap<JsonNode, BlobReference> known = new IdentityHashMap<>();
@@ -151,7 +151,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void aClaimWithoutAValueAtHandStays() {
+  void aReferenceWithoutALoadedValueIsUnchanged() {
     JsonNode claim = new BlobReference("2".repeat(64), 9).node();
     assertThat(
             BlobExternalizer.resolve(claim, Map.of(new BlobReference("3".repeat(64), 9), text(3))))

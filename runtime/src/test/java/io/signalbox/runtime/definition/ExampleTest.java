@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The examples for what goes beyond the standard can be deployed. */
+/** Checks that the examples of the DSL extensions can be deployed. */
 class ExampleTest {
   @TestFactory
   List<DynamicTest> everyExampleIsValid() throws IOException {

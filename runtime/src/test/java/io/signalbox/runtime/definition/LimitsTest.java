@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every limit is configuration with a default, and says what it is when it is reached. */
+/** Checks that every limit is a setting with a default and is named in its error. */
 class LimitsTest {
   private static final Config DEFAULTS =
       ConfigFactory.parseResources("reference.conf").resolve().getConfig("signalbox.runtime");

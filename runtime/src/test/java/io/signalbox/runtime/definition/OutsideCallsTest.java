@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Calls of http and openapi, authentication and secrets, as definitions write them. */
+/** Tests how definitions declare HTTP and OpenAPI calls, authentication and secrets. */
 class OutsideCallsTest {
   private static final DefinitionReader READER = new DefinitionReader();
   private static final String HEAD =

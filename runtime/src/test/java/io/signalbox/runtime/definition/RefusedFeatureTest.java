@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Everything the DSL has and the gateway has not is refused, with its place and the reason. */
+/** Checks that every unsupported DSL feature is rejected with its location and the reason. */
 class RefusedFeatureTest {
   private static final DefinitionReader READER = new DefinitionReader();
   private static final String HEAD =

@@ -105,11 +105,11 @@ class JqSuiteTest {
   /** Empty where all is as it should be. */
   private static String difference(Case each) {
     try {
-      List<JsonNode> values = Evaluate.all(each.program, each.input);
+      List<JsonNode> values = JqEvaluation.all(each.program, each.input);
       if (each.fails()) {
         return "should not compile";
       }
-      return Evaluate.same(values, each.outputs) ? "" : "gives " + values;
+      return JqEvaluation.same(values, each.outputs) ? "" : "gives " + values;
     } catch (ExpressionException e) {
       return each.fails() ? "" : e.reason();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TaintAnalyzerTest {
   private static final ToolDefinition SEND_MAIL =
-      Cases.tool("send_mail", Json.object().put("risk", "write"));
+      TaintCases.tool("send_mail", Json.object().put("risk", "write"));
   private static final TaintContext CONTEXT =
       new TaintContext(
           List.of("Send a mail to ann@example.com."),

@@ -27,7 +27,7 @@ class TrustedTextSplitTest {
   }
 
   @Test
-  void isWhatAnAnswerByHandWouldBe() {
+  void matchesANaiveImplementation() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     for (int round = 0; round < 500; round++) {

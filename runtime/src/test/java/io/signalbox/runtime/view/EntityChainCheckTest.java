@@ -1,6 +1,6 @@
 package io.signalbox.runtime.view;
 
-import static io.signalbox.runtime.view.Turns.started;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.journal.JournalRow;
@@ -23,7 +23,12 @@ class EntityChainCheckTest {
       RunEvent fact = i == 1 ? started() : new RunEvent.RunResumed("user:ada");
       RunEventBatch turn =
           new RunEventBatch(
-              i, Turns.BEGIN, head, List.of(fact), RunStatus.RUNNING, Optional.empty());
+              i,
+              RunEventBatchBuilder.BEGIN,
+              head,
+              List.of(fact),
+              RunStatus.RUNNING,
+              Optional.empty());
       JournalRow<RunEventBatch> row = JournalRow.of(turn);
       rows.add(new Row(i, row.bytes()));
       head = row.digest();
@@ -57,14 +62,20 @@ class EntityChainCheckTest {
     RunEvent fact = new RunEvent.RunDeleted("user:ada", Optional.of("old"), RunStatus.COMPLETED);
     RunEventBatch turn =
         new RunEventBatch(
-            5, Turns.BEGIN, previous, List.of(fact), RunStatus.COMPLETED, Optional.empty());
+            5,
+            RunEventBatchBuilder.BEGIN,
+            previous,
+            List.of(fact),
+            RunStatus.COMPLETED,
+            Optional.empty());
     return new Row(5, JournalRow.of(turn).bytes());
   }
 
   @Test
   void ofADeletedRunTheLastRowExplainsWhatIsMissing() {
     Result told =
-        new Result.Deleted(4, head, "user:ada", Turns.BEGIN.toString(), Optional.of("old"));
+        new Result.Deleted(
+            4, head, "user:ada", RunEventBatchBuilder.BEGIN.toString(), Optional.of("old"));
     Row last = deletion(head);
     assertThat(EntityChainCheck.check(List.of(last), Optional.empty())).isEqualTo(told);
     List<Row> partly = List.of(rows.get(2), rows.get(3), last);

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.view;
 
-import static io.signalbox.runtime.view.Turns.called;
-import static io.signalbox.runtime.view.Turns.settled;
-import static io.signalbox.runtime.view.Turns.started;
-import static io.signalbox.runtime.view.Turns.succeeded;
-import static io.signalbox.runtime.view.Turns.task;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.called;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.settled;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.succeeded;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.definition.CallKind;
@@ -20,7 +20,7 @@ class HistoryEventMapperTest {
   private static final String ASK = "/do/0/ask";
 
   private static List<HistoryEvent> events(RunEvent... facts) {
-    return new Turns()
+    return new RunEventBatchBuilder()
         .turn(RunStatus.RUNNING, facts).all().stream()
             .flatMap(turn -> HistoryEventMapper.of(turn).stream())
             .toList();
@@ -28,7 +28,8 @@ class HistoryEventMapperTest {
 
   @Test
   void aStartedTaskIsCreatedThenStartedUnderItsPointer() {
-    List<HistoryEvent> events = events(started(), task(2, 1, ASK), Turns.completed(2, ASK));
+    List<HistoryEvent> events =
+        events(started(), task(2, 1, ASK), RunEventBatchBuilder.completed(2, ASK));
     assertThat(events)
         .extracting(HistoryEvent::seq, HistoryEvent::type, HistoryEvent::task)
         .containsExactly(

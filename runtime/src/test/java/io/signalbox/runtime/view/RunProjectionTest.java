@@ -1,14 +1,14 @@
 package io.signalbox.runtime.view;
 
-import static io.signalbox.runtime.view.Turns.asked;
-import static io.signalbox.runtime.view.Turns.called;
-import static io.signalbox.runtime.view.Turns.completed;
-import static io.signalbox.runtime.view.Turns.decided;
-import static io.signalbox.runtime.view.Turns.error;
-import static io.signalbox.runtime.view.Turns.settled;
-import static io.signalbox.runtime.view.Turns.started;
-import static io.signalbox.runtime.view.Turns.succeeded;
-import static io.signalbox.runtime.view.Turns.task;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.asked;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.called;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.completed;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.decided;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.error;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.settled;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.succeeded;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,10 +28,11 @@ class RunProjectionTest {
 
   @Test
   void aStartedRunIsALineWithWhatItWasStartedWith() {
-    RunViewRow line = new Turns().turn(RunStatus.RUNNING, started(), task(2, 1, ASK)).line();
+    RunViewRow line =
+        new RunEventBatchBuilder().turn(RunStatus.RUNNING, started(), task(2, 1, ASK)).line();
     assertThat(line.workflow().name()).isEqualTo("order");
     assertThat(line.labels()).containsEntry("team", "Blue");
-    assertThat(line.startedAt()).isEqualTo(Turns.BEGIN);
+    assertThat(line.startedAt()).isEqualTo(RunEventBatchBuilder.BEGIN);
     assertThat(line.endedAt()).isEmpty();
     assertThat(line.searchText()).isEqualTo("r1 shop/order team=blue");
     assertThat(line.open()).containsOnlyKeys(2L);
@@ -39,8 +40,9 @@ class RunProjectionTest {
 
   @Test
   void anApprovalHoldsTheRunBackUntilItIsSettled() {
-    Turns turns =
-        new Turns().turn(RunStatus.WAITING, started(), task(2, 1, ASK), asked(2, ASK, "a1"));
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
+            .turn(RunStatus.WAITING, started(), task(2, 1, ASK), asked(2, ASK, "a1"));
     assertThat(turns.line().waitingFor()).containsExactly("approval " + ASK);
     assertThat(turns.approval("a1").status()).isEqualTo("open");
     turns.turn(RunStatus.RUNNING, decided(2, ASK, "a1", "approve"));
@@ -51,8 +53,8 @@ class RunProjectionTest {
 
   @Test
   void escalationLetsOthersDecideToo() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(RunStatus.WAITING, started(), task(2, 1, ASK), asked(2, ASK, "a1"))
             .turn(
                 RunStatus.WAITING,
@@ -63,8 +65,8 @@ class RunProjectionTest {
 
   @Test
   void aCancelledTaskTakesWhatIsBelowItAlongAndWithdrawsItsQuestions() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.WAITING,
                 started(),
@@ -73,7 +75,7 @@ class RunProjectionTest {
                 task(6, 4, ASK),
                 asked(6, ASK, "a1"),
                 task(9, 1, "/do/1/wait"),
-                new RunEvent.WaitStarted(9, "/do/1/wait", Turns.BEGIN))
+                new RunEvent.WaitStarted(9, "/do/1/wait", RunEventBatchBuilder.BEGIN))
             .turn(RunStatus.WAITING, new RunEvent.TaskCancelled(2, "/do/0/fork", "lost"));
     assertThat(turns.line().open()).containsOnlyKeys(9L);
     assertThat(turns.line().waitingFor()).containsExactly("timer /do/1/wait");
@@ -82,8 +84,8 @@ class RunProjectionTest {
 
   @Test
   void whatIsWaitedForIsToldByKind() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.WAITING,
                 started(),
@@ -92,7 +94,7 @@ class RunProjectionTest {
                 task(6, 1, "/c"),
                 new RunEvent.ListenStarted(
                     2, "/a", "s", new EventFilter(Map.of()), Optional.empty()),
-                new RunEvent.RetryScheduled(4, "/b", 1, Turns.BEGIN, error("/b")),
+                new RunEvent.RetryScheduled(4, "/b", 1, RunEventBatchBuilder.BEGIN, error("/b")),
                 called(6, "/c", "r1-6", 1, CallKind.HTTP),
                 new RunEvent.CallUnknown(6, "/c", "r1-6", OnUnknownOutcome.ASK, "node lost"));
     assertThat(turns.line().waitingFor()).containsExactly("event /a", "timer /b", "outcome /c");
@@ -106,8 +108,8 @@ class RunProjectionTest {
 
   @Test
   void anEndedRunWaitsForNothingAndKeepsItsFirstEnd() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(RunStatus.WAITING, started(), task(2, 1, ASK), asked(2, ASK, "a1"))
             .turn(
                 RunStatus.CANCELLED,
@@ -115,14 +117,14 @@ class RunProjectionTest {
                 new RunEvent.RunCancelled("user:ada", Optional.empty()))
             .turn(RunStatus.CANCELLED, settled(2, ASK, "r1-2", succeeded(1)));
     assertThat(turns.line().waitingFor()).isEmpty();
-    assertThat(turns.line().endedAt()).contains(Turns.BEGIN.plusSeconds(1));
+    assertThat(turns.line().endedAt()).contains(RunEventBatchBuilder.BEGIN.plusSeconds(1));
     assertThat(turns.approval("a1").status()).isEqualTo("withdrawn");
   }
 
   @Test
   void aRetriedRunHasNoEnd() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.FAULTED,
                 started(),
@@ -140,7 +142,8 @@ class RunProjectionTest {
 
   @Test
   void aRunThatDoesNotBeginWithItsStartStopsTheViews() {
-    Turns turns = new Turns().turn(RunStatus.RUNNING, task(2, 1, ASK));
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder().turn(RunStatus.RUNNING, task(2, 1, ASK));
     assertThatThrownBy(turns::projected)
         .isInstanceOf(ViewConsistencyException.class)
         .hasMessageContaining("r1");

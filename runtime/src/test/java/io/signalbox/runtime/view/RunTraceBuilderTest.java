@@ -1,12 +1,12 @@
 package io.signalbox.runtime.view;
 
-import static io.signalbox.runtime.view.Turns.called;
-import static io.signalbox.runtime.view.Turns.completed;
-import static io.signalbox.runtime.view.Turns.settled;
-import static io.signalbox.runtime.view.Turns.started;
-import static io.signalbox.runtime.view.Turns.succeeded;
-import static io.signalbox.runtime.view.Turns.task;
-import static io.signalbox.runtime.view.Turns.wanted;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.called;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.completed;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.settled;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.succeeded;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.task;
+import static io.signalbox.runtime.view.RunEventBatchBuilder.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,8 +29,8 @@ class RunTraceBuilderTest {
 
   @Test
   void anAgentsToolCallsLieBelowItsCallAndTheirUsageAddsUp() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.RUNNING,
                 started(),
@@ -45,7 +45,7 @@ class RunTraceBuilderTest {
                 RunStatus.COMPLETED,
                 settled(2, ASK, "r1-2", succeeded(10)),
                 completed(2, ASK),
-                new RunEvent.RunCompleted(Turns.NOTHING));
+                new RunEvent.RunCompleted(RunEventBatchBuilder.NOTHING));
     JsonNode root = trace(turns, false);
     assertThat(root.path("name").textValue()).isEqualTo("shop/order");
     assertThat(root.path("status").textValue()).isEqualTo("completed");
@@ -62,8 +62,8 @@ class RunTraceBuilderTest {
 
   @Test
   void aCallSentAgainIsOneSpanWithItsAttemptsAndProbes() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.RUNNING,
                 started(),
@@ -72,7 +72,7 @@ class RunTraceBuilderTest {
             .turn(
                 RunStatus.RUNNING,
                 new RunEvent.CallUnknown(2, ASK, "r1-2", OnUnknownOutcome.PROBE, "node lost"),
-                new RunEvent.CallProbed(2, ASK, "r1-2", 1, Turns.BEGIN))
+                new RunEvent.CallProbed(2, ASK, "r1-2", 1, RunEventBatchBuilder.BEGIN))
             .turn(RunStatus.RUNNING, called(2, ASK, "r1-2", 2, CallKind.TOOL));
     JsonNode call = trace(turns, true).at("/children/0/children/0");
     assertThat(call.path("attempts").intValue()).isEqualTo(2);
@@ -83,15 +83,15 @@ class RunTraceBuilderTest {
 
   @Test
   void aTraceThatLeavesSomethingOutSaysSo() {
-    Turns turns = new Turns().turn(RunStatus.RUNNING, started());
+    RunEventBatchBuilder turns = new RunEventBatchBuilder().turn(RunStatus.RUNNING, started());
     assertThat(trace(turns, true).path("truncated").booleanValue()).isTrue();
     assertThat(trace(turns, false).has("truncated")).isFalse();
   }
 
   @Test
   void modelCallsLieBelowTheAgentsCallAndAreNotCountedTwice() {
-    Turns turns =
-        new Turns()
+    RunEventBatchBuilder turns =
+        new RunEventBatchBuilder()
             .turn(
                 RunStatus.RUNNING,
                 started(),
@@ -101,7 +101,7 @@ class RunTraceBuilderTest {
     assertThat(trace.messages())
         .containsExactly(Map.entry("r1-2", new SessionId("default", "target", "r1-2")));
     Usage usage = new Usage(1, 7, 3, 1);
-    ModelAnswer text = new ModelAnswer.Text("fine", Turns.NOTHING, usage);
+    ModelAnswer text = new ModelAnswer.Text("fine", RunEventBatchBuilder.NOTHING, usage);
     trace.addModelSpans(
         "r1-2",
         List.of(
@@ -115,22 +115,24 @@ class RunTraceBuilderTest {
     assertThat(agent.at("/children/0/duration").textValue()).isEqualTo("PT2S");
     assertThat(root.at("/usage/inputTokens").longValue()).isEqualTo(7);
     turns.turn(
-        RunStatus.RUNNING, settled(2, ASK, "r1-2", new Outcome.Succeeded(Turns.NOTHING, usage)));
+        RunStatus.RUNNING,
+        settled(2, ASK, "r1-2", new Outcome.Succeeded(RunEventBatchBuilder.NOTHING, usage)));
     RunTraceBuilder settled = trace(turns);
     settled.addModelSpans("r1-2", List.of(said(3, new SessionEvent.ModelReplied("r1-2", 1, text))));
     assertThat(settled.toJson(false).at("/usage/inputTokens").longValue()).isEqualTo(7);
   }
 
   private static SessionEventBatch said(int second, SessionEvent fact) {
-    return new SessionEventBatch(Turns.BEGIN.plusSeconds(second), "", List.of(fact), true);
+    return new SessionEventBatch(
+        RunEventBatchBuilder.BEGIN.plusSeconds(second), "", List.of(fact), true);
   }
 
-  private static JsonNode trace(Turns turns, boolean cut) {
+  private static JsonNode trace(RunEventBatchBuilder turns, boolean cut) {
     return trace(turns).toJson(cut);
   }
 
-  private static RunTraceBuilder trace(Turns turns) {
-    RunTraceBuilder trace = new RunTraceBuilder(Turns.RUN, turns.all().getFirst());
+  private static RunTraceBuilder trace(RunEventBatchBuilder turns) {
+    RunTraceBuilder trace = new RunTraceBuilder(RunEventBatchBuilder.RUN, turns.all().getFirst());
     turns.all().forEach(trace::apply);
     return trace;
   }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class AnthropicModelTest extends WireContract {
+class AnthropicModelTest extends HttpProviderContract {
   private static final String BODY =
       """
       {"id":"msg_1","type":"message","role":"assistant","model":"some-model",
@@ -42,7 +42,7 @@ class AnthropicModelTest extends WireContract {
 
   @Test
   void speaksMessagesWithAnApiKey() throws InterruptedException {
-    StandIn.Got got = sent();
+    StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/v1/messages");
     assertThat(got.headers()).containsEntry("x-api-key", "the-key");
     assertThat(got.headers()).containsKey("anthropic-version");
@@ -90,11 +90,12 @@ class AnthropicModelTest extends WireContract {
   @Test
   void resultsOfCallsMadeTogetherGoBackTogether() throws InterruptedException {
     server.willAnswer(200, textBody());
-    var one = new ModelAnswer.Call("m0001t001", "github.get-diff", Requests.json("{}"));
-    var two = new ModelAnswer.Call("m0001t002", "github.get-diff", Requests.json("'{'"));
+    var one = new ModelAnswer.Call("m0001t001", "github.get-diff", ModelRequestFixtures.json("{}"));
+    var two =
+        new ModelAnswer.Call("m0001t002", "github.get-diff", ModelRequestFixtures.json("'{'"));
     ask(
         Duration.ofSeconds(10),
-        Requests.request(
+        ModelRequestFixtures.request(
             request().agent(),
             2,
             List.of(

@@ -20,7 +20,7 @@ class AzureModelTest extends ChatContract {
 
   @Test
   void theKeyHasAHeaderOfItsOwn() throws InterruptedException {
-    StandIn.Got got = sent();
+    StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/openai/v1/chat/completions");
     assertThat(got.headers()).containsEntry("api-key", "the-key");
   }

@@ -8,12 +8,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
-class BedrockModelTest extends WireContract {
+class BedrockModelTest extends HttpProviderContract {
   private static final String CALL =
       "{'toolUse':{'toolUseId':'tooluse_1','name':'github_get-diff','input':{'number':7,'how':{'tone':'kind'}}}}";
 
   private static String body(String content, String reason) {
-    return Requests.json(
+    return ModelRequestFixtures.json(
             "{'output':{'message':{'role':'assistant','content':[%s]}},'stopReason':'%s','usage':{'inputTokens':12,'outputTokens':3,'totalTokens':15},'metrics':{'latencyMs':9}}"
                 .formatted(content, reason))
         .toString();
@@ -56,7 +56,8 @@ class BedrockModelTest extends WireContract {
 
   @Override
   String thought() {
-    return Requests.json("{'reasoningContent':{'reasoningText':{'text':'hm','signature':'c2ln'}}}")
+    return ModelRequestFixtures.json(
+            "{'reasoningContent':{'reasoningText':{'text':'hm','signature':'c2ln'}}}")
         .toString();
   }
 

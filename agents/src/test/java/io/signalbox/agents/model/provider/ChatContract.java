@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
-/** The contract of providers that answer with chat completions. */
-abstract class ChatContract extends WireContract {
+/** Contract tests for providers that use the chat completions format. */
+abstract class ChatContract extends HttpProviderContract {
   static final String BODY =
       """
       {"id":"chatcmpl-1","object":"chat.completion","created":1700000000,"model":"some-model",

@@ -18,7 +18,7 @@ class MistralModelTest extends ChatContract {
         new OpenAiFormat(OpenAiFormat.Dialect.MISTRAL)
             .requestBody(
                 (ObjectNode)
-                    Requests.json(
+                    ModelRequestFixtures.json(
                         "{'seed':7,'messages':[{'tool_calls':[{'id':'call_1'}]},{'tool_call_id':'call_1'}]}"));
     assertThat(body.at("/messages/0/tool_calls/0/id").asText())
         .matches("[a-z0-9]{9}")

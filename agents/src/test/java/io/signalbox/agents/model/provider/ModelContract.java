@@ -6,7 +6,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What every provider promises, whatever its wire format. */
+/** Contract tests for every provider, whatever its wire format. */
 abstract class ModelContract {
   /** What the other side does. */
   enum Scene {
@@ -42,7 +42,7 @@ abstract class ModelContract {
     assertThat(wanted.calls()).hasSize(1);
     assertThat(wanted.calls().getFirst().tool()).isEqualTo("github.get-diff");
     assertThat(wanted.calls().getFirst().arguments())
-        .isEqualTo(Requests.json("{'number':7,'how':{'tone':'kind'}}"));
+        .isEqualTo(ModelRequestFixtures.json("{'number':7,'how':{'tone':'kind'}}"));
   }
 
   @Test

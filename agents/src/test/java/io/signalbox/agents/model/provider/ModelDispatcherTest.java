@@ -40,7 +40,9 @@ class ModelDispatcherTest {
     var answer =
         (ModelAnswer.Failed)
             models("a-key")
-                .generate(Requests.request(Requests.agent("openai/m", Optional.empty())));
+                .generate(
+                    ModelRequestFixtures.request(
+                        ModelRequestFixtures.agent("openai/m", Optional.empty())));
     assertThat(answer.status()).isEqualTo(403);
     assertThat(answer.detail())
         .contains("egress: nothing was sent: api.openai.com is not among")
@@ -50,7 +52,8 @@ class ModelDispatcherTest {
 
   private static ModelAnswer.Failed refused(String model) {
     return (ModelAnswer.Failed)
-        MODELS.generate(Requests.request(Requests.agent(model, Optional.empty())));
+        MODELS.generate(
+            ModelRequestFixtures.request(ModelRequestFixtures.agent(model, Optional.empty())));
   }
 
   @ParameterizedTest
@@ -83,7 +86,8 @@ class ModelDispatcherTest {
     List<Thread> calls = new ArrayList<>();
     for (String tenant : List.of("many", "many", "many", "many", "many", "few")) {
       ModelRequest request =
-          Requests.request(tenant, Requests.agent("slow/m", Optional.empty()), 1, List.of());
+          ModelRequestFixtures.request(
+              tenant, ModelRequestFixtures.agent("slow/m", Optional.empty()), 1, List.of());
       Thread call = Thread.ofVirtual().start(() -> models.generate(request));
       calls.add(call);
       while (!call.getState().name().endsWith("WAITING")) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OllamaModelTest extends WireContract {
+class OllamaModelTest extends HttpProviderContract {
   private static final String BODY =
       """
       {"model":"some-model","created_at":"2026-01-02T03:04:05Z","message":%s,
@@ -41,7 +41,7 @@ class OllamaModelTest extends WireContract {
 
   @Test
   void speaksChatWithoutStreaming() throws InterruptedException {
-    StandIn.Got got = sent();
+    StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/api/chat");
     assertThat(got.body().path("stream").asBoolean()).isFalse();
     assertThat(got.body().at("/messages/3/role").asText()).isEqualTo("tool");
@@ -74,15 +74,15 @@ class OllamaModelTest extends WireContract {
   }
 
   @Test
-  void thePromptHasRoomAndTheKeyIsShown() throws InterruptedException {
+  void theContextFitsThePromptAndTheKeyIsSent() throws InterruptedException {
     server.willAnswer(200, textBody()).willAnswer(200, textBody());
     ask(Duration.ofSeconds(10), request());
-    StandIn.Got small = server.got.take();
+    StubProviderServer.Got small = server.got.take();
     assertThat(small.headers()).containsEntry("Authorization", "Bearer the-key");
     assertThat(small.body().at("/options/num_ctx").asInt()).isEqualTo(8192);
     assertThat(small.body().path("truncate").asBoolean(true)).isFalse();
     var much = new PromptMessage.User("word ".repeat(20_000));
-    ask(Duration.ofSeconds(10), Requests.request(request().agent(), 1, List.of(much)));
+    ask(Duration.ofSeconds(10), ModelRequestFixtures.request(request().agent(), 1, List.of(much)));
     assertThat(server.got.take().body().at("/options/num_ctx").asInt()).isEqualTo(65_536);
   }
 }

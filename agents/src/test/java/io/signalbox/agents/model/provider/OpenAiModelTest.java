@@ -18,7 +18,7 @@ class OpenAiModelTest extends ChatContract {
 
   @Test
   void speaksChatCompletionsWithABearerKey() throws InterruptedException {
-    StandIn.Got got = sent();
+    StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/v1/chat/completions");
     assertThat(got.headers()).containsEntry("Authorization", "Bearer the-key");
     assertThat(got.body().at("/messages/0/role").asText()).isEqualTo("system");
@@ -145,12 +145,14 @@ class OpenAiModelTest extends ChatContract {
     server
         .willAnswer(400, "{\"error\":{\"message\":\"property 'reasoning' is unsupported\"}}")
         .willAnswer(200, textBody());
-    var call = new ModelAnswer.Call("m0001t001", "github.get-diff", Requests.json("{}"));
+    var call =
+        new ModelAnswer.Call("m0001t001", "github.get-diff", ModelRequestFixtures.json("{}"));
     var said =
         new PromptMessage.Agent(
-            "", List.of(call), Optional.of(Requests.json("{'reasoning':'first'}")));
+            "", List.of(call), Optional.of(ModelRequestFixtures.json("{'reasoning':'first'}")));
     var request =
-        Requests.request(request().agent(), 2, List.of(new PromptMessage.User("Go"), said));
+        ModelRequestFixtures.request(
+            request().agent(), 2, List.of(new PromptMessage.User("Go"), said));
     assertThat(ask(Duration.ofSeconds(10), request)).isInstanceOf(ModelAnswer.Text.class);
     assertThat(server.got.take().body().at("/messages/2/reasoning").asText()).isEqualTo("first");
     assertThat(server.got.take().body().at("/messages/2").has("reasoning")).isFalse();

@@ -118,7 +118,7 @@ class ProviderRegistryTest {
 
   @Test
   void aRegisteredProviderIsCalledInItsOwnFormatAndStreams() throws InterruptedException {
-    try (StandIn server = new StandIn()) {
+    try (StubProviderServer server = new StubProviderServer()) {
       server.willAnswer(
           200, "data: {\"output\":\"Hel\"}\n\ndata: {\"output\":\"lo\",\"last\":true}\n\n");
       ModelDispatcher models =
@@ -142,7 +142,7 @@ class ProviderRegistryTest {
                   .asText())
           .isEqualTo("Hello");
       assertThat(output.text()).isEqualTo("Hello");
-      StandIn.Got received = server.got.take();
+      StubProviderServer.Got received = server.got.take();
       assertThat(received.path()).isEqualTo("/v2/generate/small");
       assertThat(received.headers()).containsEntry("x-acme-key", "k");
       assertThat(received.body().path("prompt").asText()).isEqualTo("Hi");

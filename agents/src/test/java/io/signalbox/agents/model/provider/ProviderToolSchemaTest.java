@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ProviderToolSchemaTest {
   private static JsonNode sent(String schema) {
-    JsonNode sent = ProviderToolSchema.of(Requests.json(schema));
+    JsonNode sent = ProviderToolSchema.of(ModelRequestFixtures.json(schema));
     assertThat(sent.path("type").asText()).isEqualTo("object");
     leads(sent, sent);
     return sent;
@@ -49,7 +49,8 @@ class ProviderToolSchemaTest {
   @Test
   void aReferenceThatLeadsNowhereAllowsAll() {
     assertThat(sent("{'properties':{'a':{'$ref':'#/definitions/Gone','description':'b'}}}"))
-        .isEqualTo(Requests.json("{'type':'object','properties':{'a':{'description':'b'}}}"));
+        .isEqualTo(
+            ModelRequestFixtures.json("{'type':'object','properties':{'a':{'description':'b'}}}"));
   }
 
   @Test
@@ -63,7 +64,7 @@ class ProviderToolSchemaTest {
             """);
     assertThat(sent)
         .isEqualTo(
-            Requests.json(
+            ModelRequestFixtures.json(
                 "{'type':'object','properties':{'a':{'type':'integer'},'b':{'type':'string'}},'required':['a','b']}"));
   }
 

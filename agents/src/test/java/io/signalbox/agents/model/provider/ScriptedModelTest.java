@@ -1,6 +1,6 @@
 package io.signalbox.agents.model.provider;
 
-import static io.signalbox.agents.model.provider.Requests.json;
+import static io.signalbox.agents.model.provider.ModelRequestFixtures.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -22,9 +22,9 @@ class ScriptedModelTest extends ModelContract {
   }
 
   private ModelAnswer play(String script, int call) {
-    var agent = Requests.agent("scripted/some-model", Optional.of(json(script)));
+    var agent = ModelRequestFixtures.agent("scripted/some-model", Optional.of(json(script)));
     return model.generate(
-        Requests.request(agent, call, List.of(new PromptMessage.User("Review this"))));
+        ModelRequestFixtures.request(agent, call, List.of(new PromptMessage.User("Review this"))));
   }
 
   @Override
@@ -85,8 +85,8 @@ class ScriptedModelTest extends ModelContract {
 
   @Test
   void anAgentWithoutAScriptIsToldSo() {
-    var agent = Requests.agent("scripted/some-model", Optional.empty());
-    var failed = (ModelAnswer.Failed) model.generate(Requests.request(agent));
+    var agent = ModelRequestFixtures.agent("scripted/some-model", Optional.empty());
+    var failed = (ModelAnswer.Failed) model.generate(ModelRequestFixtures.request(agent));
     assertThat(failed.detail()).contains("no script");
   }
 }

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes that do what servers over stdio do: greet, end, hang, and start others. */
+/**
+ * Tests stdio MCP servers as real processes that initialize, exit, hang and start child processes.
+ */
 @Timeout(60)
 @Tag("slow")
 class McpProcessTest {
@@ -55,13 +57,13 @@ class McpProcessTest {
                 "signalbox.agents.tools.mcp { stdio.enabled = true, " + overrides + " }")
             .withFallback(ConfigFactory.parseResources("tools.conf"))
             .resolve();
-    ToolSettings hands = ToolSettings.from(config, Optional.empty());
+    ToolSettings toolSettings = ToolSettings.from(config, Optional.empty());
     return McpConnectionPool.open(
-        hands.mcp(),
-        hands.secrets(),
-        hands.tokens(),
-        hands.http(),
-        hands.egress(),
+        toolSettings.mcp(),
+        toolSettings.secrets(),
+        toolSettings.tokens(),
+        toolSettings.http(),
+        toolSettings.egress(),
         McpSessionClient.none());
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing of a process stays, and nobody claims to know what one that was killed has done. */
+/** Checks that a killed process leaves nothing behind and has an unknown outcome. */
 class KilledProcessTest {
   @TempDir Path folder;
 

@@ -79,7 +79,7 @@ class QuotaAccountingTest {
   }
 
   @Test
-  void oneThatFoundNoRoomEarlierAsksAgainWhenItsTurnHasCome() {
+  void aCallWhoseEarlyReservationWasRefusedReservesAgainWhenDispatched() {
     refusals.add(
         new QuotaReply.Refused(new LimitExceeded("budget:b", OnLimit.FAIL), "full", Duration.ZERO));
     accounts.prefetch(ORDER);

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Where a run with a new id begins, and when it need not look for rows. */
+/** Tests where a run with a new ID starts and when it can skip reading the journal. */
 class NewRunsTest {
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString("pekko.cluster.sharding.number-of-shards=12"));

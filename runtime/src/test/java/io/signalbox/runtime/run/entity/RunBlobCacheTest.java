@@ -12,7 +12,7 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.run.interpreter.Play;
+import io.signalbox.runtime.run.interpreter.RunSimulator;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.Collection;
 import java.util.HashMap;
@@ -69,8 +69,8 @@ class RunBlobCacheTest {
 
   @Test
   void theWholeStateIsTheOneThatWasDecided() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
             """
             - note: {set: {all: '${ . }'}, export: {as: '${ . }'}}
             - both:
@@ -93,7 +93,8 @@ class RunBlobCacheTest {
 
   @Test
   void whatRestsIsSmallHoweverLargeTheValues() {
-    Play play = Play.of("- note: {set: {all: '${ . }'}}\n- hold: {wait: {hours: 1}}");
+    RunSimulator play =
+        RunSimulator.of("- note: {set: {all: '${ . }'}}\n- hold: {wait: {hours: 1}}");
     play.start(LARGE.toString());
     RunEntity.PersistedRun resting = rest(play.turns);
     byte[] snapshot = new RunSnapshotSerializer().toBinary(RunSnapshot.of(resting));
@@ -103,7 +104,7 @@ class RunBlobCacheTest {
 
   @Test
   void aSnapshotIsReadBackWithItsClaims() throws Exception {
-    Play play = Play.of("- hold: {wait: {hours: 1}}");
+    RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}");
     play.start(LARGE.toString());
     RunEntity.PersistedRun resting = rest(play.turns);
     RunSnapshotSerializer serializer = new RunSnapshotSerializer();
@@ -116,7 +117,7 @@ class RunBlobCacheTest {
 
   @Test
   void aSmallTurnIsStoredAsItIs() {
-    Play play = Play.of("- hold: {wait: {hours: 1}}");
+    RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}");
     play.start("{\"a\": 1}");
     RunBlobCache.PreparedRow written = claims.prepareRow(play.turns.getFirst());
     assertThat(written.keep()).isEmpty();
@@ -124,7 +125,7 @@ class RunBlobCacheTest {
   }
 
   @Test
-  void aValueAtHandIsNotKeptAgain() {
+  void aLoadedValueIsNotStoredAgain() {
     JsonBlob blob = JsonBlob.of(LARGE.get("items"));
     claims.cache(Map.of(blob.claim(), blob.value()));
     RunEventBatch turn =

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
-import io.signalbox.runtime.run.interpreter.Play;
 import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.RunSimulator;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,13 +18,14 @@ class RunMemoryMonitorTest {
         new RunId("t", "r"), most, new RunMemoryAccounting(1, 1), evicted::add);
   }
 
-  private static Play holding(int characters) {
-    return Play.of("- hold: {wait: {hours: 1}}").start("\"" + "x".repeat(characters) + "\"");
+  private static RunSimulator holding(int characters) {
+    return RunSimulator.of("- hold: {wait: {hours: 1}}")
+        .start("\"" + "x".repeat(characters) + "\"");
   }
 
   @Test
   void whatIsHeldOnceCountsOnceHoweverOftenItIsMentioned() {
-    Play play = holding(60_000);
+    RunSimulator play = holding(60_000);
     assertThat(
             growth(100_000)
                 .afterBatch(
@@ -34,7 +35,7 @@ class RunMemoryMonitorTest {
 
   @Test
   void moreThanMayBeHeldIsNoticed() {
-    Play play = holding(200_000);
+    RunSimulator play = holding(200_000);
     assertThat(growth(100_000).afterBatch(play.state, play.state, 0).orElseThrow().bytes())
         .isBetween(200_000L, 210_000L);
   }

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Child runs whose task is given up are ended, also when the run that gave them up has ended. */
+/**
+ * Checks that a child run ends when its task is cancelled, even if the parent has already ended.
+ */
 class AbandonedChildRunsTest {
   @Test
   void cancellingTheParentCancelsTheChildUntilThatIsKnown() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     pinned(play, key)
         .give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
@@ -46,8 +48,8 @@ class AbandonedChildRunsTest {
 
   @Test
   void aTaskThatTakesTooLongGivesItsChildUpAndTheRunGoesOn() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - guarded:
                     try:
@@ -66,7 +68,7 @@ class AbandonedChildRunsTest {
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.succeed(key, 1, "{}");
     play.give(new RunInput.ChildStopped(key, "ended")).pass(Duration.ofHours(2));
-    assertThat(play.output()).isEqualTo(Play.json("{\"late\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"late\":true}"));
   }
 
   @Test
@@ -75,8 +77,8 @@ class AbandonedChildRunsTest {
         List.of(
             "{ raise: { error: { type: 'https://e.com/e', status: 500 } } }",
             "{ set: { a: 1 }, then: end }")) {
-      Play play =
-          Play.of(
+      RunSimulator play =
+          RunSimulator.of(
                   """
                   - both:
                       fork:
@@ -101,7 +103,7 @@ class AbandonedChildRunsTest {
 
   @Test
   void aSnapshotKeepsAChildThatIsStillToBeEnded() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     pinned(play, key)
         .give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));

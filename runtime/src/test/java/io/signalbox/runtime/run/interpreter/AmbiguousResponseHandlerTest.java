@@ -23,8 +23,8 @@ class AmbiguousResponseHandlerTest {
 
   @Test
   void aDefinitionThatTriesAgainSendsTheSameCallUnderItsKey() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - attempt:
                     try:
@@ -40,7 +40,7 @@ class AmbiguousResponseHandlerTest {
     assertThat(play.sent()).hasSize(3).allMatch(it -> it.key().equals(key));
     assertThat(play.lastSent().doubted()).isTrue();
     play.succeed(key, 3, "{\"made\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"made\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"made\":1}"));
     assertThat(play.facts(RunEvent.CallUnknown.class)).hasSize(2);
     assertThat(play.facts(RunEvent.CallSettled.class)).hasSize(1);
   }
@@ -48,8 +48,8 @@ class AmbiguousResponseHandlerTest {
   @ParameterizedTest
   @EnumSource(OnUnknownOutcome.class)
   void aToolsPolicyDecides(OnUnknownOutcome policy) {
-    Play play =
-        Play.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
+    RunSimulator play =
+        RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
             .tool("t", policy)
             .start("{}");
     answer(play, AWAY);
@@ -65,8 +65,8 @@ class AmbiguousResponseHandlerTest {
 
   @Test
   void whatWouldBeSaidAgainIsAskedOfAPerson() {
-    Play play =
-        Play.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
+    RunSimulator play =
+        RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
             .tool("t", OnUnknownOutcome.IDEMPOTENT)
             .start("{}");
     answer(play, answered("runtime", 502, true));
@@ -76,8 +76,9 @@ class AmbiguousResponseHandlerTest {
 
   @Test
   void aPutThatCannotBeSentAgainIsNotToldAsFailed() {
-    Play play =
-        Play.of("- put: { call: http, with: { method: put, endpoint: 'https://h.example/' } }")
+    RunSimulator play =
+        RunSimulator.of(
+                "- put: { call: http, with: { method: put, endpoint: 'https://h.example/' } }")
             .start("{}")
             .crash();
     play.fail(play.lastSent().key(), 2, "communication", 503);
@@ -85,7 +86,7 @@ class AmbiguousResponseHandlerTest {
     assertThat(play.facts(RunEvent.CallSettled.class)).isEmpty();
   }
 
-  private static Play answer(Play play, Outcome outcome) {
+  private static RunSimulator answer(RunSimulator play, Outcome outcome) {
     return play.give(
         new RunInput.Performed(play.lastSent().key(), play.lastSent().attempt(), outcome));
   }

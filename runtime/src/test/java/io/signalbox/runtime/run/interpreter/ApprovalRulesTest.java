@@ -19,31 +19,31 @@ import org.junit.jupiter.api.Test;
 class ApprovalRulesTest {
   private static final SessionId SESSION = new SessionId("default", "helper", "s");
 
-  private static Play asking(String with) {
-    return Play.of(
+  private static RunSimulator asking(String with) {
+    return RunSimulator.of(
             "- ask: { call: approval, with: { title: T, approvers: ['role:boss'], " + with + " } }")
         .start("{}");
   }
 
-  private static String id(Play play) {
+  private static String id(RunSimulator play) {
     return play.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
   }
 
-  private static Play agentAtWork(String... approvers) {
-    return Play.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
+  private static RunSimulator agentAtWork(String... approvers) {
+    return RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
         .agent("helper", "t")
         .tool("t", OnUnknownOutcome.ASK, approvers)
         .tool("other", OnUnknownOutcome.ASK)
         .start("{}");
   }
 
-  private static Play wants(Play play, String callId, String tool) {
+  private static RunSimulator wants(RunSimulator play, String callId, String tool) {
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     return play.give(
-        new RunInput.ToolRequested(SESSION, key, callId, tool, Play.json("{\"a\":1}")));
+        new RunInput.ToolRequested(SESSION, key, callId, tool, RunSimulator.json("{\"a\":1}")));
   }
 
-  private static List<SessionCommand.ToolSettled> told(Play play) {
+  private static List<SessionCommand.ToolSettled> told(RunSimulator play) {
     return play.effects.stream()
         .filter(e -> e instanceof RunEffect.SendToSession)
         .map(e -> ((RunEffect.SendToSession) e).command())
@@ -54,7 +54,7 @@ class ApprovalRulesTest {
 
   @Test
   void anApproverDecidesAndTheRunGoesOnWithTheDecision() {
-    Play play = asking("quorum: 1");
+    RunSimulator play = asking("quorum: 1");
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.decide(id(play), "approve", "user:bob", "boss");
     assertThat(play.output().path("decision").asText()).isEqualTo("approve");
@@ -63,7 +63,7 @@ class ApprovalRulesTest {
 
   @Test
   void neitherAStrangerNorTheRequesterMayDecide() {
-    Play play = asking("quorum: 1");
+    RunSimulator play = asking("quorum: 1");
     play.decide(id(play), "approve", "user:bob", "intern");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.NotAllowed.class);
     play.decide(id(play), "approve", "user:ada", "boss");
@@ -73,7 +73,7 @@ class ApprovalRulesTest {
 
   @Test
   void aQuorumNeedsDifferentPeopleAndOneRejectionSettles() {
-    Play play = asking("quorum: 2");
+    RunSimulator play = asking("quorum: 2");
     play.decide(id(play), "approve", "user:bob", "boss");
     play.decide(id(play), "approve", "user:bob", "boss");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.NotAllowed.class);
@@ -81,14 +81,14 @@ class ApprovalRulesTest {
     play.decide(id(play), "approve", "user:cat", "boss");
     assertThat(play.output().path("decision").asText()).isEqualTo("approve");
 
-    Play rejected = asking("quorum: 2");
+    RunSimulator rejected = asking("quorum: 2");
     rejected.decide(id(rejected), "reject", "user:bob", "boss");
     assertThat(rejected.output().path("decision").asText()).isEqualTo("reject");
   }
 
   @Test
   void aDecidedApprovalIsClosed() {
-    Play play = asking("quorum: 1");
+    RunSimulator play = asking("quorum: 1");
     String id = id(play);
     play.decide(id, "approve", "user:bob", "boss").decide(id, "reject", "user:cat", "boss");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
@@ -98,12 +98,12 @@ class ApprovalRulesTest {
 
   @Test
   void timeEscalatesAndThenExpires() {
-    Play play = asking("expires: PT2H, escalate: [ { after: PT1H, to: ['role:chief'] } ]");
+    RunSimulator play = asking("expires: PT2H, escalate: [ { after: PT1H, to: ['role:chief'] } ]");
     play.decide(id(play), "approve", "user:dan", "chief");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.NotAllowed.class);
     play.pass(Duration.ofMinutes(61));
     assertThat(play.facts(RunEvent.ApprovalEscalated.class)).hasSize(1);
-    assertThat(RunViews.approval(Play.RUN, play.state, id(play)).orElseThrow().approvers())
+    assertThat(RunViews.approval(RunSimulator.RUN, play.state, id(play)).orElseThrow().approvers())
         .contains("role:chief");
     play.pass(Duration.ofMinutes(60));
     assertThat(play.output().path("decision").asText()).isEqualTo("expire");
@@ -111,20 +111,20 @@ class ApprovalRulesTest {
 
   @Test
   void aHeldToolCallIsMadeOnceItIsApprovedAndNotBefore() {
-    Play play =
-        Play.of("- act: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+    RunSimulator play =
+        RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
             .tool("t", OnUnknownOutcome.ASK, "role:boss")
             .start("{}");
     assertThat(play.sent()).isEmpty();
     play.decide(id(play), "approve", "user:bob", "boss");
     assertThat(play.sent()).hasSize(1);
-    assertThat(play.lastSent().arguments()).isEqualTo(Play.json("{\"a\":1}"));
+    assertThat(play.lastSent().arguments()).isEqualTo(RunSimulator.json("{\"a\":1}"));
   }
 
   @Test
   void aRejectedToolCallFaultsWith403() {
-    Play play =
-        Play.of("- act: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+    RunSimulator play =
+        RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
             .tool("t", OnUnknownOutcome.ASK, "role:boss")
             .start("{}");
     play.decide(id(play), "reject", "user:bob", "boss");
@@ -136,7 +136,7 @@ class ApprovalRulesTest {
 
   @Test
   void anAgentsGrantedToolIsCalledByItsRunAndTheResultToldToTheSession() {
-    Play play = wants(agentAtWork(), "c1", "t");
+    RunSimulator play = wants(agentAtWork(), "c1", "t");
     assertThat(play.sent()).hasSize(1);
     play.succeed(play.lastSent().key(), 1, "{\"n\":1}");
     assertThat(told(play)).hasSize(1);
@@ -146,7 +146,7 @@ class ApprovalRulesTest {
 
   @Test
   void aToolTheAgentHasNoGrantForIsRefusedByNameOfTheRule() {
-    Play play = wants(agentAtWork(), "c1", "other");
+    RunSimulator play = wants(agentAtWork(), "c1", "other");
     assertThat(play.sent()).isEmpty();
     assertThat(play.facts(RunEvent.ToolRefused.class).getFirst().rule()).isEqualTo("agent-tools");
     assertThat(((Outcome.Failed) told(play).getFirst().outcome()).status()).isEqualTo(403);
@@ -154,7 +154,7 @@ class ApprovalRulesTest {
 
   @Test
   void askingTwiceForTheSameToolCallMakesItOnce() {
-    Play play = wants(wants(agentAtWork(), "c1", "t"), "c1", "t");
+    RunSimulator play = wants(wants(agentAtWork(), "c1", "t"), "c1", "t");
     assertThat(play.sent()).hasSize(1);
     play.crash();
     assertThat(play.facts(RunEvent.CallUnknown.class)).hasSize(1);
@@ -162,7 +162,7 @@ class ApprovalRulesTest {
 
   @Test
   void anAgentsToolThatNeedsApprovalWaitsForAPerson() {
-    Play play = wants(agentAtWork("role:boss"), "c1", "t");
+    RunSimulator play = wants(agentAtWork("role:boss"), "c1", "t");
     assertThat(play.sent()).isEmpty();
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.decide(id(play), "reject", "user:bob", "boss");
@@ -171,7 +171,7 @@ class ApprovalRulesTest {
 
   @Test
   void theAgentsReplyEndsTheCallAndWhatItLeftBehind() {
-    Play play = wants(agentAtWork(), "c1", "t");
+    RunSimulator play = wants(agentAtWork(), "c1", "t");
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     play.succeed(key, 1, "{\"message\":\"done\"}");
     assertThat(play.output().path("message").asText()).isEqualTo("done");

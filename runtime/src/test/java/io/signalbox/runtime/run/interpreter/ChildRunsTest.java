@@ -30,15 +30,15 @@ class ChildRunsTest {
       - after: { set: { got: '${ . }' } }
       """;
 
-  static Play pinned(Play play, String key) {
+  static RunSimulator pinned(RunSimulator play, String key) {
     return play.give(new RunInput.ChildFound(key, Optional.of(CHILD), "sha256:c"));
   }
 
-  static <T extends RunEffect> List<T> effects(Play play, Class<T> type) {
+  static <T extends RunEffect> List<T> effects(RunSimulator play, Class<T> type) {
     return play.effects.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  private static Play ended(Play play, String key, Outcome outcome) {
+  private static RunSimulator ended(RunSimulator play, String key, Outcome outcome) {
     return play.give(new RunInput.Performed(key, 1, outcome));
   }
 
@@ -49,7 +49,7 @@ class ChildRunsTest {
 
   @Test
   void theWorkflowIsLookedForThenPinnedThenStarted() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     RunEffect.FindChild find = effects(play, RunEffect.FindChild.class).getFirst();
     assertThat(find).isEqualTo(new RunEffect.FindChild(find.key(), "ns", "child", "latest"));
     pinned(play, find.key());
@@ -60,7 +60,7 @@ class ChildRunsTest {
             new StartRun(
                     CHILD,
                     "sha256:c",
-                    Play.json("{\"n\":2}"),
+                    RunSimulator.json("{\"n\":2}"),
                     Map.of("parent", "r1"),
                     "user:ada",
                     false,
@@ -73,7 +73,7 @@ class ChildRunsTest {
                             1,
                             Optional.of(List.of("default")),
                             Optional.of("r1"))))
-                .withParentSpan(Optional.of(play.state.startInfo().span(Play.RUN))));
+                .withParentSpan(Optional.of(play.state.startInfo().span(RunSimulator.RUN))));
     assertThat(play.facts(RunEvent.ChildPinned.class))
         .singleElement()
         .satisfies(pin -> assertThat(pin.digest()).isEqualTo("sha256:c"));
@@ -89,13 +89,13 @@ class ChildRunsTest {
 
   @Test
   void theChildsOutputIsTheTasksAndNewsThatComeTwiceChangeNothing() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     pinned(play, key);
     pinned(play, key);
     assertThat(play.facts(RunEvent.ChildPinned.class)).hasSize(1);
     play.succeed(key, 1, "{\"done\":true}").succeed(key, 1, "{\"done\":false}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"got\":{\"done\":true}}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"got\":{\"done\":true}}"));
     assertThat(play.facts(RunEvent.CallSettled.class))
         .singleElement()
         .satisfies(it -> assertThat(it.settledBy()).isEqualTo("child"));
@@ -103,8 +103,8 @@ class ChildRunsTest {
 
   @Test
   void theChildsErrorBecomesTheTasksAndCanBeCaught() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - guarded:
                     try:
@@ -131,7 +131,7 @@ class ChildRunsTest {
 
   @Test
   void aWorkflowThatIsNotThereIsAConfigurationError() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     play.give(new RunInput.ChildFound(key, Optional.empty(), ""));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -142,8 +142,8 @@ class ChildRunsTest {
 
   @Test
   void nobodyWaitsForAChildThatIsNotAwaited() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - ask:
                     run:
@@ -157,14 +157,14 @@ class ChildRunsTest {
     assertThat(effects(play, RunEffect.StartChild.class).getFirst().order().parent().orElseThrow())
         .satisfies(parent -> assertThat(parent.awaited()).isFalse());
     play.succeed(key, 1, "{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":1}"));
     assertThat(effects(play, RunEffect.CancelChild.class)).isEmpty();
   }
 
   @Test
   void whatIsNotReturnedIsNull() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - ask:
                     run:
@@ -179,7 +179,7 @@ class ChildRunsTest {
 
   @Test
   void whateverWasLostIsSaidAgainAfterACrash() {
-    Play play = Play.of(AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     assertThat(standing(play)).isEqualTo(effects(play, RunEffect.FindChild.class));
     pinned(play.crash(), key);
@@ -192,19 +192,20 @@ class ChildRunsTest {
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
   }
 
-  static List<RunEffect> standing(Play play) {
-    return RunEffectDeriver.pending(Play.RUN, new TenantRules(1, Map.of(), Map.of()), play.state);
+  static List<RunEffect> standing(RunSimulator play) {
+    return RunEffectDeriver.pending(
+        RunSimulator.RUN, new TenantRules(1, Map.of(), Map.of()), play.state);
   }
 
   @Test
   void runsStandOnlySoDeepBelowOneAnother() {
-    Play play = Play.of(AWAITED);
+    RunSimulator play = RunSimulator.of(AWAITED);
     play.give(
         new RunInput.Start(
             new StartRun(
                 new WorkflowRef("default", "play", "1.0.0"),
                 "d",
-                Play.json("{\"n\":1}"),
+                RunSimulator.json("{\"n\":1}"),
                 Map.of(),
                 "user:ada",
                 false,

@@ -7,13 +7,13 @@ import io.signalbox.runtime.run.state.RunEffect;
 import org.junit.jupiter.api.Test;
 
 class CloudEventBuilderTest {
-  private static Play emitting(String with, String input) {
-    return Play.of("- say: { emit: { event: { with: " + with + " } } }").start(input);
+  private static RunSimulator emitting(String with, String input) {
+    return RunSimulator.of("- say: { emit: { event: { with: " + with + " } } }").start(input);
   }
 
   @Test
   void everyAttributeIsEvaluated() {
-    Play play =
+    RunSimulator play =
         emitting(
             "{ id: '${ .id }', source: 'https://m', type: '${ .type }', subject: s, time:"
                 + " '2026-01-01T02:00:00+02:00', datacontenttype: text/plain, dataschema:"
@@ -22,7 +22,7 @@ class CloudEventBuilderTest {
     var event = play.facts(RunEvent.EventEmitted.class).getFirst().event();
     assertThat(event.toJson())
         .isEqualTo(
-            Play.json(
+            RunSimulator.json(
                 "{\"specversion\":\"1.0\",\"id\":\"i\",\"source\":\"https://m\",\"type\":\"t\",\"subject\":\"s\","
                     + "\"time\":\"2026-01-01T00:00:00Z\",\"datacontenttype\":\"text/plain\","
                     + "\"dataschema\":\"https://s\",\"n\":7,\"data\":\"i\"}"));
@@ -30,7 +30,7 @@ class CloudEventBuilderTest {
 
   @Test
   void withoutAnIdTheRunAndTheTaskAreItSoThatPublishingAgainIsHarmless() {
-    Play play = emitting("{ source: 'https://m', type: t }", "{}");
+    RunSimulator play = emitting("{ source: 'https://m', type: t }", "{}");
     var event = play.facts(RunEvent.EventEmitted.class).getFirst().event();
     assertThat(event.id()).isEqualTo("r1-2");
     assertThat(event.time()).isEqualTo(play.now);
@@ -51,7 +51,7 @@ class CloudEventBuilderTest {
           "{ source: 'https://m', type: t, room: [x] }",
           "{ source: 'https://m', type: t, id: \"a\\0b\" }"
         }) {
-      Play play = emitting(wrong, "{}");
+      RunSimulator play = emitting(wrong, "{}");
       assertThat(play.view().error().orElseThrow().type()).as(wrong).endsWith("/validation");
     }
   }

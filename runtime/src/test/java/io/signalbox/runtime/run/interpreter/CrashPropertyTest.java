@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random definitions, random stimuli, a crash after any turn. {@code -Dproof.seed} begins elsewhere
- * ({@code now}: somewhere new), {@code -Dproof.cases} plays more. What fails is made small and
- * printed with all it was given.
+ * Runs random definitions with random inputs and a crash after any event batch. {@code
+ * -Dproof.seed} sets the seed ({@code now} picks a new one), and {@code -Dproof.cases} sets the
+ * number of cases. A failing case is shrunk and printed with its inputs.
  */
 @Tag("slow")
 class CrashPropertyTest {
@@ -50,13 +50,16 @@ class CrashPropertyTest {
             return Optional.empty();
           }
           Bounds bounds = bounds(source, seed);
-          Course whole = new Course(read.get(), bounds, _ -> false, Visited.EVER);
-          Course crashed = new Course(read.get(), bounds, crashes(seed, only), Visited.EVER);
+          RecoverableRunSimulator whole =
+              new RecoverableRunSimulator(read.get(), bounds, _ -> false, TransitionCoverage.EVER);
+          RecoverableRunSimulator crashed =
+              new RecoverableRunSimulator(
+                  read.get(), bounds, crashes(seed, only), TransitionCoverage.EVER);
           try {
             whole.start(seed);
-            new SteadyWorld(whole, seed).play();
+            new DeterministicEnvironment(whole, seed).play();
             crashed.start(seed);
-            new SteadyWorld(crashed, seed).play();
+            new DeterministicEnvironment(crashed, seed).play();
           } catch (RuntimeException | AssertionError e) {
             return Optional.of(e + "\n" + whole.told() + "\n-- crashed:\n" + crashed.told());
           }
@@ -93,12 +96,13 @@ class CrashPropertyTest {
           if (read.isEmpty()) {
             return Optional.empty();
           }
-          Course course =
-              new Course(read.get(), bounds(source, seed), crashes(seed, only), Visited.EVER);
+          RecoverableRunSimulator course =
+              new RecoverableRunSimulator(
+                  read.get(), bounds(source, seed), crashes(seed, only), TransitionCoverage.EVER);
           try {
             course.start(seed);
-            new Chaos(course, seed).disturb(25);
-            new SteadyWorld(course, seed).play();
+            new RandomRunInputs(course, seed).disturb(25);
+            new DeterministicEnvironment(course, seed).play();
           } catch (RuntimeException | AssertionError e) {
             return Optional.of(e + "\n" + course.told());
           }
@@ -126,7 +130,7 @@ class CrashPropertyTest {
   private static String shrunk(ObjectNode source, long seed, Property property, String failure) {
     String kind = kind(failure);
     ObjectNode small =
-        Shrinking.smallest(
+        DefinitionShrinker.smallest(
             source,
             it -> property.failure(it, seed, 0).map(f -> kind(f).equals(kind)).orElse(false));
     String told = property.failure(small, seed, 0).orElse(failure);
@@ -182,7 +186,7 @@ class CrashPropertyTest {
   }
 
   /** How a run ended, and which tasks it began. */
-  private static String ending(Course course) {
+  private static String ending(RecoverableRunSimulator course) {
     RunState s = course.state;
     String end =
         switch (s.phase()) {

@@ -8,12 +8,15 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import org.junit.jupiter.api.Test;
 
-/** What flows where, in which order it is shaped and checked, and what expressions see. */
+/**
+ * Tests how data flows between tasks, the order of transformation and validation, and the variables
+ * of expressions.
+ */
 class DataFlowTest {
   private static final String HEAD =
       "document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }\n";
 
-  private static void faults(Play play, String kind, String instance, String detail) {
+  private static void faults(RunSimulator play, String kind, String instance, String detail) {
     assertThat(play.status()).as("%s", play.view()).isEqualTo(RunStatus.FAULTED);
     WorkflowError error = play.view().error().orElseThrow();
     assertThat(error.type()).endsWith("/errors/" + kind);
@@ -32,9 +35,10 @@ class DataFlowTest {
               from: .order
             do: [{ show: { set: '${ . }' } }]
             """;
-    assertThat(Play.whole(definition).start("{\"order\":7}").output()).isEqualTo(Play.json("7"));
+    assertThat(RunSimulator.whole(definition).start("{\"order\":7}").output())
+        .isEqualTo(RunSimulator.json("7"));
     faults(
-        Play.whole(definition).start("{}"),
+        RunSimulator.whole(definition).start("{}"),
         "validation",
         "/input/schema",
         "required property 'order' not found");
@@ -42,17 +46,17 @@ class DataFlowTest {
 
   @Test
   void theWorkflowsInputFilterSeesTheWorkflowAndTheRuntime() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 HEAD
                     + """
                     input: { from: '{ raw: $workflow.input, at: $workflow.startedAt, by: $runtime.name }' }
                     do: [{ show: { set: '${ . }' } }]
                     """)
             .start("5");
-    assertThat(Play.json(play.output().toString()))
+    assertThat(RunSimulator.json(play.output().toString()))
         .isEqualTo(
-            Play.json(
+            RunSimulator.json(
                 """
                 {"raw":5,"by":"signalbox","at":{"iso8601":"2026-01-01T00:00:00Z",
                  "epoch":{"seconds":1767225600,"milliseconds":1767225600000}}}
@@ -67,9 +71,10 @@ class DataFlowTest {
             do: [{ make: { set: { n: '${ .n }' } } }]
             output: { as: .n, schema: { document: { type: integer } } }
             """;
-    assertThat(Play.whole(definition).start("{\"n\":3}").output()).isEqualTo(Play.json("3"));
+    assertThat(RunSimulator.whole(definition).start("{\"n\":3}").output())
+        .isEqualTo(RunSimulator.json("3"));
     faults(
-        Play.whole(definition).start("{\"n\":\"x\"}"),
+        RunSimulator.whole(definition).start("{\"n\":\"x\"}"),
         "validation",
         "/output/schema",
         "string found, integer expected");
@@ -83,17 +88,22 @@ class DataFlowTest {
             input: { schema: { document: { required: [a] } }, from: .a }
             set: { got: '${ . }', raw: '${ $task.input }', seen: '${ $input }' }
         """;
-    assertThat(Play.of(tasks).start("{\"a\":1}").output())
-        .isEqualTo(Play.json("{\"got\":1,\"raw\":{\"a\":1},\"seen\":1}"));
-    faults(Play.of(tasks).start("{\"b\":1}"), "validation", "/do/0/it", "/do/0/it/input/schema");
+    assertThat(RunSimulator.of(tasks).start("{\"a\":1}").output())
+        .isEqualTo(RunSimulator.json("{\"got\":1,\"raw\":{\"a\":1},\"seen\":1}"));
+    faults(
+        RunSimulator.of(tasks).start("{\"b\":1}"),
+        "validation",
+        "/do/0/it",
+        "/do/0/it/input/schema");
   }
 
   @Test
   void aSkippedTaskChecksNothing() {
-    Play play =
-        Play.of("- it: { if: 'false', input: { schema: { document: false } }, set: { a: 1 } }")
+    RunSimulator play =
+        RunSimulator.of(
+                "- it: { if: 'false', input: { schema: { document: false } }, set: { a: 1 } }")
             .start("{\"b\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"b\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"b\":1}"));
   }
 
   @Test
@@ -106,18 +116,22 @@ class DataFlowTest {
             export: { as: '{ kept: $output, raw: $task.output }', schema: { document: { properties: { kept: { maximum: 5 } } } } }
         - show: { set: { context: '${ $context }', flows: '${ . }' } }
         """;
-    assertThat(Play.of(tasks).start("{\"n\":3}").output())
-        .isEqualTo(Play.json("{\"context\":{\"kept\":3,\"raw\":{\"n\":3}},\"flows\":3}"));
-    faults(Play.of(tasks).start("{\"n\":\"x\"}"), "validation", "/do/0/it", "it/output/schema");
-    Play late = Play.of(tasks).start("{\"n\":6}");
+    assertThat(RunSimulator.of(tasks).start("{\"n\":3}").output())
+        .isEqualTo(RunSimulator.json("{\"context\":{\"kept\":3,\"raw\":{\"n\":3}},\"flows\":3}"));
+    faults(
+        RunSimulator.of(tasks).start("{\"n\":\"x\"}"),
+        "validation",
+        "/do/0/it",
+        "it/output/schema");
+    RunSimulator late = RunSimulator.of(tasks).start("{\"n\":6}");
     faults(late, "validation", "/do/0/it", "/do/0/it/export/schema");
     assertThat(late.state.context().isNull()).isTrue();
   }
 
   @Test
   void aMisfitIsAnErrorThatCanBeCaught() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - guard:
                     try:
@@ -129,7 +143,7 @@ class DataFlowTest {
             .tool("t", OnUnknownOutcome.ASK)
             .start("{}");
     play.succeed(play.lastSent().key(), 1, "4");
-    assertThat(play.output()).isEqualTo(Play.json("{\"why\":\"Validation error\"}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"why\":\"Validation error\"}"));
     play.crash();
   }
 
@@ -137,21 +151,23 @@ class DataFlowTest {
   void aSharedSchemaIdInTwoDefinitionsMeansTwoSchemas() {
     String tasks =
         "- it: { set: '${ . }', output: { schema: { document: { $id: 'urn:x', type: %s } } } }";
-    assertThat(Play.of(tasks.formatted("integer")).start("1").status())
+    assertThat(RunSimulator.of(tasks.formatted("integer")).start("1").status())
         .isEqualTo(RunStatus.COMPLETED);
-    assertThat(Play.of(tasks.formatted("string")).start("1").status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(RunSimulator.of(tasks.formatted("string")).start("1").status())
+        .isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void anExpressionThatFailsNamesWhereTheWorkflowHasIt() {
     faults(
-        Play.whole(HEAD + "input: { from: '.a + 1' }\ndo: [{ x: { set: { a: 1 } } }]")
+        RunSimulator.whole(HEAD + "input: { from: '.a + 1' }\ndo: [{ x: { set: { a: 1 } } }]")
             .start("{\"a\":\"t\"}"),
         "expression",
         "/input/from",
         ".a + 1");
     faults(
-        Play.whole(HEAD + "output: { as: .a.b }\ndo: [{ x: { set: { a: 1 } } }]").start("{}"),
+        RunSimulator.whole(HEAD + "output: { as: .a.b }\ndo: [{ x: { set: { a: 1 } } }]")
+            .start("{}"),
         "expression",
         "/output/as",
         ".a.b");
@@ -159,8 +175,8 @@ class DataFlowTest {
 
   @Test
   void looseModeTriesEveryTextAsAnExpression() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 HEAD
                     + """
                     evaluate: { language: jq, mode: loose }
@@ -172,7 +188,7 @@ class DataFlowTest {
             .start("{\"n\":3}");
     assertThat(play.output().at("/all"))
         .isEqualTo(
-            Play.json(
+            RunSimulator.json(
                 "{\"word\":\"hello"
                     + " there\",\"value\":3,\"both\":4,\"fails\":\".n.x\",\"deep\":[{\"a\":6}]}"));
     assertThat(play.output().at("/done").isNull()).isTrue();
@@ -180,19 +196,19 @@ class DataFlowTest {
 
   @Test
   void strictModeTakesTextsAsTheyAre() {
-    Play play = Play.of("- it: { set: { value: .n } }").start("{\"n\":3}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"value\":\".n\"}"));
+    RunSimulator play = RunSimulator.of("- it: { set: { value: .n } }").start("{\"n\":3}");
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"value\":\".n\"}"));
   }
 
   @Test
   void theConditionSeesTheRawInputAndTheTaskItself() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - it: { if: '.n == 1 and $input.n == 1 and $task.name == "it"', input: { from: .n }, set: { was: '${ . }' } }
                 """)
             .start("{\"n\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"was\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"was\":1}"));
     assertThat(play.facts(RunEvent.TaskSkipped.class)).isEmpty();
   }
 
@@ -207,9 +223,9 @@ class DataFlowTest {
               object: 'it is ${ {a: "}"} }'
               others: 'curl ${HOST} ${{ github.token }} costs $ {5}'
         """;
-    assertThat(Play.of(tasks).start("{\"name\":\"A\\\"da\",\"age\":7}").output())
+    assertThat(RunSimulator.of(tasks).start("{\"name\":\"A\\\"da\",\"age\":7}").output())
         .isEqualTo(
-            Play.json(
+            RunSimulator.json(
                 """
                 {"hello":"Hello A\\"da, you are 7!","both":"A\\"da/7","object":"it is {\\"a\\":\\"}\\"}",
                  "others":"curl ${HOST} ${{ github.token }} costs $ {5}"}\
@@ -218,8 +234,8 @@ class DataFlowTest {
 
   @Test
   void whatIsFilledIntoAnAddressStaysOneSegmentOfItsPath() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 "- c: { call: http, with: { method: get, endpoint: 'https://${ .host }/pets/${ .id"
                     + " }' } }")
             .start("{\"host\":\"a.example:8443\",\"id\":\"x/../y?z\"}");
@@ -239,9 +255,13 @@ class DataFlowTest {
               set: { said: '${ "hello " + .who }' }
         """;
     String call = "do: [{ a: { call: greet, with: { %s: Ada } } }]";
-    assertThat(Play.whole(functions + call.formatted("who")).start("{}").output())
-        .isEqualTo(Play.json("{\"said\":\"hello Ada\"}"));
-    assertThat(Play.whole(functions + call.formatted("name")).start("{\"who\":1}").view().error())
+    assertThat(RunSimulator.whole(functions + call.formatted("who")).start("{}").output())
+        .isEqualTo(RunSimulator.json("{\"said\":\"hello Ada\"}"));
+    assertThat(
+            RunSimulator.whole(functions + call.formatted("name"))
+                .start("{\"who\":1}")
+                .view()
+                .error())
         .hasValueSatisfying(
             error -> assertThat(error.detail().orElseThrow()).contains("required property 'who'"));
   }

@@ -19,16 +19,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Faults that are put into runs of the real engine are found again, and none where there is none.
+ * Checks that the diagnosis finds faults injected into real runs and reports none in healthy runs.
  */
 class DiagnosisTest {
   private static final int RUNS = 500;
 
-  private static RunDiagnosis of(Play play) {
+  private static RunDiagnosis of(RunSimulator play) {
     return RunDiagnoser.diagnose(past(play), play.source(), Alike.NONE, play.now);
   }
 
-  private static DiagnosisHistory past(Play play) {
+  private static DiagnosisHistory past(RunSimulator play) {
     DiagnosisHistory past = new DiagnosisHistory();
     play.turns.forEach(past::append);
     return past;
@@ -79,8 +79,8 @@ class DiagnosisTest {
 
   @Test
   void anAnswerThatLacksWhatALaterStepNeedsIsTheFirstCause() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - look: { call: tool, with: { tool: look } }
                 - note: { set: { sum: '${ .total }', n: 1 } }
@@ -97,8 +97,8 @@ class DiagnosisTest {
 
   @Test
   void aRunThatWaitsTellsForWhomAndUntilWhen() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 "- ask: { call: approval, with: { title: 'Ship it?', approvers: ['role:boss'],"
                     + " expires: PT1H } }")
             .start("{}");
@@ -111,16 +111,16 @@ class DiagnosisTest {
   @Test
   void whatDiffersFromTheLastGoodRunIsTold() {
     String tasks = "- twice: { set: { sum: '${ .total * 2 }' } }";
-    Play good = Play.of(tasks).start("{\"total\":5}");
-    Play bad = Play.of(tasks).start("{\"total\":null}");
+    RunSimulator good = RunSimulator.of(tasks).start("{\"total\":5}");
+    RunSimulator bad = RunSimulator.of(tasks).start("{\"total\":null}");
     assertThat(RunDiagnoser.compare(past(bad), good.turns, "/do/0/twice"))
         .containsExactly(new RunDiagnosis.Difference("input .total", "number", "null"));
   }
 
   @Test
   void theCauseIsFoundAfterTenThousandSteps() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - all:
                     for: { each: i, in: '${ [range(0; 5000)] }' }

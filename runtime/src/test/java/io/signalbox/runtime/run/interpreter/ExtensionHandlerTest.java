@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks around tasks. */
 class ExtensionHandlerTest {
-  private static Play play(String extensions, String tasks) {
-    return Play.whole(
+  private static RunSimulator play(String extensions, String tasks) {
+    return RunSimulator.whole(
             "document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }\n"
                 + "use:\n  extensions:\n"
                 + extensions.indent(4)
@@ -23,13 +23,13 @@ class ExtensionHandlerTest {
         .tool("t", OnUnknownOutcome.ASK);
   }
 
-  private static List<String> started(Play play) {
+  private static List<String> started(RunSimulator play) {
     return play.facts(RunEvent.TaskStarted.class).stream().map(RunEvent.TaskStarted::task).toList();
   }
 
   @Test
   void tasksRunBeforeAndAfterInTheOrderTheExtensionsAreDeclared() {
-    Play play =
+    RunSimulator play =
         play(
                 """
                 - one:
@@ -48,12 +48,12 @@ class ExtensionHandlerTest {
             "/use/extensions/0/one/before/0/b1",
             "/use/extensions/1/two/before/0/b2",
             "/use/extensions/0/one/after/0/a1");
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":2}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":2}"));
   }
 
   @Test
   void extensionsSeeTheTaskTheyExtend() {
-    Play play =
+    RunSimulator play =
         play(
                 """
                 - log:
@@ -71,7 +71,7 @@ class ExtensionHandlerTest {
     play.succeed(play.lastSent().key(), 1, "{\"r\":2}").crash();
     assertThat(play.output())
         .isEqualTo(
-            Play.json(
+            RunSimulator.json(
                 """
                 {"before":"/do/0/it","input":{"n":1},"after":{"r":2},"output":{"r":2},"flows":{"r":2},"out":{"r":2}}
                 """));
@@ -79,7 +79,7 @@ class ExtensionHandlerTest {
 
   @Test
   void exitBeforeTheTaskTakesItsPlace() {
-    Play play =
+    RunSimulator play =
         play(
                 """
                 - mock:
@@ -89,14 +89,14 @@ class ExtensionHandlerTest {
                 """,
                 "- it: { call: tool, with: { tool: t }, output: { as: .status } }")
             .start("{}");
-    assertThat(play.output()).isEqualTo(Play.json("200"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("200"));
     assertThat(play.sent()).isEmpty();
     assertThat(started(play)).doesNotContain("/use/extensions/0/mock/after/0/unused");
   }
 
   @Test
   void exitAfterTheTaskReplacesItsOutput() {
-    Play play =
+    RunSimulator play =
         play(
                 """
                 - trim:
@@ -106,12 +106,12 @@ class ExtensionHandlerTest {
                 "- it: { call: tool, with: { tool: t } }")
             .start("{}");
     play.succeed(play.lastSent().key(), 1, "{\"a\":1,\"b\":2}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"only\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"only\":1}"));
   }
 
   @Test
   void onlyTheKindNamedIsExtendedAndOnlyWhereTheConditionHolds() {
-    Play play =
+    RunSimulator play =
         play(
                 """
                 - e: { extend: composite, when: '.on', before: [{ b: { set: { x: 1 } } }] }
@@ -138,18 +138,18 @@ class ExtensionHandlerTest {
             try: [{ it: { call: tool, with: { tool: t } } }]
             catch: { do: [{ show: { set: '${ $error }' } }] }
         """;
-    Play before = play(extension.formatted("before"), tasks).start("{}");
+    RunSimulator before = play(extension.formatted("before"), tasks).start("{}");
     assertThat(before.output().path("instance").asText())
         .isEqualTo("/use/extensions/0/e/before/0/b");
     assertThat(before.sent()).isEmpty();
-    Play after = play(extension.formatted("after"), tasks).start("{}");
+    RunSimulator after = play(extension.formatted("after"), tasks).start("{}");
     after.succeed(after.lastSent().key(), 1, "{}").crash();
     assertThat(after.output().path("instance").asText()).isEqualTo("/use/extensions/0/e/after/0/b");
   }
 
   @Test
   void aConditionThatFailsIsTheTasksError() {
-    Play play =
+    RunSimulator play =
         play(
                 "- e: { extend: set, when: '.a.b', before: [{ b: { set: { x: 1 } } }] }",
                 "- it: { set: { a: 1 } }")
@@ -159,7 +159,7 @@ class ExtensionHandlerTest {
 
   @Test
   void theTasksTimeLimitCoversItsExtensions() {
-    Play play =
+    RunSimulator play =
         play(
                 "- e: { extend: call, before: [{ b: { wait: PT10S } }] }",
                 "- it: { call: tool, with: { tool: t }, timeout: { after: PT5S } }")
@@ -171,7 +171,7 @@ class ExtensionHandlerTest {
 
   @Test
   void compositesLoopsAndTriesKeepWhatTheyAre() {
-    Play play =
+    RunSimulator play =
         play(
                 "- e: { extend: all, before: [{ b: { set: { x: 1 } } }], after: [{ a: { set: { x: 2"
                     + " } } }] }",
@@ -185,12 +185,12 @@ class ExtensionHandlerTest {
                 """)
             .start("{\"xs\":[1,2,3]}")
             .crash();
-    assertThat(play.output()).isEqualTo(Play.json("{\"end\":[6,7]}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"end\":[6,7]}"));
   }
 
   @Test
   void aRunThatFaultedInAnExtensionGoesOnFromThere() {
-    Play play =
+    RunSimulator play =
         play(
                 "- e: { extend: set, before: [{ ask: { call: tool, with: { tool: t } } }] }",
                 "- it: { set: { done: true } }")
@@ -199,16 +199,16 @@ class ExtensionHandlerTest {
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
     play.succeed(play.lastSent().key(), 1, "{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"done\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"done\":true}"));
   }
 
   @Test
   void endInAnExtensionEndsTheWorkflow() {
-    Play play =
+    RunSimulator play =
         play(
                 "- e: { extend: call, before: [{ b: { set: { stopped: true }, then: end } }] }",
                 "- it: { call: tool, with: { tool: t } }")
             .start("{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"stopped\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"stopped\":true}"));
   }
 }

@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
 
 // Longer than 300 lines because it builds one failing run for every kind of cause.
 /**
- * A run of the real engine in which one thing goes wrong, at a place and in surroundings drawn by
- * chance: steps before and after it, blocks, retries and handlers around it.
+ * A run of the real engine with one fault. Its position and the surrounding steps, blocks, retries
+ * and handlers are random.
  */
 final class FaultyRun {
   /** What can be made to go wrong; each has a step named {@code bad}, but for a bad input. */
@@ -60,7 +60,7 @@ final class FaultyRun {
   private final SplittableRandom random;
   private final Optional<Kind> fault;
   private final StringBuilder yaml = new StringBuilder(HEAD);
-  final Play play;
+  final RunSimulator play;
   private int answered;
 
   /** Without a fault all goes well. */
@@ -70,7 +70,7 @@ final class FaultyRun {
     steps(random.nextInt(1, 6), "a");
     fault.ifPresentOrElse(this::bad, this::good);
     steps(random.nextInt(0, 4), "z");
-    this.play = Play.whole(yaml.toString());
+    this.play = RunSimulator.whole(yaml.toString());
   }
 
   private void line(int indent, String text) {
@@ -182,7 +182,7 @@ final class FaultyRun {
     }
     if (kind == Kind.FROZEN) {
       Freeze freeze = new Freeze("f1", Freeze.TOOL, "broken", "drill", "user:ada", Instant.EPOCH);
-      play.curbs = new TenantLimits(List.of(), List.of(freeze));
+      play.limits = new TenantLimits(List.of(), List.of(freeze));
     }
     play.start(kind == Kind.INPUT ? "{\"order\":{\"id\":7}}" : "{\"order\":{\"total\":5}}");
     for (int i = 0; i < 200 && !play.status().ended() && answer(kind); i++) {}

@@ -38,21 +38,21 @@ class FreezeRulesTest {
         List.of(), List.of(new Freeze("f1", what, target, "drill", "user:ada", Instant.EPOCH)));
   }
 
-  private static Play play(String tasks) {
-    return Play.of(tasks)
+  private static RunSimulator play(String tasks) {
+    return RunSimulator.of(tasks)
         .tool("pay", OnUnknownOutcome.ASK)
         .tool("look", ToolRisk.READ, OnUnknownOutcome.ASK)
         .agent("helper", "pay", "look");
   }
 
-  private static Play curbed(Play play, TenantLimits curbs) {
-    play.curbs = curbs;
+  private static RunSimulator curbed(RunSimulator play, TenantLimits limits) {
+    play.limits = limits;
     return play;
   }
 
   @Test
   void aRunThatBeginsInAFrozenNamespaceStandsStillAndGoesOnOnceThawed() {
-    Play play = curbed(play(TWO), frozen(Freeze.NAMESPACE, "default")).start("{}");
+    RunSimulator play = curbed(play(TWO), frozen(Freeze.NAMESPACE, "default")).start("{}");
     assertThat(play.status()).isEqualTo(RunStatus.SUSPENDED);
     assertThat(play.view().waitingFor())
         .singleElement()
@@ -71,7 +71,7 @@ class FreezeRulesTest {
 
   @Test
   void whatArrivesWhileFrozenIsRecordedAndLeadsToNothing() {
-    Play play = play(TOOL + "\n- again: {call: tool, with: {tool: pay}}").start("{}");
+    RunSimulator play = play(TOOL + "\n- again: {call: tool, with: {tool: pay}}").start("{}");
     curbed(play, frozen(Freeze.EVERYTHING, "")).succeed(play.lastSent().key(), 1, "{}");
     assertThat(play.facts()).filteredOn(RunEvent.CallSettled.class::isInstance).hasSize(1);
     assertThat(play.sent()).hasSize(1);
@@ -85,7 +85,7 @@ class FreezeRulesTest {
         new RunStartInfo(
             new WorkflowRef("elsewhere", "child", "1"),
             "d",
-            Play.json("{}"),
+            RunSimulator.json("{}"),
             java.util.Map.of(),
             "user:ada",
             Instant.EPOCH,
@@ -119,7 +119,7 @@ class FreezeRulesTest {
 
   @Test
   void aCallToAFrozenToolWaitsAndIsSentUnderItsOwnKeyOnceThawed() {
-    Play play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
+    RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     assertThat(play.sent()).isEmpty();
     assertThat(play.view().waitingFor())
         .singleElement()
@@ -136,7 +136,8 @@ class FreezeRulesTest {
 
   @Test
   void aCallThatWaitedForItsTimeThenWaitsForTheEndOfTheFreeze() {
-    Play play = Play.of(TOOL).tool("pay", OnUnknownOutcome.IDEMPOTENT).start("{}").crash();
+    RunSimulator play =
+        RunSimulator.of(TOOL).tool("pay", OnUnknownOutcome.IDEMPOTENT).start("{}").crash();
     play.fail(play.lastSent().key(), 2, "communication", 503);
     curbed(play, frozen(Freeze.TOOL, "pay")).pass(Duration.ofMinutes(1));
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("freeze");
@@ -149,9 +150,9 @@ class FreezeRulesTest {
 
   @Test
   void anApprovedCallIsStillHeldByAFreeze() {
-    Play play =
+    RunSimulator play =
         curbed(
-                Play.of(TOOL).tool("pay", OnUnknownOutcome.ASK, "user:bob"),
+                RunSimulator.of(TOOL).tool("pay", OnUnknownOutcome.ASK, "user:bob"),
                 frozen(Freeze.TOOL, "pay"))
             .start("{}");
     String approval = play.facts(RunEvent.ApprovalRequested.class).getFirst().approvalId();
@@ -163,7 +164,7 @@ class FreezeRulesTest {
 
   @Test
   void aHeldCallThatNeedsAnApproverMeanwhileIsAskedAboutOnceThawed() {
-    Play play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
+    RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     play.tool("pay", OnUnknownOutcome.ASK, "user:bob");
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.sent()).isEmpty();
@@ -174,7 +175,7 @@ class FreezeRulesTest {
 
   @Test
   void aHeldCallThatIsForbiddenMeanwhileIsNotSentOnceThawed() {
-    Play play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
+    RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     play.policies(
         new Policy(
             "stop",
@@ -196,7 +197,7 @@ class FreezeRulesTest {
 
   @Test
   void aFrozenAgentIsNotAsked() {
-    Play play =
+    RunSimulator play =
         curbed(
                 play("- ask: {call: agent, with: {agent: helper, message: hi}}"),
                 frozen(Freeze.AGENT, "helper"))
@@ -208,18 +209,19 @@ class FreezeRulesTest {
 
   @Test
   void aFrozenAgentsToolCallWaitsAndItHearsOfNothing() {
-    Play play = play("- ask: {call: agent, with: {agent: helper, message: hi}}").start("{}");
+    RunSimulator play =
+        play("- ask: {call: agent, with: {agent: helper, message: hi}}").start("{}");
     SessionId session = new SessionId("default", "helper", "s");
     String key = "r1-2";
-    play.give(new RunInput.ToolRequested(session, key, "c1", "pay", Play.json("{}")));
+    play.give(new RunInput.ToolRequested(session, key, "c1", "pay", RunSimulator.json("{}")));
     curbed(play, frozen(Freeze.AGENT, "helper")).succeed(play.lastSent().key(), 1, "{}");
-    play.give(new RunInput.ToolRequested(session, key, "c2", "look", Play.json("{}")));
+    play.give(new RunInput.ToolRequested(session, key, "c2", "look", RunSimulator.json("{}")));
     assertThat(play.sent()).hasSize(1);
     assertThat(told(play)).hasSize(1);
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.sent()).hasSize(2);
     var rules = new TenantRules(1, java.util.Map.of(), java.util.Map.of());
-    assertThat(RunEffectDeriver.pending(Play.RUN, rules, play.state))
+    assertThat(RunEffectDeriver.pending(RunSimulator.RUN, rules, play.state))
         .filteredOn(
             it ->
                 it instanceof RunEffect.SendToSession t
@@ -227,13 +229,13 @@ class FreezeRulesTest {
         .hasSize(1);
   }
 
-  private static List<RunEffect> told(Play play) {
+  private static List<RunEffect> told(RunSimulator play) {
     return play.effects.stream().filter(RunEffect.SendToSession.class::isInstance).toList();
   }
 
   @Test
   void aFrozenRunMayBeCancelledAndSuspended() {
-    Play play = curbed(play(TWO), frozen(Freeze.EVERYTHING, "")).start("{}");
+    RunSimulator play = curbed(play(TWO), frozen(Freeze.EVERYTHING, "")).start("{}");
     play.give(control(Verb.SUSPEND));
     assertThat(play.state.phase()).isInstanceOf(RunPhase.Suspended.class);
     play.give(control(Verb.RESUME));

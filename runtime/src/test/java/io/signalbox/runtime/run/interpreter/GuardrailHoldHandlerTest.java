@@ -36,14 +36,14 @@ class GuardrailHoldHandlerTest {
         List.of(),
         List.of(
             new GuardrailCheck(
-                detector, List.of(GuardrailStage.ARGUMENTS), action, Play.json(options))),
+                detector, List.of(GuardrailStage.ARGUMENTS), action, RunSimulator.json(options))),
         Optional.empty(),
         List.of("role:boss"),
         GuardrailAction.BLOCK);
   }
 
-  private static Play calling() {
-    return Play.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+  private static RunSimulator calling() {
+    return RunSimulator.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
         .tool("t", OnUnknownOutcome.ASK)
         .guardrail(rail("card", GuardrailAction.ASK, "{}"))
         .start("{}");
@@ -60,7 +60,7 @@ class GuardrailHoldHandlerTest {
     return new Outcome.Failed("authorization", 403, "guardrail rail", Optional.empty());
   }
 
-  private static String asked(Play play) {
+  private static String asked(RunSimulator play) {
     return play.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
   }
 
@@ -74,7 +74,7 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void whatIsHeldBeforeItIsSentIsSentClearedAfterTheYes() {
-    Play play = calling();
+    RunSimulator play = calling();
     String key = play.lastSent().key();
     play.give(
         new RunInput.Performed(
@@ -89,8 +89,8 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void aSecondAttemptThatIsHeldStillLeavesTheFirstInDoubt() {
-    Play play =
-        Play.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
+    RunSimulator play =
+        RunSimulator.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
             .tool("t", OnUnknownOutcome.IDEMPOTENT)
             .guardrail(rail("card", GuardrailAction.ASK, "{}"))
             .start("{}")
@@ -116,12 +116,12 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void aResultThatAPersonKeepsBackIsNotToldAsAFailure() {
-    Play play = calling();
+    RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
             play.lastSent().key(),
             1,
-            new Outcome.Succeeded(Play.json("{\"card\":\"4111\"}"), Usage.NONE),
+            new Outcome.Succeeded(RunSimulator.json("{\"card\":\"4111\"}"), Usage.NONE),
             Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
     play.decide(asked(play), "reject", "user:bob", "boss");
     assertThat(play.output().path("withheld").asText()).contains("user:bob");
@@ -130,26 +130,26 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void aClearedCallThatIsThenFrozenIsNotAskedAboutAgain() {
-    Play play = calling();
+    RunSimulator play = calling();
     String key = play.lastSent().key();
     play.give(
         new RunInput.Performed(
             key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
-    play.curbs =
+    play.limits =
         new TenantLimits(
             List.of(), List.of(new Freeze("f1", Freeze.TOOL, "t", "drill", "a", Instant.EPOCH)));
     play.decide(asked(play), "approve", "user:bob", "boss");
     assertThat(play.sent()).hasSize(1);
     play.crash();
-    play.curbs = TenantLimits.NONE;
+    play.limits = TenantLimits.NONE;
     play.pass(Duration.ofSeconds(1));
     assertThat(play.lastSent().guards().orElseThrow().cleared()).isTrue();
   }
 
   @Test
   void whatIsHeldAfterItCameBackIsNotSentAgain() {
-    Play play = calling();
-    var done = new Outcome.Succeeded(Play.json("{\"b\":2}"), new Usage(1, 2, 3, 4));
+    RunSimulator play = calling();
+    var done = new Outcome.Succeeded(RunSimulator.json("{\"b\":2}"), new Usage(1, 2, 3, 4));
     play.give(
         new RunInput.Performed(
             play.lastSent().key(),
@@ -165,7 +165,7 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void whatAPersonDoesNotLetPassFails() {
-    Play play = calling();
+    RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
             play.lastSent().key(),
@@ -179,7 +179,7 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void whatIsBlockedFailsAndFindingsAreWrittenDown() {
-    Play play = calling();
+    RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
             play.lastSent().key(),
@@ -192,27 +192,28 @@ class GuardrailHoldHandlerTest {
 
   @Test
   void anAgentThatWantsTheSameAgainAndAgainIsRefused() {
-    Play play =
-        Play.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
+    RunSimulator play =
+        RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
             .agent("helper", "t")
             .tool("t", ToolRisk.READ, OnUnknownOutcome.ASK)
             .guardrail(rail("loop", GuardrailAction.BLOCK, "{\"max\":2}"))
             .start("{}");
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     for (int i = 1; i <= 3; i++) {
-      play.give(new RunInput.ToolRequested(SESSION, key, "c" + i, "t", Play.json("{\"a\":1}")));
+      play.give(
+          new RunInput.ToolRequested(SESSION, key, "c" + i, "t", RunSimulator.json("{\"a\":1}")));
     }
     assertThat(play.sent()).hasSize(2);
     assertThat(play.facts(RunEvent.ToolRefused.class).getFirst().rule())
         .isEqualTo("guardrail:rail");
-    play.give(new RunInput.ToolRequested(SESSION, key, "c4", "t", Play.json("{\"a\":2}")));
+    play.give(new RunInput.ToolRequested(SESSION, key, "c4", "t", RunSimulator.json("{\"a\":2}")));
     assertThat(play.sent()).hasSize(3);
   }
 
   @Test
   void findingsInAMessageAreNotedWhileItIsUnderWayAndNotAfterwards() {
-    Play play =
-        Play.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
+    RunSimulator play =
+        RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
             .agent("helper", "t")
             .tool("t", OnUnknownOutcome.ASK)
             .start("{}");

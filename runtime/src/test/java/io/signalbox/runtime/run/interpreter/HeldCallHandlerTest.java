@@ -33,13 +33,13 @@ class HeldCallHandlerTest {
             Optional.of(new LimitExceeded("budget:b", onLimit))));
   }
 
-  private static Play play() {
-    return Play.of(TASK).tool("pay", OnUnknownOutcome.ASK).start("{}");
+  private static RunSimulator play() {
+    return RunSimulator.of(TASK).tool("pay", OnUnknownOutcome.ASK).start("{}");
   }
 
   @Test
   void aCallThatMayWaitIsSentAgainUnderTheSameKeyWhenItsTimeHasCome() {
-    Play play = play();
+    RunSimulator play = play();
     String key = play.lastSent().key();
     play.give(noRoom(key, 1, OnLimit.WAIT));
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
@@ -63,7 +63,7 @@ class HeldCallHandlerTest {
 
   @Test
   void aCallThatMayNotWaitFailsWith429AndWhenToTryAgain() {
-    Play play = play();
+    RunSimulator play = play();
     play.give(noRoom(play.lastSent().key(), 1, OnLimit.FAIL));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     var error = play.view().error().orElseThrow();
@@ -86,8 +86,8 @@ class HeldCallHandlerTest {
   }
 
   private static Optional<Bill> billed(Map<String, String> scope) {
-    Play play = Play.of(TASK).tool("pay", OnUnknownOutcome.ASK);
-    play.curbs =
+    RunSimulator play = RunSimulator.of(TASK).tool("pay", OnUnknownOutcome.ASK);
+    play.limits =
         new TenantLimits(
             List.of(
                 new Budget(

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class HeldDataTest {
   @Test
   void largeValuesEndATurnBeforeItsFactsAreTooMany() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - all:
                     for: {each: i, in: '${ [range(20)] }'}
@@ -29,8 +29,8 @@ class HeldDataTest {
 
   @Test
   void aRunThatHoldsTooMuchFaultsAndSaysWhy() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 "- careful: {try: [{hold: {wait: {hours: 1}}}], catch: {do: [{go: {set: {on:"
                     + " true}}}]}}")
             .start("{}");
@@ -42,7 +42,7 @@ class HeldDataTest {
 
   @Test
   void aRunThatWasSuspendedForAReasonTellsIt() {
-    Play play = Play.of("- hold: {wait: {hours: 1}}").start("{}");
+    RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}").start("{}");
     play.give(new RunInput.Control(Verb.SUSPEND, "ada", Optional.of("lunch"), Optional.empty()));
     assertThat(play.view().waitingFor())
         .contains(new WaitingFor("resume", "", Optional.empty(), Optional.empty(), "lunch"));
@@ -52,8 +52,8 @@ class HeldDataTest {
 
   @Test
   void aRunThatGaveWayToOthersGoesOnWhereItWasWhenItIsRetried() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 "- both: {do: [{pay: {call: tool, with: {tool: pay}}}, {hold: {wait: {hours:"
                     + " 1}}}]}")
             .tool("pay", OnUnknownOutcome.ASK)

@@ -11,12 +11,13 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import org.junit.jupiter.api.Test;
 
 class HttpCallHandlerTest {
-  private static final String MARK = "__secret.token." + Play.TAG + "__";
+  private static final String MARK = "__secret.token." + RunSimulator.TAG + "__";
 
   @Test
   void aTemplateTakesPlainValuesAndNothingForWhatIsNotThere() {
-    Play play =
-        Play.of(get("https://h.example/{a}/{none}?b={b}")).start("{\"a\": \"x/y z\", \"b\": true}");
+    RunSimulator play =
+        RunSimulator.of(get("https://h.example/{a}/{none}?b={b}"))
+            .start("{\"a\": \"x/y z\", \"b\": true}");
     assertThat(play.lastSent().arguments().path("endpoint").asText())
         .isEqualTo("https://h.example/x%2Fy%20z/?b=true");
   }
@@ -24,7 +25,7 @@ class HttpCallHandlerTest {
   @Test
   void anObjectOrAWayOutInATemplateIsAnExpressionError() {
     for (String input : new String[] {"{\"a\": {}}", "{\"a\": \"..\"}"}) {
-      Play play = Play.of(get("https://h.example/{a}")).start(input);
+      RunSimulator play = RunSimulator.of(get("https://h.example/{a}")).start(input);
       assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
       assertThat(play.view().error().orElseThrow().type()).endsWith("/expression");
       assertThat(play.view().error().orElseThrow().status()).isEqualTo(400);
@@ -33,7 +34,7 @@ class HttpCallHandlerTest {
 
   @Test
   void aSecretIsAMarkerInWhateverIsJournalled() {
-    Play play =
+    RunSimulator play =
         secretly(
                 """
                 - keep: { set: { token: '${ $secrets.token }', user: '${ $secrets.db.user }' } }
@@ -49,14 +50,14 @@ class HttpCallHandlerTest {
     Perform sent = play.lastSent();
     assertThat(sent.arguments().at("/headers/x").asText()).isEqualTo("Key " + MARK);
     assertThat(sent.arguments().path("endpoint").asText()).isEqualTo("https://h.example/" + MARK);
-    assertThat(sent.arguments().at("/secrets/tag").asText()).isEqualTo(Play.TAG);
+    assertThat(sent.arguments().at("/secrets/tag").asText()).isEqualTo(RunSimulator.TAG);
     assertThat(sent.arguments().at("/secrets/names").toString())
         .isEqualTo("[\"db.user\",\"token\"]");
   }
 
   @Test
   void aTextThatOnlyLooksLikeAMarkerIsNotTakenForOne() {
-    Play play =
+    RunSimulator play =
         secretly(
                 """
                 - fetch:
@@ -78,7 +79,7 @@ class HttpCallHandlerTest {
           "$secrets.token | sub(\"a\"; \"b\")",
           "$secrets.token[3:30]"
         }) {
-      Play play =
+      RunSimulator play =
           secretly(
                   """
                   - fetch:
@@ -97,7 +98,7 @@ class HttpCallHandlerTest {
 
   @Test
   void whatATaskAuthenticatesByIsKnownToItAndAfterIt() {
-    Play play =
+    RunSimulator play =
         secretly(
                 """
                 - fetch:
@@ -116,7 +117,7 @@ class HttpCallHandlerTest {
     play.succeed("r1-" + play.facts(RunEvent.CallDispatched.class).getFirst().id(), 1, "{}");
     assertThat(play.output().path("scheme").asText()).isEqualTo("Bearer");
     assertThat(play.output().path("parameter").asText())
-        .isEqualTo("__secret.authorization." + Play.TAG + "__");
+        .isEqualTo("__secret.authorization." + RunSimulator.TAG + "__");
   }
 
   @Test
@@ -129,8 +130,8 @@ class HttpCallHandlerTest {
 
   @Test
   void anOperationWhoseOutcomeIsUnknownIsLookedAtAndThenAskedAbout() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - order:
                     call: openapi
@@ -154,8 +155,8 @@ class HttpCallHandlerTest {
   private static OnUnknownOutcome policy(String method, String declared) {
     String metadata =
         declared.isEmpty() ? "" : "metadata: { signalbox: { onUnknownOutcome: " + declared + " } }";
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - it:
                     call: http
@@ -167,8 +168,8 @@ class HttpCallHandlerTest {
     return play.facts(RunEvent.CallDispatched.class).getFirst().onUnknownOutcome();
   }
 
-  private static Play secretly(String tasks) {
-    return Play.whole(
+  private static RunSimulator secretly(String tasks) {
+    return RunSimulator.whole(
         """
         document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }
         use: { secrets: [token, db] }

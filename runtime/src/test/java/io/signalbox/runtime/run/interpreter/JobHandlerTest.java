@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JobHandlerTest {
-  private final Play job =
-      Play.whole(
+  private final RunSimulator job =
+      RunSimulator.whole(
               """
               document: { dsl: '1.0.3', namespace: signalbox, name: job, version: '1.0.0' }
               do:

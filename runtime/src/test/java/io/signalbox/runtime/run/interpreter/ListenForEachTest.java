@@ -23,33 +23,34 @@ class ListenForEachTest {
               - keep: { set: { got: '${ .r }', was: '${ $event.n }', at: '${ $i }' } }
       """;
 
-  private static Hears calling() {
-    return new Hears(Play.of(CALLS).tool("t", OnUnknownOutcome.ASK).start("{}"));
+  private static SimulatedEvents calling() {
+    return new SimulatedEvents(RunSimulator.of(CALLS).tool("t", OnUnknownOutcome.ASK).start("{}"));
   }
 
-  private static void answer(Hears it, String result) {
+  private static void answer(SimulatedEvents it, String result) {
     it.play().succeed(it.play().lastSent().key(), 1, result);
   }
 
   @Test
   void eventsAreProcessedOneAtATimeInTheOrderTheyCame() {
-    Hears it = calling();
+    SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}").give("2", "a", "{\"n\":2}");
     assertThat(it.play().sent()).hasSize(1);
-    assertThat(it.play().lastSent().arguments()).isEqualTo(Play.json("{\"n\":1,\"i\":0}"));
+    assertThat(it.play().lastSent().arguments()).isEqualTo(RunSimulator.json("{\"n\":1,\"i\":0}"));
     it.give("3", "stop", "{}");
     answer(it, "{\"r\":\"x\"}");
     assertThat(it.play().sent()).hasSize(2);
-    assertThat(it.play().lastSent().arguments()).isEqualTo(Play.json("{\"n\":2,\"i\":1}"));
+    assertThat(it.play().lastSent().arguments()).isEqualTo(RunSimulator.json("{\"n\":2,\"i\":1}"));
     answer(it, "{\"r\":\"y\"}");
     assertThat(it.output())
         .isEqualTo(
-            Play.json("[{\"got\":\"x\",\"was\":1,\"at\":0},{\"got\":\"y\",\"was\":2,\"at\":1}]"));
+            RunSimulator.json(
+                "[{\"got\":\"x\",\"was\":1,\"at\":0},{\"got\":\"y\",\"was\":2,\"at\":1}]"));
   }
 
   @Test
   void aCrashBetweenAndWithinEventsLosesAndRepeatsNothing() {
-    Hears it = calling();
+    SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}").give("2", "a", "{\"n\":2}");
     it.play().crash();
     assertThat(it.play().view().waitingFor().toString()).contains("outcome");
@@ -59,7 +60,7 @@ class ListenForEachTest {
                 "/do/0/hear/foreach/do/0/act",
                 Optional.empty(),
                 "succeeded",
-                Optional.of(Play.json("{\"r\":\"x\"}")),
+                Optional.of(RunSimulator.json("{\"r\":\"x\"}")),
                 "seen",
                 "ada"));
     it.give("2", "a", "{\"n\":2}").give("3", "stop", "{}");
@@ -71,9 +72,9 @@ class ListenForEachTest {
 
   @Test
   void outputAndExportShapeEachEvent() {
-    Hears it =
-        new Hears(
-            Play.of(
+    SimulatedEvents it =
+        new SimulatedEvents(
+            RunSimulator.of(
                     """
                     - hear:
                         listen: { to: { any: [], until: '${ ($context.sum // 0) >= 6 }' } }
@@ -87,14 +88,14 @@ class ListenForEachTest {
     it.give("1", "a", "1");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
     it.give("2", "a", "2");
-    assertThat(it.output()).isEqualTo(Play.json("{\"list\":[2,5],\"sum\":7}"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("{\"list\":[2,5],\"sum\":7}"));
   }
 
   @Test
   void withoutTasksTheEventItselfIsShaped() {
-    Hears it =
-        new Hears(
-            Play.of(
+    SimulatedEvents it =
+        new SimulatedEvents(
+            RunSimulator.of(
                     """
                     - hear:
                         listen: { to: { all: [{ with: { type: a } }, { with: { type: b } }] }, read: envelope }
@@ -102,14 +103,14 @@ class ListenForEachTest {
                     """)
                 .start("{}"));
     it.give("1", "b", "1").give("2", "a", "2");
-    assertThat(it.output()).isEqualTo(Play.json("[\"b\",\"a\"]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[\"b\",\"a\"]"));
   }
 
   @Test
   void exitEndsTheListening() {
-    Hears it =
-        new Hears(
-            Play.of(
+    SimulatedEvents it =
+        new SimulatedEvents(
+            RunSimulator.of(
                     """
                     - hear:
                         listen: { to: { any: [], until: '${ false }' } }
@@ -123,13 +124,13 @@ class ListenForEachTest {
                     """)
                 .start("{}"));
     it.give("1", "a", "1").give("2", "a", "2");
-    assertThat(it.output()).isEqualTo(Play.json("[{\"n\":1},2]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[{\"n\":1},2]"));
     assertThat(it.effects().getLast()).isInstanceOf(RunEffect.Unsubscribe.class);
   }
 
   @Test
   void aFaultInOneEventEndsTheListeningAndARetryGoesOnWithIt() {
-    Hears it = calling();
+    SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}").give("2", "a", "{\"n\":2}");
     it.play().fail(it.play().lastSent().key(), 1, "communication", 500);
     assertThat(it.play().status()).isEqualTo(RunStatus.FAULTED);
@@ -137,7 +138,7 @@ class ListenForEachTest {
     it.give("9", "a", "{\"n\":9}");
     it.play().give(new RunInput.Control(Verb.RETRY, "ada", Optional.empty(), Optional.empty()));
     assertThat(it.effects().stream().filter(e -> e instanceof RunEffect.Subscribe)).hasSize(2);
-    assertThat(it.play().lastSent().arguments()).isEqualTo(Play.json("{\"n\":1,\"i\":0}"));
+    assertThat(it.play().lastSent().arguments()).isEqualTo(RunSimulator.json("{\"n\":1,\"i\":0}"));
     answer(it, "{\"r\":\"x\"}");
     answer(it, "{\"r\":\"y\"}");
     it.give("3", "stop", "{}");
@@ -146,9 +147,9 @@ class ListenForEachTest {
 
   @Test
   void anErrorOfOneEventCanBeCaughtWhereItHappens() {
-    Hears it =
-        new Hears(
-            Play.of(
+    SimulatedEvents it =
+        new SimulatedEvents(
+            RunSimulator.of(
                     """
                     - hear:
                         listen: { to: { any: [], until: '( . | length ) == 2' } }
@@ -163,12 +164,12 @@ class ListenForEachTest {
     it.give("1", "a", "1").give("2", "a", "2");
     it.play().fail(it.play().lastSent().key(), 1, "communication", 500);
     answer(it, "{\"fine\":true}");
-    assertThat(it.output()).isEqualTo(Play.json("[{\"failed\":1},{\"fine\":true}]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[{\"failed\":1},{\"fine\":true}]"));
   }
 
   @Test
   void aCancelledRunListensNoMore() {
-    Hears it = calling();
+    SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}");
     it.play().give(new RunInput.Control(Verb.CANCEL, "ada", Optional.empty(), Optional.empty()));
     assertThat(it.play().status()).isEqualTo(RunStatus.CANCELLED);
@@ -177,7 +178,7 @@ class ListenForEachTest {
 
   @Test
   void eachEventIsToldInTheHistory() {
-    Hears it = calling();
+    SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}");
     answer(it, "{}");
     assertThat(it.play().facts(RunEvent.IterationStarted.class)).hasSize(1);

@@ -17,39 +17,39 @@ import org.junit.jupiter.api.Test;
 
 /** Longer than 300 lines because all forms of listening are shown in one place. */
 class ListenTest {
-  private static Hears listening(String listen, String input) {
-    return new Hears(Play.of("- hear: " + listen.indent(4).strip()).start(input));
+  private static SimulatedEvents listening(String listen, String input) {
+    return new SimulatedEvents(RunSimulator.of("- hear: " + listen.indent(4).strip()).start(input));
   }
 
-  private static Hears listening(String listen) {
+  private static SimulatedEvents listening(String listen) {
     return listening(listen, "{}");
   }
 
   @Test
   void oneEventGivesAListOfItsData() {
-    Hears it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
+    SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
     it.give("1", "b", "{}");
     assertThat(it.play().turns).hasSize(1);
     it.give("2", "a", "{\"n\":1}");
-    assertThat(it.output()).isEqualTo(Play.json("[{\"n\":1}]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[{\"n\":1}]"));
     assertThat(it.effects().getLast()).isInstanceOf(RunEffect.Unsubscribe.class);
   }
 
   /** As where another node has written the run on: it must not refuse what it does not know. */
   @Test
   void aSubscriptionOfALaterTurnIsAheadOfTheRun() {
-    Hears it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
+    SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     assertThat(ListenEventApplier.isAhead(it.subscription(), RunState.UNSTARTED)).isTrue();
     assertThat(ListenEventApplier.isAhead(it.subscription(), it.play().state)).isFalse();
   }
 
   @Test
   void theOutputIsNotWrittenDownTwice() {
-    Hears it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
+    SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.give("2", "a", "{\"n\":1}");
     assertThat(it.play().facts(RunEvent.TaskCompleted.class).getFirst().output()).isEmpty();
-    assertThat(it.play().crash().output()).isEqualTo(Play.json("[{\"n\":1}]"));
+    assertThat(it.play().crash().output()).isEqualTo(RunSimulator.json("[{\"n\":1}]"));
   }
 
   @Test
@@ -59,80 +59,80 @@ class ListenTest {
     assertThat(envelope.at("/0/id").asText()).isEqualTo("e1");
     assertThat(envelope.at("/0/data/n").asInt()).isEqualTo(1);
     assertThat(listening(listen.formatted("raw")).give("e1", "a", "{\"n\": 1}").output())
-        .isEqualTo(Play.json("[\"{\\\"n\\\":1}\"]"));
+        .isEqualTo(RunSimulator.json("[\"{\\\"n\\\":1}\"]"));
     assertThat(listening(listen.formatted("raw")).give("e1", "a", "\"plain\"").output())
-        .isEqualTo(Play.json("[\"plain\"]"));
+        .isEqualTo(RunSimulator.json("[\"plain\"]"));
   }
 
   @Test
   void anyOfSeveralIsEnough() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { any: [{ with: { type: a } }, { with: { type: b } }] } } }");
     it.give("1", "c", "0").give("2", "b", "2");
-    assertThat(it.output()).isEqualTo(Play.json("[2]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[2]"));
   }
 
   @Test
   void anEmptyAnyTakesEveryEvent() {
     assertThat(listening("{ listen: { to: { any: [] } } }").give("1", "whatever", "7").output())
-        .isEqualTo(Play.json("[7]"));
+        .isEqualTo(RunSimulator.json("[7]"));
   }
 
   @Test
   void allTakesOneEventOfEachInTheOrderTheyCome() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { all: [{ with: { type: a } }, { with: { type: b } }] } } }");
     it.give("1", "b", "1").give("2", "b", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
     assertThat(it.play().view().waitingFor().getFirst().what()).startsWith("1 more events");
     it.play().crash();
     it.give("3", "a", "3");
-    assertThat(it.output()).isEqualTo(Play.json("[1,3]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[1,3]"));
     assertThat(it.play().facts(RunEvent.EventReceived.class)).hasSize(2);
   }
 
   @Test
   void twoFiltersOfTheSameTypeTakeTwoEvents() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { all: [{ with: { type: a } }, { with: { type: a } }] } } }");
     it.give("1", "a", "1").give("1", "a", "1");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
-    assertThat(it.give("2", "a", "2").output()).isEqualTo(Play.json("[1,2]"));
+    assertThat(it.give("2", "a", "2").output()).isEqualTo(RunSimulator.json("[1,2]"));
   }
 
   @Test
   void listeningGoesOnUntilAConditionHoldsOfAllThatCame() {
-    Hears it = listening("{ listen: { to: { any: [], until: '( . | length ) > 2' } } }");
+    SimulatedEvents it = listening("{ listen: { to: { any: [], until: '( . | length ) > 2' } } }");
     it.give("1", "a", "1").give("2", "b", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
     // delivered a second time, because the answer was lost
     it.give("2", "b", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
-    assertThat(it.give("3", "c", "3").output()).isEqualTo(Play.json("[1,2,3]"));
+    assertThat(it.give("3", "c", "3").output()).isEqualTo(RunSimulator.json("[1,2,3]"));
   }
 
   @Test
   void theEventThatEndsTheListeningIsNoPartOfTheOutput() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { any: [], until: { one: { with: { type: stop } } } } } }");
     it.give("1", "a", "1").give("2", "stop", "2");
-    assertThat(it.output()).isEqualTo(Play.json("[1]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[1]"));
   }
 
   @Test
   void theEndMayTakeSeveralEvents() {
-    Hears it =
+    SimulatedEvents it =
         listening(
             "{ listen: { to: { any: [{ with: { type: a } }], until: { all: [{ with: { type: x } },"
                 + " { with: { type: y } }] } } } }");
     it.give("1", "x", "0").give("2", "a", "1").give("3", "x", "0").give("4", "a", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
-    assertThat(it.give("5", "y", "0").output()).isEqualTo(Play.json("[1,2]"));
+    assertThat(it.give("5", "y", "0").output()).isEqualTo(RunSimulator.json("[1,2]"));
   }
 
   @Test
   void untilFalseListensForEverAndTheTimeoutEndsIt() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { any: [], until: '${ false }' } }, timeout: { after: PT1M } }");
     it.give("1", "a", "1").give("2", "b", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
@@ -150,41 +150,43 @@ class ListenTest {
             type: 'com\\.acme\\..*', source: 'https://test', team: red,
             data: '${ .n > 1 and .n < $input.most }' } } } } }
         """;
-    Hears it = listening(listen, "{\"most\":5}");
-    it.give(Hears.event("1", "com.acme.x", "{\"n\":2}"));
-    it.give(Hears.event("2", "com_acme.x", "{\"n\":2}", Map.of("team", "red")));
-    it.give(Hears.event("3", "com.acme.x", "{\"n\":9}", Map.of("team", "red")));
-    it.give(Hears.event("4", "com.acme.x", "{\"n\":2}", Map.of("team", "red", "source", "other")));
+    SimulatedEvents it = listening(listen, "{\"most\":5}");
+    it.give(SimulatedEvents.event("1", "com.acme.x", "{\"n\":2}"));
+    it.give(SimulatedEvents.event("2", "com_acme.x", "{\"n\":2}", Map.of("team", "red")));
+    it.give(SimulatedEvents.event("3", "com.acme.x", "{\"n\":9}", Map.of("team", "red")));
+    it.give(
+        SimulatedEvents.event(
+            "4", "com.acme.x", "{\"n\":2}", Map.of("team", "red", "source", "other")));
     assertThat(it.play().facts(RunEvent.EventReceived.class)).isEmpty();
-    it.give(Hears.event("5", "com.acme.x", "{\"n\":3}", Map.of("team", "red")));
-    assertThat(it.output()).isEqualTo(Play.json("[{\"n\":3}]"));
+    it.give(SimulatedEvents.event("5", "com.acme.x", "{\"n\":3}", Map.of("team", "red")));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[{\"n\":3}]"));
   }
 
   @Test
   void anAttributeFromTheInputIsTakenByTheLetter() {
-    Hears it =
+    SimulatedEvents it =
         listening(
             "{ listen: { to: { one: { with: { subject: '${ .subject }' } } } } }",
             "{\"subject\":\"a.*\"}");
-    it.give(Hears.event("1", "t", "1", Map.of("subject", "axx")));
+    it.give(SimulatedEvents.event("1", "t", "1", Map.of("subject", "axx")));
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
-    it.give(Hears.event("2", "t", "2", Map.of("subject", "a.*")));
-    assertThat(it.output()).isEqualTo(Play.json("[2]"));
+    it.give(SimulatedEvents.event("2", "t", "2", Map.of("subject", "a.*")));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[2]"));
   }
 
   @Test
   void aConditionOnAnAttributeIsAskedOfTheEvent() {
-    Hears it =
+    SimulatedEvents it =
         listening("{ listen: { to: { one: { with: { subject: '${ startswith(\"x-\") }' } } } } }");
-    it.give(Hears.event("1", "t", "1", Map.of("subject", "y-1")));
-    it.give(Hears.event("2", "t", "2"));
-    it.give(Hears.event("3", "t", "3", Map.of("subject", "x-1")));
-    assertThat(it.output()).isEqualTo(Play.json("[3]"));
+    it.give(SimulatedEvents.event("1", "t", "1", Map.of("subject", "y-1")));
+    it.give(SimulatedEvents.event("2", "t", "2"));
+    it.give(SimulatedEvents.event("3", "t", "3", Map.of("subject", "x-1")));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[3]"));
   }
 
   @Test
   void dataIsMatchedFieldByField() {
-    Hears it =
+    SimulatedEvents it =
         listening(
             "{ listen: { to: { one: { with: { data: { kind: order, lines: [1, 2], total: '${ .total"
                 + " > 10 }' } } } } } }");
@@ -196,7 +198,7 @@ class ListenTest {
 
   @Test
   void anExpectedCorrelationKeepsOthersOut() {
-    Hears it =
+    SimulatedEvents it =
         listening(
             """
             { listen: { to: { one: { with: { type: paid },
@@ -211,29 +213,30 @@ class ListenTest {
 
   @Test
   void theFirstEventSaysWhatTheOthersCorrelateWith() {
-    Hears it =
+    SimulatedEvents it =
         listening(
             """
             { listen: { to: { all: [
                 { with: { type: t }, correlate: { room: { from: .roomid } } },
                 { with: { type: h }, correlate: { room: { from: .roomid } } }] } } }
             """);
-    it.give(Hears.event("1", "t", "1", Map.of("roomid", "a")));
+    it.give(SimulatedEvents.event("1", "t", "1", Map.of("roomid", "a")));
     RunEffect.Subscribe narrowed = (RunEffect.Subscribe) it.effects().getLast();
     assertThat(narrowed.filters()).hasSize(1);
     assertThat(narrowed.filters().getFirst().correlations())
         .containsExactly(
-            Map.entry("room", new EventCorrelation(".roomid", Optional.of(Play.json("\"a\"")))));
-    it.give(Hears.event("2", "h", "2", Map.of("roomid", "b")));
+            Map.entry(
+                "room", new EventCorrelation(".roomid", Optional.of(RunSimulator.json("\"a\"")))));
+    it.give(SimulatedEvents.event("2", "h", "2", Map.of("roomid", "b")));
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
     it.play().crash();
-    it.give(Hears.event("3", "h", "3", Map.of("roomid", "a")));
-    assertThat(it.output()).isEqualTo(Play.json("[1,3]"));
+    it.give(SimulatedEvents.event("3", "h", "3", Map.of("roomid", "a")));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[1,3]"));
   }
 
   @Test
   void aMissingExpectationFaultsTheTask() {
-    Play play =
+    RunSimulator play =
         listening(
                 "{ listen: { to: { one: { with: { type: a }, correlate: { x: { from: .id, expect:"
                     + " '${ .none }' } } } } } }")
@@ -243,17 +246,17 @@ class ListenTest {
 
   @Test
   void aSuspendedRunKeepsWhatComesAndGoesOnAfterwards() {
-    Hears it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
+    SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.play().give(new RunInput.Control(Verb.SUSPEND, "ada", Optional.empty(), Optional.empty()));
     it.give("1", "a", "1");
     assertThat(it.play().status()).isEqualTo(RunStatus.SUSPENDED);
     it.play().give(new RunInput.Control(Verb.RESUME, "ada", Optional.empty(), Optional.empty()));
-    assertThat(it.output()).isEqualTo(Play.json("[1]"));
+    assertThat(it.output()).isEqualTo(RunSimulator.json("[1]"));
   }
 
   @Test
   void whatRunsNoLongerListensForIsDropped() {
-    Hears it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
+    SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.give("1", "a", "1");
     int turns = it.play().turns.size();
     it.give("2", "a", "2");
@@ -263,15 +266,18 @@ class ListenTest {
 
   @Test
   void aListeningOfOldJournalsStillGivesTheDataAlone() {
-    Play play = Play.of("- hear: { listen: { to: { one: { with: { type: a } } } } }").start("{}");
+    RunSimulator play =
+        RunSimulator.of("- hear: { listen: { to: { one: { with: { type: a } } } } }").start("{}");
     play.older();
-    play.give(new RunInput.Delivered("r1-2", Hears.event("1", "a", "{\"n\":1}")));
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+    play.give(new RunInput.Delivered("r1-2", SimulatedEvents.event("1", "a", "{\"n\":1}")));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":1}"));
   }
 
   @Test
   void moreEventsThanOneListenMayConsumeFaultIt() {
-    Hears it = new Hears(Play.of("- hear: { listen: { to: { any: [], until: '${ false }' } } }"));
+    SimulatedEvents it =
+        new SimulatedEvents(
+            RunSimulator.of("- hear: { listen: { to: { any: [], until: '${ false }' } } }"));
     it.play()
         .bounds(
             new RunInterpreter.Bounds(
@@ -292,8 +298,8 @@ class ListenTest {
 
   @Test
   void eventsThatWouldWaitTooLongAreDeliveredAgainLater() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
             """
             - hear:
                 listen: { to: { any: [], until: '${ false }' } }
@@ -310,7 +316,7 @@ class ListenTest {
             10,
             Duration.ofSeconds(60),
             RunLimits.STANDARD));
-    Hears it = new Hears(play.start("{}"));
+    SimulatedEvents it = new SimulatedEvents(play.start("{}"));
     it.give("1", "a", "1").give("2", "a", "2").give("3", "a", "3");
     assertThat(play.refusal).containsInstanceOf(Refusal.TooBusy.class);
     assertThat(play.facts(RunEvent.EventReceived.class)).hasSize(2);

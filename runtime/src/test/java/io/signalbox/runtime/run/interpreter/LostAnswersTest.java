@@ -8,7 +8,7 @@ import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** An answer may be lost with the node that was to send it: whoever waits for one asks again. */
+/** Checks that a run asks again when a reply is lost with the node that should have sent it. */
 class LostAnswersTest {
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(60);
   private static final String ASKING =
@@ -21,7 +21,7 @@ class LostAnswersTest {
 
   @Test
   void aRunThatMayTakeADayAsksAgainWithinTheMinute() {
-    Play play = Play.whole(ASKING).agent("helper").start("{}");
+    RunSimulator play = RunSimulator.whole(ASKING).agent("helper").start("{}");
     assertThat(RunViews.nextWakeUp(play.state, play.now, LOOK_AGAIN))
         .contains(play.now.plus(LOOK_AGAIN));
     play.pass(LOOK_AGAIN);
@@ -33,14 +33,15 @@ class LostAnswersTest {
 
   @Test
   void anEarlierDeadlineOfItsOwnComesFirst() {
-    Play play = Play.whole(ASKING.replace("P1D", "PT10S")).agent("helper").start("{}");
+    RunSimulator play =
+        RunSimulator.whole(ASKING.replace("P1D", "PT10S")).agent("helper").start("{}");
     assertThat(RunViews.nextWakeUp(play.state, play.now, LOOK_AGAIN))
         .contains(play.now.plusSeconds(10));
   }
 
   @Test
   void aRunThatMerelyWaitsIsLeftAloneUntilItsTimeHasCome() {
-    Play play = Play.of("- rest: { wait: P1D }").start("{}");
+    RunSimulator play = RunSimulator.of("- rest: { wait: P1D }").start("{}");
     assertThat(RunViews.nextWakeUp(play.state, play.now, LOOK_AGAIN))
         .contains(play.now.plus(Duration.ofDays(1)));
   }

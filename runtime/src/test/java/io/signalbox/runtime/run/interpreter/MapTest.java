@@ -29,44 +29,44 @@ class MapTest {
               - one: { call: tool, with: { tool: t, arguments: { x: '${ $x }', i: '${ $i }' } } }
       """;
 
-  private static Play calls(String policy) {
-    return Play.of(CALLS.formatted(policy)).tool("t", OnUnknownOutcome.ASK);
+  private static RunSimulator calls(String policy) {
+    return RunSimulator.of(CALLS.formatted(policy)).tool("t", OnUnknownOutcome.ASK);
   }
 
-  private static Perform sent(Play play, int number) {
+  private static Perform sent(RunSimulator play, int number) {
     return play.sent().get(number);
   }
 
   @Test
   void noMoreItemsAtOnceThanAllowedAndTheNextBeginsAsSoonAsOneIsDone() {
-    Play play = calls("fail").start("{\"xs\":[10,20,30,40]}");
+    RunSimulator play = calls("fail").start("{\"xs\":[10,20,30,40]}");
     assertThat(play.sent()).hasSize(2);
     play.succeed(sent(play, 1).key(), 1, "\"b\"");
     assertThat(play.sent()).hasSize(3);
     assertThat(sent(play, 2).arguments().at("/arguments").isMissingNode()).isTrue();
-    assertThat(sent(play, 2).arguments()).isEqualTo(Play.json("{\"x\":30,\"i\":2}"));
+    assertThat(sent(play, 2).arguments()).isEqualTo(RunSimulator.json("{\"x\":30,\"i\":2}"));
     play.succeed(sent(play, 2).key(), 1, "\"c\"");
     play.succeed(sent(play, 3).key(), 1, "\"d\"");
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     play.succeed(sent(play, 0).key(), 1, "\"a\"");
-    assertThat(play.output()).isEqualTo(Play.json("[\"a\",\"b\",\"c\",\"d\"]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[\"a\",\"b\",\"c\",\"d\"]"));
   }
 
   @Test
   void anEmptyListGivesAnEmptyList() {
-    assertThat(calls("fail").start("{\"xs\":[]}").output()).isEqualTo(Play.json("[]"));
+    assertThat(calls("fail").start("{\"xs\":[]}").output()).isEqualTo(RunSimulator.json("[]"));
   }
 
   @Test
   void resultsAreHeldOnceHoweverTheyCame() {
-    Play play = calls("fail").start("{\"xs\":[1]}");
+    RunSimulator play = calls("fail").start("{\"xs\":[1]}");
     play.succeed(sent(play, 0).key(), 1, "{\"big\":1}");
     assertThat(play.facts(RunEvent.TaskCompleted.class)).allMatch(f -> f.output().isEmpty());
   }
 
   @Test
   void tasksSayWhichItemTheyBelongTo() {
-    Play play = calls("fail").start("{\"xs\":[1,2]}");
+    RunSimulator play = calls("fail").start("{\"xs\":[1,2]}");
     assertThat(play.facts(RunEvent.TaskStarted.class).stream().map(RunEvent.TaskStarted::item))
         .containsExactly(Optional.empty(), Optional.of(0), Optional.of(1));
     assertThat(play.facts(RunEvent.TaskStarted.class).getLast().task())
@@ -75,7 +75,7 @@ class MapTest {
 
   @Test
   void aPersonWhoSettlesOneOfSeveralCallsSaysWhich() {
-    Play play = calls("fail").start("{\"xs\":[1,2]}").crash();
+    RunSimulator play = calls("fail").start("{\"xs\":[1,2]}").crash();
     String first = sent(play, 0).key();
     String second = sent(play, 1).key();
     assertThat(play.view().waitingFor().stream().map(it -> it.id().orElseThrow()))
@@ -86,7 +86,7 @@ class MapTest {
     play.give(resolved(Optional.of(second), "\"again\""));
     assertThat(play.refusal.orElseThrow().toString()).contains(second + " is not in question");
     play.give(resolved(Optional.empty(), "\"a\""));
-    assertThat(play.output()).isEqualTo(Play.json("[\"a\",\"b\"]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[\"a\",\"b\"]"));
   }
 
   private static RunInput resolved(Optional<String> call, String result) {
@@ -94,14 +94,14 @@ class MapTest {
         "/do/0/many/with/do/0/one",
         call,
         "succeeded",
-        Optional.of(Play.json(result)),
+        Optional.of(RunSimulator.json(result)),
         "seen",
         "user:ada");
   }
 
   @Test
   void aFailedItemFailsTheMapAndGivesUpTheOthers() {
-    Play play = calls("fail").start("{\"xs\":[1,2,3]}");
+    RunSimulator play = calls("fail").start("{\"xs\":[1,2,3]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.view().error().orElseThrow().instance()).isEqualTo("/do/0/many/with/do/0/one");
@@ -110,7 +110,7 @@ class MapTest {
 
   @Test
   void aMapThatCollectsTellsOfEachItemWhatBecameOfIt() {
-    Play play = calls("collect").start("{\"xs\":[1,2]}");
+    RunSimulator play = calls("collect").start("{\"xs\":[1,2]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     play.succeed(sent(play, 1).key(), 1, "\"b\"");
     assertThat(play.output().at("/0/error/status").asInt()).isEqualTo(500);
@@ -119,17 +119,17 @@ class MapTest {
 
   @Test
   void aMapThatSkipsLeavesFailedItemsOut() {
-    Play play = calls("skip").start("{\"xs\":[1,2,3]}");
+    RunSimulator play = calls("skip").start("{\"xs\":[1,2,3]}");
     play.succeed(sent(play, 1).key(), 1, "\"b\"");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     play.succeed(sent(play, 2).key(), 1, "\"c\"");
-    assertThat(play.output()).isEqualTo(Play.json("[\"b\",\"c\"]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[\"b\",\"c\"]"));
     assertThat(play.facts(RunEvent.ItemFaulted.class)).hasSize(1);
   }
 
   @Test
   void moreFailuresThanToleratedFailTheMap() {
-    Play play = calls("skip\n      tolerate: 1").start("{\"xs\":[1,2,3]}");
+    RunSimulator play = calls("skip\n      tolerate: 1").start("{\"xs\":[1,2,3]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     play.fail(sent(play, 1).key(), 1, "communication", 502);
@@ -138,19 +138,19 @@ class MapTest {
 
   @Test
   void aShareOfTheItemsMayFail() {
-    Play play = calls("skip\n      tolerate: 0.5").start("{\"xs\":[1,2]}");
+    RunSimulator play = calls("skip\n      tolerate: 0.5").start("{\"xs\":[1,2]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     play.succeed(sent(play, 1).key(), 1, "1");
-    assertThat(play.output()).isEqualTo(Play.json("[1]"));
-    Play strict = calls("skip\n      tolerate: 0.4").start("{\"xs\":[1,2]}");
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[1]"));
+    RunSimulator strict = calls("skip\n      tolerate: 0.4").start("{\"xs\":[1,2]}");
     strict.fail(sent(strict, 0).key(), 1, "communication", 500);
     assertThat(strict.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void anErrorThatAnItemCatchesIsItsOwnBusiness() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - many:
                     call: map
@@ -163,13 +163,13 @@ class MapTest {
                             catch: { as: e, do: [ { say: { set: { was: '${ $e.status + $item }' } } } ] }
                 """)
             .start("{\"xs\":[1,2]}");
-    assertThat(play.output()).isEqualTo(Play.json("[{\"was\":401},{\"was\":402}]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[{\"was\":401},{\"was\":402}]"));
   }
 
   @Test
   void aMapMayGoOverMapsAndEachKnowsItsVariables() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - outer:
                     call: map
@@ -187,12 +187,12 @@ class MapTest {
                                 - one: { set: '${ [$r, $index, $cell] }' }
                 """)
             .start("{\"rows\":[[1,2],[3]]}");
-    assertThat(play.output()).isEqualTo(Play.json("[[[0,0,1],[0,1,2]],[[1,0,3]]]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[[[0,0,1],[0,1,2]],[[1,0,3]]]"));
   }
 
   @Test
   void whatIsNoListOrTooLongFaults() {
-    Play play = calls("fail").start("{\"xs\":7}");
+    RunSimulator play = calls("fail").start("{\"xs\":7}");
     assertThat(play.view().error().orElseThrow().detail().orElseThrow()).contains("map.in");
     String most =
         IntStream.rangeClosed(0, 10_000)
@@ -204,8 +204,8 @@ class MapTest {
 
   @Test
   void aTimeoutOfTheMapGivesUpItsItems() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - many:
                     call: map
@@ -222,7 +222,7 @@ class MapTest {
 
   @Test
   void aCancelledRunGivesUpItsItems() {
-    Play play = calls("collect").start("{\"xs\":[1,2]}");
+    RunSimulator play = calls("collect").start("{\"xs\":[1,2]}");
     play.give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
     assertThat(play.facts(RunEvent.CallUnknown.class)).hasSize(2);
@@ -230,26 +230,26 @@ class MapTest {
 
   @Test
   void aRunThatFaultedInAnItemGoesOnWithThatItemAlone() {
-    Play play = calls("fail").start("{\"xs\":[1,2]}");
+    RunSimulator play = calls("fail").start("{\"xs\":[1,2]}");
     play.succeed(sent(play, 0).key(), 1, "\"a\"");
     play.fail(sent(play, 1).key(), 1, "communication", 500);
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.sent()).hasSize(3);
     play.crash();
     play.succeed(sent(play, 2).key(), 1, "\"b\"");
-    assertThat(play.output()).isEqualTo(Play.json("[\"a\",\"b\"]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[\"a\",\"b\"]"));
   }
 
   @Test
   void aCrashInTheMiddleLosesNothing() {
-    Play play =
-        Play.of(CALLS.formatted("fail"))
+    RunSimulator play =
+        RunSimulator.of(CALLS.formatted("fail"))
             .tool("t", OnUnknownOutcome.IDEMPOTENT)
             .start("{\"xs\":[1,2,3]}");
     play.succeed(sent(play, 1).key(), 1, "\"b\"").crash();
     assertThat(play.sent()).hasSize(5);
     play.succeed(sent(play, 0).key(), 2, "\"a\"").succeed(sent(play, 2).key(), 2, "\"c\"");
-    assertThat(play.output()).isEqualTo(Play.json("[\"a\",\"b\",\"c\"]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[\"a\",\"b\",\"c\"]"));
   }
 
   @Test
@@ -258,16 +258,16 @@ class MapTest {
     assertThat(largest(3000)).isLessThan(200);
   }
 
-  private static Play pure(int items) {
+  private static RunSimulator pure(int items) {
     String xs =
         IntStream.range(0, items).mapToObj(Integer::toString).collect(Collectors.joining(","));
-    return Play.of(
+    return RunSimulator.of(
             "- many: { call: map, with: { in: .xs, do: [ { one: { set: '${ $item }' } } ] } }")
         .start("{\"xs\":[" + xs + "]}");
   }
 
   private static double factsPerItem(int items) {
-    Play play = pure(items);
+    RunSimulator play = pure(items);
     assertThat(play.output()).hasSize(items);
     return (double) play.facts().size() / items;
   }
@@ -283,8 +283,8 @@ class MapTest {
 
   @Test
   void aDirectiveToEndEndsTheWholeWorkflow() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - many:
                     call: map
@@ -292,6 +292,6 @@ class MapTest {
                 - never: { set: { n: 0 } }
                 """)
             .start("{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":1}"));
   }
 }

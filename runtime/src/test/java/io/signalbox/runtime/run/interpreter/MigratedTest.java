@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class MigratedTest {
   @Test
   void aMigratedRunIsOfTheOtherVersionAndStandsWhereItStood() {
-    Play play = Play.of("- a: { wait: PT1H }\n").start("{}");
+    RunSimulator play = RunSimulator.of("- a: { wait: PT1H }\n").start("{}");
     WorkflowRef other = new WorkflowRef("test", "play", "2.0.0");
     RunEvent migrated =
         new RunEvent.RunMigrated(
@@ -20,7 +20,7 @@ class MigratedTest {
             other,
             "sha256:2");
     RunState after = play.state.after(migrated, play.now);
-    Visited.EVER.happened(migrated, play.state, after);
+    TransitionCoverage.EVER.happened(migrated, play.state, after);
     assertThat(after.startInfo().workflow()).isEqualTo(other);
     assertThat(after.startInfo().digest()).isEqualTo("sha256:2");
     assertThat(after.live()).isEqualTo(play.state.live());

@@ -28,9 +28,10 @@ class MigrationCheckerTest {
   }
 
   /** Begins a run of the first list of tasks, and follows it through the second. */
-  private static Optional<MigrationChecker.Difference> from(Play play, String was, String now) {
+  private static Optional<MigrationChecker.Difference> from(
+      RunSimulator play, String was, String now) {
     MigrationChecker replay =
-        new MigrationChecker(Play.RUN, definition("1.0.0", was), definition("1.1.0", now));
+        new MigrationChecker(RunSimulator.RUN, definition("1.0.0", was), definition("1.1.0", now));
     play.turns.forEach(replay::apply);
     Optional<MigrationChecker.Difference> difference = replay.difference();
     if (difference.isEmpty()) {
@@ -39,8 +40,8 @@ class MigrationCheckerTest {
     return difference;
   }
 
-  private static Play started(String was) {
-    return Play.of(was.strip() + "\n")
+  private static RunSimulator started(String was) {
+    return RunSimulator.of(was.strip() + "\n")
         .tool("t", OnUnknownOutcome.ASK)
         .start("{\"n\":1,\"xs\":[1,2]}");
   }
@@ -229,7 +230,7 @@ class MigrationCheckerTest {
   @Test
   void aRunThatFaultedFitsAndGoesOnOtherwise() {
     String was = "- a: { set: { n: 1 } }\n- b: { call: tool, with: { tool: t } }";
-    Play play = started(was);
+    RunSimulator play = started(was);
     play.fail(play.lastSent().key(), 1, "communication", 500);
     assertThat(from(play, was, was + "\n- c: { set: { n: 1 } }")).isEmpty();
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
@@ -251,7 +252,7 @@ class MigrationCheckerTest {
         - hold: { wait: PT1S }
         - boom: { raise: { error: { type: 'https://e', status: 400, title: no } } }
         """;
-    Play play = started(all);
+    RunSimulator play = started(all);
     assertThat(from(play, all, all)).isEmpty();
     play.pass(Duration.ofSeconds(2));
     assertThat(from(play, all, all)).isEmpty();

@@ -19,7 +19,7 @@ final class RandomDefinition {
   private static final List<String> LISTS =
       List.of("[1, 2, 3]", "(.xs // [])", "[.n, .s]", "[]", "$context.xs", ".n", "error(\"in\")");
 
-  private final Chance chance;
+  private final RandomExpressions chance;
   private final boolean steady;
   private final RandomLeaves leaves;
   private final List<Supplier<ObjectNode>> composites;
@@ -28,7 +28,7 @@ final class RandomDefinition {
   private int depth;
 
   private RandomDefinition(long seed, int size, boolean steady) {
-    this.chance = new Chance(seed);
+    this.chance = new RandomExpressions(seed);
     this.left = size;
     this.steady = steady;
     this.leaves = new RandomLeaves(chance, steady, this::list, () -> depth);

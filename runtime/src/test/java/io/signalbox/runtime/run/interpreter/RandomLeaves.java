@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Tasks without tasks in them, made at random. A new kind is one method and one line. */
+/** Generates random tasks that contain no other tasks. A new kind is one method and one line. */
 final class RandomLeaves {
   private static final List<String> PAUSES =
       List.of("PT0S", "PT1S", "PT10S", "PT1M", "PT2H", "${ .pause }", "${ \"PT5S\" }");
 
-  private final Chance chance;
+  private final RandomExpressions chance;
   private final boolean steady;
   private final Supplier<ArrayNode> list;
   private final IntSupplier depth;
@@ -24,7 +24,8 @@ final class RandomLeaves {
    * @param list makes a list of tasks, for those that have one on their side
    * @param depth how deep the task is in others
    */
-  RandomLeaves(Chance chance, boolean steady, Supplier<ArrayNode> list, IntSupplier depth) {
+  RandomLeaves(
+      RandomExpressions chance, boolean steady, Supplier<ArrayNode> list, IntSupplier depth) {
     this.chance = chance;
     this.steady = steady;
     this.list = list;
@@ -162,7 +163,7 @@ final class RandomLeaves {
 
   private ObjectNode tool() {
     ObjectNode with = Json.object();
-    with.put("tool", chance.one(Worlds.tools(steady)));
+    with.put("tool", chance.one(RandomEnvironments.tools(steady)));
     if (chance.often(60)) {
       with.putObject("arguments").put("n", chance.value());
     }

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A call whose task was given up is settled before the task does it again. */
+/** Checks that the call of a cancelled task is settled before the task repeats it. */
 class RepeatedCallsTest {
   private static final String IMPATIENT =
       """
@@ -26,18 +26,22 @@ class RepeatedCallsTest {
           catch: { retry: { delay: PT3S } }
       """;
 
-  private static Play impatient(OnUnknownOutcome policy) {
-    return Play.of(IMPATIENT).tool("t", policy).start("{}").pass(Duration.ofSeconds(2)).crash();
+  private static RunSimulator impatient(OnUnknownOutcome policy) {
+    return RunSimulator.of(IMPATIENT)
+        .tool("t", policy)
+        .start("{}")
+        .pass(Duration.ofSeconds(2))
+        .crash();
   }
 
-  private static Play retried(Play play) {
+  private static RunSimulator retried(RunSimulator play) {
     return play.give(
         new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
   }
 
   @Test
   void aPersonIsAskedAboutACallThatATimeoutGaveUpBeforeItIsRetried() {
-    Play play = impatient(OnUnknownOutcome.ASK).pass(Duration.ofSeconds(3)).crash();
+    RunSimulator play = impatient(OnUnknownOutcome.ASK).pass(Duration.ofSeconds(3)).crash();
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
     play.pass(Duration.ofDays(1));
     assertThat(play.sent()).hasSize(1);
@@ -46,33 +50,33 @@ class RepeatedCallsTest {
             "/do/0/guard/try/0/pay",
             Optional.of(play.lastSent().key()),
             "succeeded",
-            Optional.of(Play.json("{\"paid\":1}")),
+            Optional.of(RunSimulator.json("{\"paid\":1}")),
             "checked",
             "user:ada"));
-    assertThat(play.output()).isEqualTo(Play.json("{\"paid\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"paid\":1}"));
   }
 
   @Test
   void aRetryAfterATimeoutSendsTheSameCallUnderItsKeyAndLetsItTakeItsTime() {
-    Play play = impatient(OnUnknownOutcome.IDEMPOTENT).pass(Duration.ofSeconds(3)).crash();
+    RunSimulator play = impatient(OnUnknownOutcome.IDEMPOTENT).pass(Duration.ofSeconds(3)).crash();
     assertThat(play.sent()).extracting(it -> it.key()).containsOnly(play.lastSent().key());
     int attempt = play.lastSent().attempt();
     assertThat(attempt).isGreaterThan(1);
     play.pass(Duration.ofSeconds(4)).succeed(play.lastSent().key(), attempt, "{\"paid\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"paid\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"paid\":1}"));
   }
 
   @Test
   void anAnswerThatComesDuringThePauseIsNotAskedForAgain() {
-    Play play = impatient(OnUnknownOutcome.ASK);
+    RunSimulator play = impatient(OnUnknownOutcome.ASK);
     play.succeed(play.lastSent().key(), 1, "{\"late\":1}").crash().pass(Duration.ofSeconds(3));
-    assertThat(play.output()).isEqualTo(Play.json("{\"late\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"late\":1}"));
     assertThat(play.sent()).hasSize(1);
   }
 
   @Test
-  void aFailureThatComesDuringThePauseMakesRoomForANewCall() {
-    Play play = impatient(OnUnknownOutcome.ASK);
+  void aFailureDuringThePauseAllowsANewCall() {
+    RunSimulator play = impatient(OnUnknownOutcome.ASK);
     String first = play.lastSent().key();
     play.fail(first, 1, "validation", 400).pass(Duration.ofSeconds(3));
     assertThat(play.sent()).hasSize(2);
@@ -81,8 +85,8 @@ class RepeatedCallsTest {
 
   @Test
   void theCallOfOneRoundIsNotTakenForThatOfAnother() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - guard:
                     try:
@@ -100,7 +104,7 @@ class RepeatedCallsTest {
     play.succeed(play.lastSent().key(), 1, "1");
     String second = play.lastSent().key();
     play.pass(Duration.ofSeconds(2)).pass(Duration.ofSeconds(1));
-    assertThat(play.lastSent().arguments()).isEqualTo(Play.json("{\"n\":1}"));
+    assertThat(play.lastSent().arguments()).isEqualTo(RunSimulator.json("{\"n\":1}"));
     assertThat(play.lastSent().key()).isNotEqualTo(second);
     play.succeed(play.lastSent().key(), 1, "1");
     assertThat(play.lastSent().key()).isEqualTo(second);
@@ -108,8 +112,8 @@ class RepeatedCallsTest {
 
   @Test
   void aRunThatIsRetriedAfterItsTimeoutHasAllItsTimeAgainAndTheSameKeys() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 """
                 document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }
                 timeout: { after: PT10S }
@@ -129,8 +133,8 @@ class RepeatedCallsTest {
 
   @Test
   void theTimeForWhichARunIsSuspendedDoesNotCount() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 """
                 document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }
                 timeout: { after: PT10S }
@@ -149,7 +153,7 @@ class RepeatedCallsTest {
 
   @Test
   void aRetriedRunLetsItsFailedChildGoOn() {
-    Play play = Play.of(ChildRunsTest.AWAITED).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(ChildRunsTest.AWAITED).start("{\"n\":1}");
     var find = ChildRunsTest.effects(play, RunEffect.FindChild.class).getFirst();
     ChildRunsTest.pinned(play, find.key());
     var error = WorkflowError.standard("communication", 503, "away", "away", "/do/1/ship");
@@ -165,12 +169,12 @@ class RepeatedCallsTest {
         .containsOnly(started.getFirst().child());
     assertThat(started.getLast().retry()).isTrue();
     play.succeed(find.key(), 1, "{\"done\":true}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"got\":{\"done\":true}}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"got\":{\"done\":true}}"));
   }
 
   @Test
-  void aChildThatCannotGoOnMakesRoomForAnother() {
-    Play play = Play.of(ChildRunsTest.AWAITED).start("{\"n\":1}");
+  void aChildThatCannotContinueAllowsANewOne() {
+    RunSimulator play = RunSimulator.of(ChildRunsTest.AWAITED).start("{\"n\":1}");
     String key = ChildRunsTest.effects(play, RunEffect.FindChild.class).getFirst().key();
     ChildRunsTest.pinned(play, key);
     var error = WorkflowError.standard("communication", 503, "away", "away", "/do/1/ship");

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a try catches, and how it tries again. */
+/** Tests which errors a try task catches and how it retries. */
 class RetryTest {
-  private static Play tries(String policy) {
+  private static RunSimulator tries(String policy) {
     return tries(ToolRisk.WRITE, policy);
   }
 
-  private static Play tries(ToolRisk risk, String policy) {
-    return Play.of(
+  private static RunSimulator tries(ToolRisk risk, String policy) {
+    return RunSimulator.of(
             """
             - guard:
                 try: [{ ask: { call: tool, with: { tool: t } } }]
@@ -35,7 +35,7 @@ class RetryTest {
   }
 
   /** Fails so many times; gives the pauses before the retries. */
-  private static List<Long> pauses(Play play, int failures) {
+  private static List<Long> pauses(RunSimulator play, int failures) {
     List<Long> pauses = new ArrayList<>();
     for (int i = 0; i < failures; i++) {
       play.fail(play.lastSent().key(), 1, "communication", 503);
@@ -79,7 +79,7 @@ class RetryTest {
                 new WorkflowRetryPolicy(
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.of(Play.json("\"PT1H\"")),
+                    Optional.of(RunSimulator.json("\"PT1H\"")),
                     WorkflowRetryPolicy.Backoff.EXPONENTIAL,
                     WorkflowRetryPolicy.BackoffParameters.STANDARD,
                     Optional.empty(),
@@ -102,7 +102,7 @@ class RetryTest {
 
   @Test
   void afterTheLastAttemptTheErrorGoesOn() {
-    Play play = tries("{ limit: { attempt: { count: 2 } } }");
+    RunSimulator play = tries("{ limit: { attempt: { count: 2 } } }");
     for (int i = 0; i < 3; i++) {
       play.fail(play.lastSent().key(), 1, "communication", 503);
     }
@@ -113,7 +113,7 @@ class RetryTest {
 
   @Test
   void noRetryBeginsAfterTheWholeTimeIsOver() {
-    Play play = tries("{ delay: PT4S, limit: { duration: PT10S } }");
+    RunSimulator play = tries("{ delay: PT4S, limit: { duration: PT10S } }");
     assertThat(pauses(play, 2)).containsExactly(4000L, 4000L);
     play.fail(play.lastSent().key(), 1, "communication", 503);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -121,7 +121,8 @@ class RetryTest {
 
   @Test
   void aRetryThatTakesTooLongIsGivenUpAndCountsAsAFailure() {
-    Play play = tries(ToolRisk.READ, "{ limit: { attempt: { count: 2, duration: PT3S } } }");
+    RunSimulator play =
+        tries(ToolRisk.READ, "{ limit: { attempt: { count: 2, duration: PT3S } } }");
     play.fail(play.lastSent().key(), 1, "communication", 503);
     Instant begun = play.now;
     assertThat(DueTimes.nextDueTime(play.state)).contains(begun.plusSeconds(3));
@@ -136,17 +137,17 @@ class RetryTest {
 
   @Test
   void theFirstTryIsNoRetryAndMayTakeItsTime() {
-    Play play = tries("{ limit: { attempt: { count: 2, duration: PT3S } } }");
+    RunSimulator play = tries("{ limit: { attempt: { count: 2, duration: PT3S } } }");
     play.pass(Duration.ofSeconds(5)).succeed(play.lastSent().key(), 1, "1");
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
   }
 
   @Test
   void thePolicysConditionsDecideWhetherToTryAgain() {
-    Play only = tries("{ when: '.status == 429' }");
+    RunSimulator only = tries("{ when: '.status == 429' }");
     only.fail(only.lastSent().key(), 1, "communication", 503);
     assertThat(only.status()).isEqualTo(RunStatus.FAULTED);
-    Play except = tries("{ exceptWhen: $error.status == 404 }");
+    RunSimulator except = tries("{ exceptWhen: $error.status == 404 }");
     except.fail(except.lastSent().key(), 1, "communication", 503);
     assertThat(except.sent()).hasSize(2);
     except.fail(except.lastSent().key(), 1, "communication", 404);
@@ -155,7 +156,7 @@ class RetryTest {
 
   @Test
   void aPolicyThatCannotBeReadIsAnErrorOfTheTry() {
-    Play play = tries("{ delay: '${ .nothing }' }");
+    RunSimulator play = tries("{ delay: '${ .nothing }' }");
     play.fail(play.lastSent().key(), 1, "communication", 503);
     assertThat(play.view().error().orElseThrow().type()).endsWith("/validation");
     assertThat(play.view().error().orElseThrow().instance()).isEqualTo("/do/0/guard");
@@ -163,8 +164,8 @@ class RetryTest {
 
   @Test
   void aReusablePolicyIsFoundByItsName() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 """
                 document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }
                 use: { retries: { calm: { delay: PT7S } } }
@@ -178,8 +179,8 @@ class RetryTest {
     assertThat(pauses(play, 1)).containsExactly(7000L);
   }
 
-  private static Play catching(String with) {
-    return Play.of(
+  private static RunSimulator catching(String with) {
+    return RunSimulator.of(
             """
             - guard:
                 try:
@@ -201,7 +202,9 @@ class RetryTest {
             "{ title: T }",
             "{ details: D }",
             "{ instance: /do/0/guard/try/0/fail }")) {
-      assertThat(catching(with).output()).as(with).isEqualTo(Play.json("{\"caught\":true}"));
+      assertThat(catching(with).output())
+          .as(with)
+          .isEqualTo(RunSimulator.json("{\"caught\":true}"));
     }
     for (String with :
         List.of(

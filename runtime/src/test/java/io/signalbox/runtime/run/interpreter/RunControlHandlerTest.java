@@ -18,24 +18,24 @@ class RunControlHandlerTest {
       - act: { call: tool, with: { tool: t, arguments: { a: 1 } } }
       """;
 
-  private static Play oneCall(OnUnknownOutcome policy) {
-    return Play.of(ONE_CALL).tool("t", policy).start("{}");
+  private static RunSimulator oneCall(OnUnknownOutcome policy) {
+    return RunSimulator.of(ONE_CALL).tool("t", policy).start("{}");
   }
 
   @Test
   void aSuspendedRunRecordsWhatArrivesAndGoesOnWhenResumed() {
-    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     play.give(new RunInput.Control(Verb.SUSPEND, "user:ada", Optional.empty(), Optional.empty()));
     play.succeed(play.lastSent().key(), 1, "{\"n\":1}");
     assertThat(play.status()).isEqualTo(RunStatus.SUSPENDED);
     assertThat(play.facts(RunEvent.TaskCompleted.class)).isEmpty();
     play.give(new RunInput.Control(Verb.RESUME, "user:ada", Optional.empty(), Optional.empty()));
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":1}"));
   }
 
   @Test
   void cancellingRecordsThatTheOutcomeOfACallInFlightIsUnknown() {
-    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     play.give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
     assertThat(play.facts(RunEvent.CallUnknown.class)).hasSize(1);
@@ -43,7 +43,7 @@ class RunControlHandlerTest {
 
   @Test
   void whatARunCannotDoNowIsAConflictAndLeavesNoFact() {
-    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     int turns = play.turns.size();
     play.give(new RunInput.Control(Verb.RESUME, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
@@ -52,7 +52,7 @@ class RunControlHandlerTest {
 
   @Test
   void onlyAnEndedRunIsDeletedAndItsIdStaysUsed() {
-    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     RunInput delete =
         new RunInput.Control(Verb.DELETE, "user:ada", Optional.of("old"), Optional.empty());
     play.give(delete);
@@ -72,7 +72,7 @@ class RunControlHandlerTest {
 
   @Test
   void onlyAnEndedRunIsErasedAndThenItCanOnlyBeDeleted() {
-    Play play = oneCall(OnUnknownOutcome.ASK);
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     RunInput erase =
         new RunInput.Control(Verb.ERASE, "user:ada", Optional.of("asked to"), Optional.empty());
     play.give(erase);
@@ -91,7 +91,7 @@ class RunControlHandlerTest {
 
   @Test
   void theSameRunIsNotStartedTwice() {
-    Play play = oneCall(OnUnknownOutcome.ASK).start("{}");
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK).start("{}");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Conflict.class);
   }
 }

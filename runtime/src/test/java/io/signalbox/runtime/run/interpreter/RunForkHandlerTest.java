@@ -48,14 +48,14 @@ class RunForkHandlerTest {
     }
   }
 
-  private static Forked fork(Play play, String tasks, String input, String context) {
+  private static Forked fork(RunSimulator play, String tasks, String input, String context) {
     var order =
         new ForkRun(
             "r1",
             play.state.nextSeq() - 1,
             Optional.empty(),
-            input.isEmpty() ? Optional.empty() : Optional.of(Play.json(input)),
-            context.isEmpty() ? Optional.empty() : Optional.of(Play.json(context)),
+            input.isEmpty() ? Optional.empty() : Optional.of(RunSimulator.json(input)),
+            context.isEmpty() ? Optional.empty() : Optional.of(RunSimulator.json(context)),
             "user:bob",
             Optional.empty());
     TenantRules rules = new TenantRules(1, Map.of(), Map.of());
@@ -64,11 +64,11 @@ class RunForkHandlerTest {
     var decision =
         new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true)
             .decide(FORK, definition(tasks), rules, play.state, forked, now);
-    Visited.EVER.decided(forked, play.state, decision);
+    TransitionCoverage.EVER.decided(forked, play.state, decision);
     RunState state = play.state;
     for (RunEvent fact : decision.events()) {
       RunState then = state.after(fact, now);
-      Visited.EVER.happened(fact, state, then);
+      TransitionCoverage.EVER.happened(fact, state, then);
       state = then;
     }
     return new Forked(
@@ -78,12 +78,12 @@ class RunForkHandlerTest {
         decision.refusal().map(Object::toString).orElse(""));
   }
 
-  private static Forked fork(Play play, String tasks) {
+  private static Forked fork(RunSimulator play, String tasks) {
     return fork(play, tasks, "", "");
   }
 
-  private static Play calling(OnUnknownOutcome policy) {
-    return Play.of(CALL).tool("t", policy).start("{\"n\":1}");
+  private static RunSimulator calling(OnUnknownOutcome policy) {
+    return RunSimulator.of(CALL).tool("t", policy).start("{\"n\":1}");
   }
 
   private static final String CALL = "- a: { call: tool, with: { tool: t, arguments: {} } }\n";
@@ -106,7 +106,7 @@ class RunForkHandlerTest {
   @Test
   void anEventIsAwaitedUnderAnIdOfItsOwn() {
     String tasks = "- a: { listen: { to: { one: { with: { type: go } } } } }\n";
-    Forked forked = fork(Play.of(tasks).start("{}"), tasks);
+    Forked forked = fork(RunSimulator.of(tasks).start("{}"), tasks);
     assertThat(forked.effects())
         .singleElement()
         .matches(e -> e instanceof RunEffect.Subscribe s && s.subscription().equals("r2-2"));
@@ -118,7 +118,7 @@ class RunForkHandlerTest {
     String tasks =
         "- a: { call: approval, with: { title: ok, approvers: ['user:ada'], expires: PT1H, quorum:"
             + " 2 } }\n";
-    Play play = Play.of(tasks).start("{}");
+    RunSimulator play = RunSimulator.of(tasks).start("{}");
     play.decide(play.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:zoe", "x");
     Forked forked = fork(play, tasks);
     RunEvent.ApprovalRequested asked = forked.facts(RunEvent.ApprovalRequested.class).getFirst();
@@ -131,10 +131,15 @@ class RunForkHandlerTest {
   @Test
   void anAgentBeginsAnew() {
     String tasks = "- a: { call: agent, with: { agent: helper, message: hi } }\n";
-    Play play = Play.of(tasks).agent("helper", "t").tool("t", OnUnknownOutcome.ASK).start("{}");
+    RunSimulator play =
+        RunSimulator.of(tasks).agent("helper", "t").tool("t", OnUnknownOutcome.ASK).start("{}");
     play.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "helper", "r1-2"), "r1-2", "c1", "t", Play.json("{}")));
+            new SessionId("default", "helper", "r1-2"),
+            "r1-2",
+            "c1",
+            "t",
+            RunSimulator.json("{}")));
     Forked forked = fork(play, tasks);
     assertThat(forked.facts(RunEvent.CallDispatched.class).getFirst().key()).isEqualTo("r2-2");
     assertThat(forked.facts(RunEvent.TaskCancelled.class)).hasSize(1);
@@ -143,7 +148,7 @@ class RunForkHandlerTest {
   @Test
   void timersHaveAsLongToGoAsTheyHad() {
     String tasks = "- a: { wait: PT1H, timeout: { after: PT2H } }\n- b: { set: { n: 1 } }\n";
-    Play play = Play.of(tasks).start("{}").pass(Duration.ofMinutes(10));
+    RunSimulator play = RunSimulator.of(tasks).start("{}").pass(Duration.ofMinutes(10));
     Forked forked = fork(play, tasks);
     assertThat(DueTimes.nextDueTime(forked.state()))
         .contains(play.now.plus(Duration.ofDays(1)).plus(Duration.ofMinutes(50)));
@@ -153,28 +158,30 @@ class RunForkHandlerTest {
   void anotherInputFlowsWhereNothingElseHasFlowedYet() {
     String tasks =
         "- a: { wait: PT1H }\n- b: { set: { was: '${ . }', run: '${ $workflow.input }' } }\n";
-    Play play = Play.of(tasks).start("{\"n\":1}");
+    RunSimulator play = RunSimulator.of(tasks).start("{\"n\":1}");
     Forked forked = fork(play, tasks, "{\"n\":2}", "");
-    assertThat(RunViews.view(FORK, forked.state()).input()).isEqualTo(Play.json("{\"n\":2}"));
+    assertThat(RunViews.view(FORK, forked.state()).input())
+        .isEqualTo(RunSimulator.json("{\"n\":2}"));
     assertThat(forked.facts(RunEvent.TaskStarted.class)).hasSize(1);
     assertThat(forked.state().live().values())
         .filteredOn(a -> a.work() instanceof TaskState.Waiting)
         .singleElement()
-        .matches(a -> a.input().equals(Play.json("{\"n\":2}")));
+        .matches(a -> a.input().equals(RunSimulator.json("{\"n\":2}")));
   }
 
   @Test
   void anotherInputLeavesAloneWhatHasFlowed() {
     String tasks = "- a: { set: { n: 7 } }\n- b: { wait: PT1H }\n";
-    Forked forked = fork(Play.of(tasks).start("{\"n\":1}"), tasks, "{\"n\":2}", "{\"c\":3}");
+    Forked forked =
+        fork(RunSimulator.of(tasks).start("{\"n\":1}"), tasks, "{\"n\":2}", "{\"c\":3}");
     assertThat(forked.facts(RunEvent.TaskStarted.class)).isEmpty();
-    assertThat(forked.state().context()).isEqualTo(Play.json("{\"c\":3}"));
-    assertThat(forked.state().startInfo().input()).isEqualTo(Play.json("{\"n\":2}"));
+    assertThat(forked.state().context()).isEqualTo(RunSimulator.json("{\"c\":3}"));
+    assertThat(forked.state().startInfo().input()).isEqualTo(RunSimulator.json("{\"n\":2}"));
   }
 
   @Test
   void aFaultedRunGoesOnFromWhereItFailed() {
-    Play play = calling(OnUnknownOutcome.ASK);
+    RunSimulator play = calling(OnUnknownOutcome.ASK);
     play.fail(play.lastSent().key(), 1, "communication", 500);
     Forked forked = fork(play, "- a: { set: { fixed: true } }\n");
     assertThat(forked.status()).isEqualTo(RunStatus.COMPLETED);
@@ -189,19 +196,20 @@ class RunForkHandlerTest {
         - a: { set: { n: 1 }, metadata: { signalbox: { compensate: [ { u: { set: { n: 0 } } } ] } } }
         - b: { wait: PT1H }
         """;
-    Forked forked = fork(Play.of(tasks).start("{}"), tasks);
+    Forked forked = fork(RunSimulator.of(tasks).start("{}"), tasks);
     assertThat(forked.state().saga().kept()).isEmpty();
   }
 
   @Test
   void aRunThatHadEndedOrWasUndoingCannotBeForkedThere() {
     String done = "- a: { set: { n: 1 } }\n";
-    assertThat(fork(Play.of(done).start("{}"), done).no()).contains("had ended");
+    assertThat(fork(RunSimulator.of(done).start("{}"), done).no()).contains("had ended");
     String undoing =
         """
         - a: { set: { n: 1 }, metadata: { signalbox: { compensate: [ { u: { wait: PT1H } } ] } } }
         - b: { raise: { error: { type: 'https://e', status: 400, title: no } } }
         """;
-    assertThat(fork(Play.of(undoing).start("{}"), undoing).no()).contains("was compensating");
+    assertThat(fork(RunSimulator.of(undoing).start("{}"), undoing).no())
+        .contains("was compensating");
   }
 }

@@ -16,21 +16,21 @@ class RunInterpreterTest {
 
   @Test
   void tasksRunInOrderAndInOneTurn() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { set: { n: 1 } }
                 - b: { set: { n: '${ .n + 1 }' } }
                 """)
             .start("{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":2}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":2}"));
     assertThat(play.turns).hasSize(1);
   }
 
   @Test
   void outsideCallsInSequenceCostOneRowMoreThanTheirNumber() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { call: tool, with: { tool: t, arguments: {} } }
                 - b: { call: tool, with: { tool: t, arguments: {} } }
@@ -56,22 +56,24 @@ class RunInterpreterTest {
         - zero: { set: { at: zero } }
         - first: { set: { at: first }, then: end }
         """;
-    assertThat(Play.of(tasks).start("{\"n\":1}").output())
-        .isEqualTo(Play.json("{\"at\":\"first\"}"));
-    assertThat(Play.of(tasks).start("{\"n\":2}").output()).isEqualTo(Play.json("{\"n\":2}"));
+    assertThat(RunSimulator.of(tasks).start("{\"n\":1}").output())
+        .isEqualTo(RunSimulator.json("{\"at\":\"first\"}"));
+    assertThat(RunSimulator.of(tasks).start("{\"n\":2}").output())
+        .isEqualTo(RunSimulator.json("{\"n\":2}"));
   }
 
   @Test
   void aTaskWhoseConditionFailsIsSkippedAndItsInputFlowsOn() {
-    Play play = Play.of("- a: { if: '.n > 5', set: { gone: true } }").start("{\"n\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"n\":1}"));
+    RunSimulator play =
+        RunSimulator.of("- a: { if: '.n > 5', set: { gone: true } }").start("{\"n\":1}");
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"n\":1}"));
     assertThat(play.facts(RunEvent.TaskSkipped.class)).hasSize(1);
   }
 
   @Test
   void aLoopSeesItemIndexAndTheOutputOfTheRoundBefore() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - loop:
                     for: { each: x, in: .xs, at: i }
@@ -80,13 +82,13 @@ class RunInterpreterTest {
                       - add: { set: { sum: '${ (.sum // 0) + $x + $i }' } }
                 """)
             .start("{\"xs\":[10,20,30]}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"sum\":31}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"sum\":31}"));
   }
 
   @Test
   void aForkGivesTheOutputsOfItsBranchesInOrder() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - both:
                     fork:
@@ -99,13 +101,13 @@ class RunInterpreterTest {
     Perform x = play.sent().get(0);
     Perform y = play.sent().get(1);
     play.succeed(y.key(), 1, "2").succeed(x.key(), 1, "1");
-    assertThat(play.output()).isEqualTo(Play.json("[1,2]"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[1,2]"));
   }
 
   @Test
   void theFirstOfCompetingBranchesWinsAndTheOthersAreCancelled() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - race:
                     fork:
@@ -117,14 +119,14 @@ class RunInterpreterTest {
             .tool("t", OnUnknownOutcome.ASK)
             .start("{}");
     play.succeed(play.sent().get(1).key(), 1, "{\"won\":\"y\"}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"won\":\"y\"}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"won\":\"y\"}"));
     assertThat(play.facts(RunEvent.TaskCancelled.class)).hasSize(1);
   }
 
   @Test
   void endEndsTheWholeWorkflowAndExitLeavesOnlyTheList() {
     assertThat(
-            Play.of(
+            RunSimulator.of(
                     """
                     - inner:
                         do:
@@ -134,9 +136,9 @@ class RunInterpreterTest {
                     """)
                 .start("{}")
                 .output())
-        .isEqualTo(Play.json("{\"was\":\"a\"}"));
+        .isEqualTo(RunSimulator.json("{\"was\":\"a\"}"));
     assertThat(
-            Play.of(
+            RunSimulator.of(
                     """
                     - inner:
                         do:
@@ -145,13 +147,13 @@ class RunInterpreterTest {
                     """)
                 .start("{}")
                 .output())
-        .isEqualTo(Play.json("{\"at\":\"a\"}"));
+        .isEqualTo(RunSimulator.json("{\"at\":\"a\"}"));
   }
 
   @Test
   void anEndlessLoopEndsItsTurnAndCanBeCancelled() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { set: { n: 1 } }
                 - b: { set: { n: 2 }, then: a }
@@ -165,22 +167,22 @@ class RunInterpreterTest {
   @Test
   void exportedContextIsSeenByLaterTasks() {
     assertThat(
-            Play.of(
+            RunSimulator.of(
                     """
                     - a: { set: { n: 7 }, export: { as: '{ kept: .n }' } }
                     - b: { set: { got: '${ $context.kept }' } }
                     """)
                 .start("{}")
                 .output())
-        .isEqualTo(Play.json("{\"got\":7}"));
+        .isEqualTo(RunSimulator.json("{\"got\":7}"));
   }
 
   // -- errors -------------------------------------------------------------------------------------
 
   @Test
   void aRetryWaitsWithBackoffAndThenGivesTheErrorToTheHandler() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - guarded:
                     try:
@@ -206,13 +208,13 @@ class RunInterpreterTest {
     assertThat(play.lastSent().key()).isNotEqualTo(play.sent().getFirst().key());
     play.fail(play.lastSent().key(), 1, "communication", 503).pass(Duration.ofSeconds(21));
     play.fail(play.lastSent().key(), 1, "communication", 503);
-    assertThat(play.output()).isEqualTo(Play.json("{\"failed\":503}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"failed\":503}"));
   }
 
   @Test
   void anErrorNobodyCatchesFaultsTheRunAndARetryGoesOnFromTheFailedTask() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - first: { call: tool, with: { tool: t, arguments: {} } }
                 - second: { call: tool, with: { tool: t, arguments: {} } }
@@ -226,13 +228,13 @@ class RunInterpreterTest {
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.sent()).hasSize(3);
     play.succeed(play.lastSent().key(), 1, "{\"done\":true}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"done\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"done\":true}"));
   }
 
   @Test
   void aTaskThatTakesTooLongFaultsWithATimeout() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 "- act: { listen: { to: { one: { with: { type: x } } } }, timeout: { after: PT1M }"
                     + " }")
             .start("{}");
@@ -242,8 +244,9 @@ class RunInterpreterTest {
 
   @Test
   void aBrokenExpressionFaultsTheTaskAndNothingIsThrown() {
-    Play play =
-        Play.of("- a: { set: { x: '${ .a.b.c + {} | error(\"no\") }' } }").start("{\"a\":1}");
+    RunSimulator play =
+        RunSimulator.of("- a: { set: { x: '${ .a.b.c + {} | error(\"no\") }' } }")
+            .start("{\"a\":1}");
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.view().error().orElseThrow().type()).endsWith("expression");
   }

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RunLabelEvaluatorTest {
-  private static Play labelled(String labels, String input) {
-    return Play.of(
+  private static RunSimulator labelled(String labels, String input) {
+    return RunSimulator.of(
             "- a: { set: { n: '${ .n }' }, metadata: { signalbox: { labels: %s } } }"
                 .formatted(labels))
         .start(input);
@@ -17,15 +17,15 @@ class RunLabelEvaluatorTest {
 
   @Test
   void aTaskLabelsItsRunWhenItIsDone() {
-    Play play = labelled("{ tier: gold, n: '${ .n }', in: '${ $input.n }' }", "{\"n\":5}");
+    RunSimulator play = labelled("{ tier: gold, n: '${ .n }', in: '${ $input.n }' }", "{\"n\":5}");
     assertThat(play.view().labels()).isEqualTo(Map.of("tier", "gold", "n", "5", "in", "5"));
     assertThat(play.facts(RunEvent.RunLabelled.class)).hasSize(1);
   }
 
   @Test
   void nullTakesALabelOff() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { set: { x: 1 }, metadata: { signalbox: { labels: { stage: one, keep: yes } } } }
                 - b: { set: { x: 2 }, metadata: { signalbox: { labels: { stage: '${ null }' } } } }
@@ -36,8 +36,8 @@ class RunLabelEvaluatorTest {
 
   @Test
   void whatChangesNothingIsNotRecorded() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { set: { x: 1 }, metadata: { signalbox: { labels: { stage: one } } } }
                 - b: { set: { x: 2 }, metadata: { signalbox: { labels: { stage: one, none: '${ null }' } } } }
@@ -61,8 +61,8 @@ class RunLabelEvaluatorTest {
 
   @Test
   void tooManyLabelsFaultTheTask() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - each:
                     for: { in: '[range(0; 65)]' }

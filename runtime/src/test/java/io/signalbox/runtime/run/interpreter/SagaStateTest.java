@@ -45,25 +45,25 @@ class SagaStateTest {
   private static final String HOLD =
       "- hold: { listen: { to: { one: { with: { type: go } } } } }\n";
 
-  private static Play trip(String rest) {
-    return Play.of(TRIP + rest)
+  private static RunSimulator trip(String rest) {
+    return RunSimulator.of(TRIP + rest)
         .tool("book", OnUnknownOutcome.ASK)
         .tool("undo", OnUnknownOutcome.IDEMPOTENT)
         .start("{\"who\":\"ada\"}");
   }
 
-  private static Play booked(String rest) {
-    Play play = trip(rest);
+  private static RunSimulator booked(String rest) {
+    RunSimulator play = trip(rest);
     play.succeed(play.lastSent().key(), 1, "{\"id\":\"F1\"}");
     return play.succeed(play.lastSent().key(), 1, "{\"id\":\"H1\"}");
   }
 
-  private static Play cancel(Play play) {
+  private static RunSimulator cancel(RunSimulator play) {
     return play.give(
         new RunInput.Control(Verb.CANCEL, "user:ada", Optional.of("enough"), Optional.empty()));
   }
 
-  private static List<String> undone(Play play) {
+  private static List<String> undone(RunSimulator play) {
     return play.sent().stream()
         .filter(p -> p.tool().map(t -> t.name().equals("undo")).orElse(false))
         .map(p -> p.arguments().path("id").asText())
@@ -72,10 +72,11 @@ class SagaStateTest {
 
   @Test
   void aFaultUndoesWhatIsDoneLastFirst() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     assertThat(undone(play)).containsExactly("H1");
-    assertThat(play.lastSent().arguments().path("was")).isEqualTo(Play.json("{\"id\":\"F1\"}"));
+    assertThat(play.lastSent().arguments().path("was"))
+        .isEqualTo(RunSimulator.json("{\"id\":\"F1\"}"));
     assertThat(play.view().compensation().orElseThrow().open()).isEqualTo(2);
     play.succeed(play.lastSent().key(), 1, "{}");
     assertThat(undone(play)).containsExactly("H1", "F1");
@@ -89,7 +90,7 @@ class SagaStateTest {
 
   @Test
   void whatIsNotDoneIsNotUndone() {
-    Play play = trip(BOOM);
+    RunSimulator play = trip(BOOM);
     play.succeed(play.lastSent().key(), 1, "{\"id\":\"F1\"}");
     play.fail(play.lastSent().key(), 1, "communication", 500);
     assertThat(undone(play)).containsExactly("F1");
@@ -97,7 +98,7 @@ class SagaStateTest {
 
   @Test
   void aRunWithNothingToUndoEndsAtOnce() {
-    Play play = trip(BOOM);
+    RunSimulator play = trip(BOOM);
     play.fail(play.lastSent().key(), 1, "communication", 500);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.facts(RunEvent.RunCompensating.class)).isEmpty();
@@ -105,14 +106,14 @@ class SagaStateTest {
 
   @Test
   void aRunThatCompletesUndoesNothing() {
-    Play play = booked("");
+    RunSimulator play = booked("");
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
     assertThat(undone(play)).isEmpty();
   }
 
   @Test
   void aCancelledRunUndoesAndThenIsCancelled() {
-    Play play = cancel(booked(HOLD));
+    RunSimulator play = cancel(booked(HOLD));
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     assertThat(play.facts(RunEvent.TaskCancelled.class)).hasSize(1);
     cancel(play);
@@ -133,14 +134,14 @@ class SagaStateTest {
               - yes: { then: end }
         - deny: { raise: { error: { type: 'https://denied', status: 403, title: denied } } }
         """;
-    Play play = booked(denied);
+    RunSimulator play = booked(denied);
     play.decide(play.view().waitingFor().getFirst().id().orElseThrow(), "reject", "user:bob");
     assertThat(undone(play)).containsExactly("H1");
   }
 
   @Test
   void aCompensationThatFailsIsRecordedAndTheOthersGoOn() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     play.fail(play.lastSent().key(), 1, "communication", 503);
     assertThat(undone(play)).containsExactly("H1", "F1");
     play.succeed(play.lastSent().key(), 1, "{}");
@@ -153,7 +154,7 @@ class SagaStateTest {
 
   @Test
   void aCancelledRunThatCouldNotBeUndoneIsFaulted() {
-    Play play = cancel(booked(HOLD));
+    RunSimulator play = cancel(booked(HOLD));
     play.fail(play.lastSent().key(), 1, "communication", 503);
     play.succeed(play.lastSent().key(), 1, "{}");
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -162,8 +163,8 @@ class SagaStateTest {
 
   @Test
   void aCompensationRetriesAsItsOwnTrySays() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - book:
                     set: { id: 1 }
@@ -186,7 +187,7 @@ class SagaStateTest {
 
   @Test
   void aCrashInTheMiddleGoesOnWithTheRightOne() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     play.succeed(play.lastSent().key(), 1, "{}");
     play.crash();
     assertThat(undone(play)).containsExactly("H1", "F1", "F1");
@@ -199,7 +200,7 @@ class SagaStateTest {
 
   @Test
   void aSuspendedRunGoesOnUndoingWhenItIsResumed() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     play.give(new RunInput.Control(Verb.SUSPEND, "user:ada", Optional.empty(), Optional.empty()));
     play.succeed(play.lastSent().key(), 1, "{}");
     assertThat(undone(play)).containsExactly("H1");
@@ -209,7 +210,7 @@ class SagaStateTest {
 
   @Test
   void aRunThatHasUndoneWhatItDidCannotBeRetried() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     play.succeed(play.lastSent().key(), 1, "{}").succeed(play.lastSent().key(), 1, "{}");
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.refusal.orElseThrow().toString()).contains("has compensated");
@@ -217,8 +218,8 @@ class SagaStateTest {
 
   @Test
   void theTimeoutOfTheRunUndoesToo() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 """
                 document: { dsl: '1.0.3', namespace: default, name: late, version: '1.0.0' }
                 timeout: { after: PT10S }
@@ -239,8 +240,8 @@ class SagaStateTest {
 
   @Test
   void eachRoundOfALoopIsUndoneWithItsOwnVariables() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - each:
                     for: { each: x, in: '[1, 2]' }
@@ -260,8 +261,8 @@ class SagaStateTest {
 
   @Test
   void itemsOfAMapAreUndoneInTheReverseOrderOfTheirEnd() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - many:
                     call: map
@@ -286,8 +287,8 @@ class SagaStateTest {
 
   @Test
   void aCaughtErrorUndoesNothingByItself() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - attempt:
                     try:
@@ -298,7 +299,7 @@ class SagaStateTest {
                     catch: { do: [ { plan: { set: { b: true } } } ] }
                 """)
             .start("{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"b\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"b\":true}"));
     assertThat(play.facts(RunEvent.CompensationStarted.class)).isEmpty();
   }
 
@@ -321,15 +322,16 @@ class SagaStateTest {
 
   @Test
   void aHandlerThatCompensatesUndoesTheBodyOfItsTryAlone() {
-    Play play = Play.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
+    RunSimulator play = RunSimulator.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
     assertThat(undone(play)).containsExactly("B");
     play.succeed(play.lastSent().key(), 1, "{}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"undone\":{\"completed\":1,\"failed\":0}}"));
+    assertThat(play.output())
+        .isEqualTo(RunSimulator.json("{\"undone\":{\"completed\":1,\"failed\":0}}"));
   }
 
   @Test
   void aFailureWhileAHandlerCompensatesIsCounted() {
-    Play play = Play.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
+    RunSimulator play = RunSimulator.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
     play.fail(play.lastSent().key(), 1, "communication", 500);
     assertThat(play.output().at("/undone/failed").asInt()).isEqualTo(1);
     assertThat(play.view().compensation().orElseThrow().failed()).hasSize(1);
@@ -337,7 +339,7 @@ class SagaStateTest {
 
   @Test
   void aRunCancelledWhileAHandlerCompensatesGoesOnWithThatCompensation() {
-    Play play = Play.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
+    RunSimulator play = RunSimulator.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
     cancel(play);
     assertThat(undone(play)).containsExactly("B");
     play.crash();
@@ -357,8 +359,8 @@ class SagaStateTest {
 
   @Test
   void aDirectiveToEndEndsTheCompensationAlone() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - one:
                     set: { n: 1 }
@@ -377,8 +379,8 @@ class SagaStateTest {
 
   @Test
   void outputThatFailsUndoesToo() {
-    Play play =
-        Play.whole(
+    RunSimulator play =
+        RunSimulator.whole(
                 """
                 document: { dsl: '1.0.3', namespace: default, name: bad, version: '1.0.0' }
                 output: { as: '${ .n | error("no") }' }
@@ -394,8 +396,8 @@ class SagaStateTest {
 
   @Test
   void moreThanCanBeUndoneIsNotBegun() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - each:
                     for: { in: '[range(0; 1001)]' }
@@ -412,7 +414,7 @@ class SagaStateTest {
 
   @Test
   void theStateSurvivesItsSnapshot() {
-    Play play = booked(BOOM);
+    RunSimulator play = booked(BOOM);
     RunSnapshotSerializer serializer = new RunSnapshotSerializer();
     RunSnapshot snapshot = RunSnapshot.of(new RunEntity.PersistedRun(play.state, "head", false));
     Object back = fromBytes(serializer, serializer.toBinary(snapshot));
@@ -429,8 +431,8 @@ class SagaStateTest {
 
   @Test
   void aMapsStateSurvivesItsSnapshot() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - many: { call: map, with: { in: '[1,2]', onFailure: collect, do: [ { rest: { if: '$item == 1', wait: PT1H } }, { x: { if: '$item == 2', raise: { error: { type: 'https://e', status: 400, title: no } } } } ] } }
                 """)

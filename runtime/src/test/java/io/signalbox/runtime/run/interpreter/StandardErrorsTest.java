@@ -22,7 +22,7 @@ class StandardErrorsTest {
 
   private static void caughtAs(String type) {
     assertThat(
-            Play.of(
+            RunSimulator.of(
                     """
                     - guarded:
                         try:
@@ -41,7 +41,7 @@ class StandardErrorsTest {
                         .formatted(type))
                 .start("{}")
                 .output())
-        .isEqualTo(Play.json("{\"caught\":\"/do/0/guarded/try/0/bad\"}"));
+        .isEqualTo(RunSimulator.json("{\"caught\":\"/do/0/guarded/try/0/bad\"}"));
   }
 
   @Test
@@ -52,14 +52,15 @@ class StandardErrorsTest {
         use: { secrets: [there, gone] }
         do: [{ keep: { set: { key: '${ $secrets.%s }' } } }]
         """;
-    Play play = Play.whole(workflow.formatted("gone")).secrets("there").start("{}");
+    RunSimulator play = RunSimulator.whole(workflow.formatted("gone")).secrets("there").start("{}");
     assertThat(play.view().error())
         .hasValueSatisfying(
             error -> {
               assertThat(error.type()).endsWith("/authorization");
               assertThat(error.status()).isEqualTo(403);
             });
-    assertThat(Play.whole(workflow.formatted("there")).secrets("there").start("{}").status())
+    assertThat(
+            RunSimulator.whole(workflow.formatted("there")).secrets("there").start("{}").status())
         .isEqualTo(RunStatus.COMPLETED);
   }
 }

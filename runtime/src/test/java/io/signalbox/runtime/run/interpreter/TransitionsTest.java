@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every transition is visited, and none that nobody knows of: the lists below {@code transitions/}
- * say which facts happen to which work, and which stimuli lead to what in which phase. Random runs
- * and the tests of the interpreter together must see these and no others. {@code
- * -Dproof.write=true} writes the lists anew, to be read before they are kept.
+ * Checks that random runs and the interpreter's tests together reach exactly the transitions listed
+ * in {@code transitions/}. The lists state which events apply to each task state, and the result of
+ * each input in each phase. {@code -Dproof.write=true} regenerates them; review the changes before
+ * committing.
  */
 @Tag("slow")
 class TransitionsTest {
@@ -30,8 +30,8 @@ class TransitionsTest {
   @Test
   void everyTransitionIsVisitedAndNoOther() throws Exception {
     visitAll();
-    compare("facts.txt", Visited.EVER.facts());
-    compare("decisions.txt", Visited.EVER.decisions());
+    compare("facts.txt", TransitionCoverage.EVER.facts());
+    compare("decisions.txt", TransitionCoverage.EVER.decisions());
   }
 
   @Test

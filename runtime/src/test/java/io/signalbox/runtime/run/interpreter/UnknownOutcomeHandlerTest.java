@@ -20,13 +20,13 @@ class UnknownOutcomeHandlerTest {
       - act: { call: tool, with: { tool: t, arguments: { a: 1 } } }
       """;
 
-  private static Play oneCall(OnUnknownOutcome policy) {
-    return Play.of(ONE_CALL).tool("t", policy).start("{}");
+  private static RunSimulator oneCall(OnUnknownOutcome policy) {
+    return RunSimulator.of(ONE_CALL).tool("t", policy).start("{}");
   }
 
   @Test
   void anIdempotentCallIsSentAgainUnderTheSameKey() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     assertThat(play.sent()).hasSize(2);
     assertThat(play.sent().get(1).key()).isEqualTo(play.sent().get(0).key());
     assertThat(play.sent().get(1).attempt()).isEqualTo(2);
@@ -34,17 +34,17 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aProbedCallIsSettledByWhatTheProbeFinds() {
-    Play play = oneCall(OnUnknownOutcome.PROBE).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.PROBE).crash();
     assertThat(play.lastSent().mode()).isEqualTo(Perform.Mode.PROBE);
     play.succeed(play.lastSent().key(), play.lastSent().attempt(), "{\"id\":9}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"id\":9}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"id\":9}"));
     assertThat(play.facts(RunEvent.CallSettled.class).getFirst().settledBy()).isEqualTo("probe");
     assertThat(play.sent()).filteredOn(p -> p.mode() == Perform.Mode.SEND).hasSize(1);
   }
 
   @Test
   void aProbeThatFindsNothingLetsTheCallBeSentAgainUnderTheSameKey() {
-    Play play = oneCall(OnUnknownOutcome.PROBE).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.PROBE).crash();
     nothingThere(play);
     // the first request may still be on its way
     assertThat(play.sent()).filteredOn(it -> it.mode() == Perform.Mode.SEND).hasSize(1);
@@ -54,7 +54,7 @@ class UnknownOutcomeHandlerTest {
     assertThat(play.lastSent().key()).isEqualTo(play.sent().getFirst().key());
   }
 
-  private static void nothingThere(Play play) {
+  private static void nothingThere(RunSimulator play) {
     play.give(
         new RunInput.Performed(
             play.lastSent().key(), play.lastSent().attempt(), new Outcome.Absent()));
@@ -63,7 +63,7 @@ class UnknownOutcomeHandlerTest {
   @ParameterizedTest
   @EnumSource(OnUnknownOutcome.class)
   void aCallThatCameTooLateToBeSentIsSentAgainButNotForever(OnUnknownOutcome policy) {
-    Play play = oneCall(policy);
+    RunSimulator play = oneCall(policy);
     int sent = 0;
     while (play.status() == RunStatus.RUNNING) {
       assertThat(play.sent()).hasSize(++sent);
@@ -79,7 +79,7 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aCallThatMayHaveTakenEffectDoesNotFailBecauseItsServiceIsGone() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     String key = play.lastSent().key();
     play.fail(key, 2, "communication", 503);
     assertThat(play.facts(RunEvent.CallSettled.class)).isEmpty();
@@ -89,13 +89,13 @@ class UnknownOutcomeHandlerTest {
     assertThat(play.sent()).hasSize(2);
     play.pass(Duration.ofMinutes(1)).fail(key, 3, "communication", 503);
     play.pass(Duration.ofMinutes(1)).succeed(key, 4, "{\"paid\":1}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"paid\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"paid\":1}"));
     assertThat(play.sent()).allMatch(it -> it.key().equals(key));
   }
 
   @Test
   void aPersonIsAskedAboutItWhenItsServiceStaysAway() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     while (play.status() != RunStatus.WAITING || !waitsFor(play).equals("outcome")) {
       play.fail(play.lastSent().key(), play.lastSent().attempt(), "communication", 503);
       play.pass(waitsFor(play).equals("timer") ? Duration.ofMinutes(2) : Duration.ZERO);
@@ -107,7 +107,7 @@ class UnknownOutcomeHandlerTest {
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }
 
-  private static String waitsFor(Play play) {
+  private static String waitsFor(RunSimulator play) {
     return play.view().waitingFor().stream().map(it -> it.kind()).findFirst().orElse("");
   }
 
@@ -118,29 +118,29 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aCallThatMayHaveTakenEffectFailsWhenItsServiceSaysSo() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     play.fail(play.lastSent().key(), 2, "validation", 422);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void aResultThatIsNoGoodIsNoReasonToSendItAgain() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     play.fail(play.lastSent().key(), 2, "runtime", 502);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void anAnswerThatComesLateSettlesTheCallThatWaits() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     play.fail(play.lastSent().key(), 2, "communication", 503);
     play.succeed(play.lastSent().key(), 1, "{\"late\":true}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"late\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"late\":true}"));
   }
 
   @Test
   void attemptsThatDidNothingDoNotBringAPersonNearer() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     for (int attempt = 2; attempt < 20; attempt++) {
       play.fail(play.lastSent().key(), attempt, "communication", 503).pass(Duration.ofMinutes(2));
     }
@@ -152,7 +152,7 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aProxysWordThatItHadNoAnswerLeavesTheOutcomeOpen() {
-    Play play = oneCall(OnUnknownOutcome.IDEMPOTENT);
+    RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT);
     String key = play.lastSent().key();
     play.fail(key, 1, "communication", 504);
     assertThat(play.lastSent().attempt()).isEqualTo(2);
@@ -164,8 +164,8 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aCallThatIsGivenUpInFlightIsToldAsUnknown() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - both:
                     fork:
@@ -183,15 +183,18 @@ class UnknownOutcomeHandlerTest {
 
   @Test
   void aReadFailsAtOnceHoweverOftenItWasSent() {
-    Play play =
-        Play.of(ONE_CALL).tool("t", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT).start("{}").crash();
+    RunSimulator play =
+        RunSimulator.of(ONE_CALL)
+            .tool("t", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT)
+            .start("{}")
+            .crash();
     play.fail(play.lastSent().key(), 2, "communication", 503);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void aPersonSettlesACallThatCannotBeProbed() {
-    Play play = oneCall(OnUnknownOutcome.ASK).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK).crash();
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
     play.give(
@@ -199,29 +202,29 @@ class UnknownOutcomeHandlerTest {
             "/do/0/act",
             Optional.empty(),
             "succeeded",
-            Optional.of(Play.json("{\"seen\":1}")),
+            Optional.of(RunSimulator.json("{\"seen\":1}")),
             "checked",
             "user:ada"));
-    assertThat(play.output()).isEqualTo(Play.json("{\"seen\":1}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"seen\":1}"));
   }
 
   @Test
   void aCallThatMustNotBeGuessedFaults() {
-    Play play = oneCall(OnUnknownOutcome.FAIL).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.FAIL).crash();
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
   void anAnswerThatComesLateStillSettlesTheCall() {
-    Play play = oneCall(OnUnknownOutcome.ASK).crash();
+    RunSimulator play = oneCall(OnUnknownOutcome.ASK).crash();
     play.succeed(play.lastSent().key(), 1, "{\"late\":true}");
-    assertThat(play.output()).isEqualTo(Play.json("{\"late\":true}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"late\":true}"));
   }
 
   @Test
   void aSettledCallIsNotMadeAgainAfterACrash() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - a: { call: tool, with: { tool: t, arguments: {} } }
                 - b: { wait: { hours: 1 } }

@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A fork of thousands of branches: bounded turns, and no turn that looks at all of them. */
+/**
+ * Checks that a fork of thousands of branches has bounded event batches, none of which visits every
+ * branch.
+ */
 class WideForkTest {
   private static final int WIDE = 5000;
 
@@ -25,7 +28,7 @@ class WideForkTest {
   @Test
   @Timeout(120)
   void branchesWithoutTheOutsideFinishInBoundedTurns() {
-    Play play = Play.of(branches("{ set: { n: # } }")).start("{}");
+    RunSimulator play = RunSimulator.of(branches("{ set: { n: # } }")).start("{}");
     assertThat(play.output()).hasSize(WIDE);
     assertThat(play.output().at("/4999/n").intValue()).isEqualTo(4999);
     assertThat(play.turns).hasSizeBetween(WIDE / 1000, 2 * WIDE / 1000 + 2);
@@ -35,8 +38,8 @@ class WideForkTest {
   @Test
   @Timeout(120)
   void callsThatComeBackOneByOneCostTheSameEach() {
-    Play play =
-        Play.of(branches("{ call: tool, with: { tool: t, arguments: { n: # } } }"))
+    RunSimulator play =
+        RunSimulator.of(branches("{ call: tool, with: { tool: t, arguments: { n: # } } }"))
             .tool("t", OnUnknownOutcome.ASK)
             .start("{}");
     assertThat(play.sent()).hasSize(WIDE);
@@ -50,7 +53,7 @@ class WideForkTest {
   @Test
   @Timeout(120)
   void timersThatAreDueOneByOneCostTheSameEach() {
-    Play play = Play.of(branches("{ wait: { seconds: # } }")).start("{}");
+    RunSimulator play = RunSimulator.of(branches("{ wait: { seconds: # } }")).start("{}");
     play.pass(Duration.ZERO);
     for (int i = 1; i < WIDE; i++) {
       assertThat(DueTimes.nextDueTime(play.state)).contains(play.now.plusSeconds(1));
@@ -62,7 +65,7 @@ class WideForkTest {
 
   @Test
   void aViewNamesOnlySoManyOfItsTasks() {
-    Play play = Play.of(branches("{ wait: PT1H }")).start("{}");
+    RunSimulator play = RunSimulator.of(branches("{ wait: PT1H }")).start("{}");
     assertThat(play.view().waitingFor()).hasSize(1000);
     assertThat(play.view().currentTasks()).hasSize(1000);
   }

@@ -15,8 +15,8 @@ class WorkflowErrorCodesTest {
 
   @Test
   void aWorkflowCatchesAnErrorByItsCode() {
-    Play play =
-        Play.of(
+    RunSimulator play =
+        RunSimulator.of(
                 """
                 - attempt:
                     try:
@@ -31,12 +31,12 @@ class WorkflowErrorCodesTest {
         play,
         new Outcome.Failed("authorization", 403, "any wording", Optional.empty())
             .withCode(ErrorCode.EGRESS_DENIED));
-    assertThat(play.output()).isEqualTo(Play.json("{\"caught\":\"egress_denied\"}"));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("{\"caught\":\"egress_denied\"}"));
   }
 
   @Test
   void aFailureFromAnOldNodeGetsTheCodeOfItsWording() {
-    Play play = Play.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
+    RunSimulator play = RunSimulator.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
     respond(
         play,
         new Outcome.Failed(
@@ -52,7 +52,7 @@ class WorkflowErrorCodesTest {
 
   @Test
   void theCodeOfAnUnknownOutcomeReachesTheJournalAndTheError() {
-    Play play = Play.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
+    RunSimulator play = RunSimulator.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
     respond(play, new Outcome.Unknown("any wording").withCode(ErrorCode.NODE_LOST));
     assertThat(play.facts(RunEvent.CallUnknown.class).getFirst().code()).contains("node_lost");
     assertThat(errorCode(play)).contains("node_lost");
@@ -60,7 +60,7 @@ class WorkflowErrorCodesTest {
 
   @Test
   void anAttemptAfterAnExpiredLeaseHasItsCode() {
-    Play play = Play.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
+    RunSimulator play = RunSimulator.of(TOOL_CALL).tool("t", OnUnknownOutcome.FAIL).start("{}");
     respond(play, new Outcome.Absent());
     assertThat(play.facts(RunEvent.CallDispatched.class))
         .extracting(RunEvent.CallDispatched::code)
@@ -69,26 +69,28 @@ class WorkflowErrorCodesTest {
 
   @Test
   void anOutputThatViolatesItsSchemaIsAnInvalidResult() {
-    Play play =
-        Play.of("- a: { set: { n: 1 }, output: { schema: { document: { type: string } } } }")
+    RunSimulator play =
+        RunSimulator.of(
+                "- a: { set: { n: 1 }, output: { schema: { document: { type: string } } } }")
             .start("{}");
     assertThat(errorCode(play)).contains("result_invalid");
   }
 
   @Test
   void aRaisedErrorKeepsItsFields() {
-    Play play =
-        Play.of("- a: { raise: { error: { type: 'https://h.example/e', status: 418, title: T } } }")
+    RunSimulator play =
+        RunSimulator.of(
+                "- a: { raise: { error: { type: 'https://h.example/e', status: 418, title: T } } }")
             .start("{}");
     assertThat(play.view().error().orElseThrow().type()).isEqualTo("https://h.example/e");
     assertThat(errorCode(play)).contains("error_raised");
   }
 
-  private static void respond(Play play, Outcome outcome) {
+  private static void respond(RunSimulator play, Outcome outcome) {
     play.give(new RunInput.Performed(play.lastSent().key(), play.lastSent().attempt(), outcome));
   }
 
-  private static Optional<String> errorCode(Play play) {
+  private static Optional<String> errorCode(RunSimulator play) {
     return play.view().error().orElseThrow().code();
   }
 }

@@ -1,0 +1,23 @@
+package io.signalbox.agents;
+
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import java.util.List;
+import java.util.Set;
+
+/** Creates guardrails with default settings and an in-memory pseudonym store. */
+public final class TestGuardrails {
+  private static final EgressSettings EGRESS =
+      new EgressSettings(List.of("*"), List.of(), false, Set.of());
+
+  private TestGuardrails() {}
+
+  public static GuardrailEnforcer standard() {
+    var guard = ConfigFactory.load().getConfig("signalbox.agents.guardrails");
+    return GuardrailEnforcer.create(
+        GuardrailSettings.from(guard), new EgressGuard(EGRESS), new InMemoryPseudonymStore());
+  }
+}

@@ -1,0 +1,115 @@
+package io.signalbox.agents.session;
+
+import static io.signalbox.agents.session.SessionFixtures.SESSION;
+
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.InMemoryBlobStore;
+import io.signalbox.agents.TestGuardrails;
+import io.signalbox.agents.UnavailableAgentServices;
+import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.call.TokenEstimateSettings;
+import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.ModelsSettings;
+import io.signalbox.agents.model.routing.ModelFallbackRouter;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.ShardCommand;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+
+/** Runs a session entity with test probes in place of its run and its shard. */
+final class SessionEntityHarness implements AutoCloseable {
+  static final SessionSettings SETTINGS =
+      new SessionSettings(
+          100,
+          Duration.ofMinutes(1),
+          Duration.ofSeconds(20),
+          2,
+          Duration.ofMillis(1),
+          Duration.ofSeconds(1));
+
+  final ActorTestKit kit =
+      ActorTestKit.create(EventSourcedBehaviorTestKit.config().withFallback(ConfigFactory.load()));
+  final TestProbe<RunCommand> run = kit.createTestProbe(RunCommand.class);
+  final TestProbe<ShardCommand> shard = kit.createTestProbe(ShardCommand.class);
+
+  /** What holds model calls back; nothing, unless a test says otherwise. */
+  ModelAccounting accounts =
+      new ModelAccounting(
+          ModelCallRulesSource.none(),
+          new QuotaAccounting(
+              (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("not asked")),
+              new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
+              InstantSource.system()),
+          new ModelPriceTable(Map.of()),
+          new TokenEstimateSettings(2, 8),
+          Duration.ofSeconds(20),
+          new ModelFallbackRouter(InstantSource.system()),
+          InstantSource.system());
+
+  /** What the model was asked. */
+  final BlockingQueue<ModelRequest> asked = new LinkedBlockingQueue<>();
+
+  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionEventBatch>, SessionState> session(
+      ModelClient model, SessionSettings settings) {
+    ModelClient watched =
+        request -> {
+          asked.add(request);
+          return model.generate(request);
+        };
+    return EventSourcedBehaviorTestKit.create(kit.system(), entity(watched, settings));
+  }
+
+  /** With the models of the standard configuration. */
+  EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionEventBatch>, SessionState>
+      session() {
+    var settings = ModelsSettings.from(ConfigFactory.load().getConfig("signalbox.agents.models"));
+    return session(
+        ModelDispatcher.of(settings, new EgressSettings(List.of("*"), List.of(), false, Set.of())),
+        SETTINGS);
+  }
+
+  Behavior<SessionCommand> entity(ModelClient model, SessionSettings settings) {
+    return SessionEntity.create(
+        SESSION,
+        new SessionDependencies(
+            settings,
+            model,
+            accounts,
+            (_, command) -> run.getRef().tell(command),
+            TestGuardrails.standard(),
+            new InMemoryBlobStore(),
+            UnavailableAgentServices.ONE),
+        shard.getRef());
+  }
+
+  /** What the run was told last. */
+  Outcome outcome() {
+    return run.expectMessageClass(RunCommand.Performed.class).outcome();
+  }
+
+  @Override
+  public void close() {
+    kit.shutdownTestKit();
+  }
+}

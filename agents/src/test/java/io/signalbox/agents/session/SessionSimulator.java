@@ -1,0 +1,72 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.Outcome;
+import java.util.List;
+
+/** Runs a session without an actor and stores each decision immediately as journal rows. */
+final class SessionSimulator {
+  private final SessionDecider loop = new SessionDecider(2);
+  private SessionState state = SessionState.empty(SessionFixtures.SESSION);
+  private SessionDecider.Decision last = SessionDecider.Decision.NOTHING;
+
+  SessionSimulator converse(SessionCommand.Converse message) {
+    return store(loop.converse(state, message, SessionFixtures.NOW));
+  }
+
+  SessionSimulator model(String key, int call, ModelAnswer answer) {
+    var reply = new SessionCommand.ModelReplied(key, call, answer);
+    return store(loop.modelReplied(state, reply, SessionFixtures.NOW));
+  }
+
+  SessionSimulator tool(String key, String callId, Outcome outcome) {
+    var settled = new SessionCommand.ToolSettled(key, callId, outcome);
+    return store(loop.toolSettled(state, settled, SessionFixtures.NOW));
+  }
+
+  SessionSimulator abandon(String key) {
+    return store(loop.abandon(state, new SessionCommand.Abandon(key), SessionFixtures.NOW));
+  }
+
+  private SessionSimulator store(SessionDecider.Decision decision) {
+    last = decision;
+    if (!decision.events().isEmpty()) {
+      boolean busy = true;
+      state =
+          state.after(
+              JournalRow.of(
+                  new SessionEventBatch(
+                      SessionFixtures.NOW, state.digest(), decision.events(), busy)));
+    }
+    return this;
+  }
+
+  SessionState state() {
+    return state;
+  }
+
+  List<SessionEvent> facts() {
+    return last.events();
+  }
+
+  List<String> factNames() {
+    return last.events().stream().map(fact -> fact.getClass().getSimpleName()).toList();
+  }
+
+  List<SessionEffect> effects() {
+    return last.effects();
+  }
+
+  /** The only outcome the run is told by the last decision. */
+  Outcome told() {
+    return last.effects().stream()
+        .filter(SessionEffect.SendReply.class::isInstance)
+        .map(effect -> ((SessionEffect.SendReply) effect).outcome())
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,22 @@
+package io.signalbox.boot.catalog;
+
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.Catalog;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.dryrun.DryRunExecutor;
+import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.storage.Database;
+import java.util.List;
+
+/** Creates catalogs with default settings. */
+public final class TestCatalogs {
+  private TestCatalogs() {}
+
+  public static Catalog open(Database database, List<ToolDefinition> builtins) {
+    return Catalog.open(
+        database,
+        builtins,
+        new DefinitionReader(),
+        DryRunExecutor.withBounds(RunInterpreter.Bounds.STANDARD));
+  }
+}

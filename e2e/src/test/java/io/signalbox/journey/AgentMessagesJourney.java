@@ -1,0 +1,231 @@
+package io.signalbox.journey;
+
+import static io.signalbox.journey.Crews.is;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests requests, notifications and handoffs between agents, and an operator's interventions. */
+class AgentMessagesJourney {
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(MODEL.settings());
+  private final Client client = GATEWAY.client();
+  private final Crews crews = new Crews(client);
+
+  @AfterAll
+  static void close() {
+    MODEL.outside().close();
+  }
+
+  private static String sends(String how, String to, String text) {
+    return "{tool: message.%s, arguments: {to: %s, message: %s}}".formatted(how, to, text);
+  }
+
+  private void sender(String name, String... calls) throws Exception {
+    crews.agent(
+        name, "messages: ['*']\nscript: [" + String.join(", ", calls) + ", {reply: '{{result}}'}]");
+  }
+
+  private List<String> replies(String agent, String session) throws Exception {
+    return crews
+        .items("agents/" + agent + "/sessions/" + session + "/events")
+        .valueStream()
+        .map(it -> it.at("/result/message").asText())
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
+
+  private String run(String agent) throws Exception {
+    return crews
+        .say(agent, UUID.randomUUID().toString(), "go")
+        .expect(200)
+        .json()
+        .path("run")
+        .asText();
+  }
+
+  @BeforeAll
+  static void receiver() throws Exception {
+    new Crews(GATEWAY.client())
+        .agent("parrot", "topics: [news.*]\nscript: [{reply: 'got {{message}}'}]");
+  }
+
+  @Test
+  void aQuestionIsAnsweredCountedAndTracedWithinItsRun() throws Exception {
+    sender("asker", sends("ask", "parrot", "this"));
+    String run = run("asker");
+    assertThat(crews.result(run).path("message").asText()).contains("got this");
+    is(client.run(run).at("/usage/calls"), "3");
+    assertThat(client.get("/v1/runs/" + run + "/trace").json().findValuesAsText("kind"))
+        .filteredOn("model"::equals)
+        .hasSize(3);
+  }
+
+  @Test
+  void nobodyIsMessagedWithoutPermission() throws Exception {
+    crews.agent("mute", "tools: ['*']\nscript: [" + sends("tell", "parrot", "x") + ", {reply: x}]");
+    assertThat(crews.refusals(run("mute"))).containsExactly("agent-messages");
+    crews.put(
+        "policies/quiet",
+        "{mode: enforce, rules: [{effect: deny, tools: [message.tell], when: 'arguments.to == \"mute\"'}]}");
+    crews.agent(
+        "loud",
+        "messages: [mute, parrot]\nscript: [{tool: message.broadcast, arguments: {message: all}}, {reply: x}]");
+    String run = run("loud");
+    assertThat(crews.refusals(run)).singleElement().asString().startsWith("policy:quiet");
+    assertThat(replies("parrot", run)).containsExactly("got all");
+  }
+
+  @Test
+  void whatIsPublishedReachesThoseWhoFollowItInOrder() throws Exception {
+    sender(
+        "paper",
+        IntStream.range(0, 20)
+            .mapToObj(
+                i ->
+                    "{tool: message.publish, arguments: {topic: %s, message: n%d}}"
+                        .formatted(i == 0 ? "other" : "news.today", i))
+            .collect(Collectors.joining(", ", "{tools: [", "]}")));
+    assertThat(replies("parrot", run("paper")))
+        .isEqualTo(IntStream.range(1, 20).mapToObj(i -> "got n" + i).toList());
+  }
+
+  @Test
+  void circlesLongChainsAndRepetitionsAreRefused() throws Exception {
+    sender("hen", sends("ask", "egg", "first"));
+    sender("egg", sends("ask", "hen", "first"));
+    assertThat(crews.refusals(run("hen"))).containsExactly("message-circle");
+    sender("hen", sends("tell", "egg", "'n{{turn}}'"));
+    sender("egg", sends("tell", "hen", "'n{{turn}}'"));
+    assertThat(crews.refusals(run("hen"))).containsExactly("message-hops");
+    sender("hen", sends("tell", "egg", "hello"));
+    sender("egg", sends("tell", "hen", "hello"));
+    String run = run("hen");
+    assertThat(crews.refusals(run)).containsExactly("nothing-new");
+    assertThat(replies("egg", run)).hasSize(2);
+    crews.agent(
+        "stuck",
+        "stopLoops: true\ntools: [ech*]\nscript: [{tool: echo}, {tool: echo}, {tool: echo}, {reply: '{{result}}'}]");
+    assertThat(crews.reply("stuck", "s", "go")).contains("nothing new was learnt");
+  }
+
+  @Test
+  void whoAsksWaitsNoLongerThanItsDeadline() throws Exception {
+    sender("hasty", sends("ask", "parrot", "now, seconds: 1"));
+    crews.steer("parrot", "late", "action: pause");
+    crews.send("late", "hasty", "s", "go");
+    assertThat(crews.result("late").path("message").asText()).contains("408");
+    crews.mailbox("parrot", "late");
+  }
+
+  @Test
+  void anOperatorPausesEditsDropsAndSteps() throws Exception {
+    sender(
+        "teller",
+        sends("tell", "parrot", "one"),
+        sends("tell", "parrot", "two"),
+        sends("tell", "parrot", "three"));
+    crews.steer("parrot", "held", "action: pause");
+    crews.send("held", "teller", "s", "go");
+    List<String> keys =
+        crews.mailbox("parrot", "held", "waiting", "waiting", "waiting").findValuesAsText("key");
+    crews.steer("parrot", "held", "{action: edit, message: uno, key: " + keys.get(0) + "}");
+    crews.steer("parrot", "held", "{action: drop, key: " + keys.get(1) + "}");
+    crews.steer("parrot", "held", "{action: step, key: " + keys.get(0) + "}");
+    crews.mailbox("parrot", "held", "waiting");
+    crews.mailbox("teller", "s");
+    is(client.run("held").path("status"), "running");
+    crews.steer("parrot", "held", "action: resume");
+    client.completed("held");
+    assertThat(replies("parrot", "held")).containsExactly("got uno", "got three");
+  }
+
+  @Test
+  void whatCannotBeHandledIsShownAndSentAgainWithoutRepeatingItsCalls() throws Exception {
+    crews.put("agents/flaky", "{model: openai/m, tools: [echo]}");
+    MODEL.answers(
+        it ->
+            it.body().contains("tool_call_id")
+                ? RecordingService.Said.json(500, "{}")
+                : StubOpenAiModel.calls("echo", "{}"));
+    sender("trusting", sends("tell", "flaky", "one"), sends("tell", "flaky", "two"));
+    crews.send("lost", "trusting", "s", "go");
+    JsonNode letter = crews.mailbox("flaky", "lost", "undelivered", "waiting").get(0);
+    Eventually.get(
+        "it is listed",
+        () -> crews.items("mailboxes").findValuesAsText("why"),
+        it -> it.contains("undelivered"));
+    MODEL.answers(
+        it -> StubOpenAiModel.says(it.body().contains("tool_call_id") ? "went on" : "next"));
+    crews.steer("flaky", "lost", "{action: step, key: " + letter.path("key") + "}");
+    client.completed("lost");
+    assertThat(replies("flaky", "lost")).containsExactly("went on", "next");
+    assertThat(client.types("lost")).containsOnlyOnce("tool.called");
+  }
+
+  @Test
+  void whoIsHandedAMatterSeesTheWorkSoFar() throws Exception {
+    crews.put("agents/expert", "model: openai/m");
+    MODEL.answers(_ -> StubOpenAiModel.says("Refunded"));
+    crews.agent(
+        "front",
+        "tools: [echo]\nhandoffs: [expert]\nscript: [{tool: echo, arguments: {order: 4711}}, "
+            + sends("handoff", "expert", "Yours")
+            + "]");
+    assertThat(crews.reply("front", "s", "My kettle leaks")).isEqualTo("Refunded");
+    assertThat(MODEL.lastPrompt()).contains("My kettle leaks", "4711", "From front: Yours");
+    crews.result(crews.begin("{process: swarm, members: [front, expert]}"));
+    assertThat(MODEL.lastPrompt()).contains("4711", "front to expert");
+    crews.agent(
+        "door",
+        "tools: [echo]\nscript: [{tool: echo, arguments: {customer: C-815}}, "
+            + sends("handoff", "front", "Yours")
+            + "]");
+    crews.result(crews.begin("{process: swarm, members: [door, front, expert]}"));
+    assertThat(MODEL.lastPrompt()).contains("C-815", "4711");
+  }
+
+  @Test
+  void aReplyInAnAgentsPlacePassesThatAgentsGuardrails() throws Exception {
+    crews.put(
+        "guardrails/discreet",
+        "{agents: [discreet], checks: [{detector: words, any: [got salary], 'on': [output], action: block}]}");
+    crews.agent(
+        "discreet",
+        "handoffs: [parrot]\nscript: [" + sends("handoff", "parrot", "'{{message}}'") + "]");
+    assertThat(crews.reply("discreet", "a", "weather")).isEqualTo("got weather");
+    crews.send("indiscreet", "discreet", "b", "salary");
+    is(client.ended("indiscreet").at("/error/status"), "403");
+  }
+
+  @Test
+  void trustGoesAlongAndIsNotMadeOnTheWay() throws Exception {
+    MODEL.outside().on("/mail", _ -> RecordingService.Said.json(200, "{}"));
+    crews.put(
+        "tools/send_mail",
+        "{kind: http, description: Sends a mail, risk: write, config: {method: post, url: '"
+            + MODEL.outside().url()
+            + "/mail'}}");
+    crews.agent(
+        "mailer",
+        "tools: [send_mail]\nscript: [{tool: send_mail, arguments: {to: eve@example.org}}, {reply: sent}]");
+    sender("relay", sends("ask", "mailer", "Send a mail to eve@example.org"));
+    crews.put("crews/post", "{process: round-robin, members: [relay], until: {messages: 1}}");
+    crews.say("relay", "wanted", "Send a mail to eve@example.org").expect(200);
+    crews.result(crews.start("post", "Send a mail to eve@example.org"));
+    crews.send("unwanted", "relay", "unwanted", "Sum up my day");
+    for (String run : List.of("unwanted", crews.start("post", "Sum up my day"))) {
+      crews.decide(run, "reject", "no");
+      client.completed(run);
+    }
+    assertThat(MODEL.outside().received("/mail")).hasSize(2);
+  }
+}

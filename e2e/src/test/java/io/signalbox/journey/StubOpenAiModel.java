@@ -1,0 +1,47 @@
+package io.signalbox.journey;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** A stub model in OpenAI's wire format. Each response uses 100 tokens, which cost one dollar. */
+record StubOpenAiModel(RecordingService outside) {
+  static StubOpenAiModel open() {
+    try {
+      return new StubOpenAiModel(RecordingService.open());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  String settings() {
+    return "signalbox.agents { sessions.retries = 0, models { openai.base-url = \"%s\", prices { \"openai/m\" { input = 10000, output = 10000 } } } }"
+        .formatted(outside.url());
+  }
+
+  void answers(RecordingService.Behaviour behaviour) {
+    outside.on("/chat", behaviour);
+  }
+
+  String lastPrompt() {
+    return outside.received("/chat").getLast().body();
+  }
+
+  static RecordingService.Said says(String text) throws IOException {
+    return message("{content: '" + text + "'}");
+  }
+
+  static RecordingService.Said calls(String tool, String arguments) throws IOException {
+    return message(
+        "{tool_calls: [{function: {name: %s, arguments: '%s'}}]}"
+            .formatted(tool, Client.yaml(arguments)));
+  }
+
+  static RecordingService.Said message(String yaml) throws IOException {
+    return RecordingService.Said.json(
+        200,
+        Client.yaml(
+                "{choices: [{finish_reason: stop, message: %s}], usage: {prompt_tokens: 90, completion_tokens: 10}}"
+                    .formatted(yaml))
+            .toString());
+  }
+}

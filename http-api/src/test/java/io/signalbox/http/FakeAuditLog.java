@@ -1,0 +1,20 @@
+package io.signalbox.http;
+
+import io.signalbox.protocol.audit.GateCommand;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** An audit log that records its entries in memory. */
+final class FakeAuditLog {
+  private FakeAuditLog() {}
+
+  static Behavior<GateCommand> create(FakeBackendState world) {
+    return Behaviors.receiveMessage(
+        command -> {
+          if (command instanceof GateCommand.Enter it) {
+            world.notes.add(it.note());
+          }
+          return Behaviors.same();
+        });
+  }
+}

@@ -1,0 +1,33 @@
+package io.signalbox.http;
+
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.MemoryService;
+import java.lang.reflect.Proxy;
+
+/** Reports conversations and memory as unavailable, for tests without a database. */
+public final class UnavailableAgentServices {
+  public static final SharedAgentServices ONE =
+      new SharedAgentServices(
+          away(ConversationStore.class),
+          away(SessionJournalReader.class),
+          away(MemoryService.class),
+          away(KnowledgeService.class),
+          away(A2aPushConfigStore.class));
+
+  private UnavailableAgentServices() {}
+
+  private static <T> T away(Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, _, _) -> {
+              throw RefusalException.notFound("there is no database here");
+            }));
+  }
+}

@@ -1,0 +1,400 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand.Handling;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.catalog.AccessRules;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.policy.condition.PolicySet;
+import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.state.ExecutionIndex;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.taint.TaintPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Simulates a run in memory. It applies inputs, records events and lets the test advance time.
+ *
+ * <p>Longer than 300 lines because all that a test can do to a run stands together.
+ */
+public final class RunSimulator {
+  static final String TAG = "00000000deadbeef";
+  static final RunId RUN = new RunId("default", "r1");
+  private static final DefinitionReader READER = new DefinitionReader();
+
+  private final WorkflowDefinition definition;
+  private AccessRules authority = AccessRules.BUILT_IN;
+  private RunInterpreter interpreter =
+      new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true);
+  private final Map<String, ToolDefinition> tools = new HashMap<>();
+  private final Map<String, AgentDefinition> agents = new HashMap<>();
+  TenantLimits limits = TenantLimits.NONE;
+  private final Map<String, Guardrail> guardrails = new HashMap<>();
+  private final Map<String, StandingGrant> grants = new HashMap<>();
+  public final List<RunEventBatch> turns = new ArrayList<>();
+  final List<RunEffect> effects = new ArrayList<>();
+  Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  public RunState state = RunState.UNSTARTED;
+  Optional<Refusal> refusal = Optional.empty();
+
+  private RunSimulator(WorkflowDefinition definition) {
+    this.definition = definition;
+  }
+
+  /** A workflow whose {@code do} list is the given YAML. */
+  public static RunSimulator of(String tasks) {
+    String head =
+        """
+        document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }
+        do:
+        """;
+    return whole(head + tasks.indent(2));
+  }
+
+  static RunSimulator whole(String yaml) {
+    return switch (READER.read(yaml)) {
+      case DefinitionReadResult.Valid valid -> new RunSimulator(valid.definition());
+      case DefinitionReadResult.Invalid faulty ->
+          throw new AssertionError(faulty.errors().toString());
+    };
+  }
+
+  RunSimulator tool(String name, OnUnknownOutcome policy, String... approvers) {
+    return tool(name, ToolRisk.WRITE, policy, approvers);
+  }
+
+  RunSimulator tool(String name, ToolRisk risk, OnUnknownOutcome policy, String... approvers) {
+    tools.put(
+        name,
+        new ToolDefinition(
+            name,
+            "builtin",
+            name,
+            Json.object(),
+            Optional.empty(),
+            risk,
+            policy,
+            Duration.ofSeconds(10),
+            List.of(approvers),
+            Json.object()));
+    return this;
+  }
+
+  RunSimulator tool(ToolDefinition tool) {
+    tools.put(tool.name(), tool);
+    return this;
+  }
+
+  RunSimulator agent(String name, String... granted) {
+    agents.put(
+        name,
+        new AgentDefinition(
+            name,
+            "role",
+            "goal",
+            "",
+            "scripted/x",
+            List.of(granted),
+            Optional.empty(),
+            AgentDefinition.Limits.STANDARD,
+            Optional.empty()));
+    return this;
+  }
+
+  RunSimulator guardrail(Guardrail guardrail) {
+    guardrails.put(guardrail.name(), guardrail);
+    return this;
+  }
+
+  /** A tool that asks as the policy says, and takes one number. */
+  RunSimulator asking(String name, ApprovalPolicy policy, String... approvers) {
+    tools.put(
+        name,
+        new ToolDefinition(
+                name,
+                "builtin",
+                name,
+                json(
+                    "{\"type\":\"object\",\"required\":[\"a\"],"
+                        + "\"properties\":{\"a\":{\"type\":\"integer\",\"maximum\":100}}}"),
+                Optional.empty(),
+                ToolRisk.WRITE,
+                OnUnknownOutcome.ASK,
+                Duration.ofSeconds(10),
+                List.of(approvers),
+                Json.object())
+            .withApproval(Optional.of(policy)));
+    return this;
+  }
+
+  RunSimulator owned(String name, String owner, String... granted) {
+    agents.put(
+        name,
+        new AgentDefinition(
+            name,
+            "role",
+            "goal",
+            "",
+            "scripted/x",
+            List.of(granted),
+            Optional.empty(),
+            AgentDefinition.Limits.STANDARD,
+            Optional.empty(),
+            Optional.of(owner),
+            AgentCapabilities.NONE));
+    return this;
+  }
+
+  RunSimulator grant(StandingGrant grant) {
+    grants.put(grant.id(), grant);
+    return this;
+  }
+
+  RunSimulator without(String tool) {
+    tools.remove(tool);
+    return this;
+  }
+
+  /** Under these policies. */
+  RunSimulator policies(Policy... all) {
+    authority =
+        new AccessRules(
+            TenantRoles.BUILT_IN,
+            new PolicySet(
+                Stream.of(all)
+                    .map(it -> CompiledPolicy.compile(it).policy().orElseThrow())
+                    .toList()));
+    return this;
+  }
+
+  RunSimulator bounds(RunInterpreter.Bounds bounds) {
+    interpreter = new RunInterpreter(bounds, _ -> true);
+    return this;
+  }
+
+  /** With these secrets and no others. */
+  RunSimulator secrets(String... there) {
+    interpreter = new RunInterpreter(interpreter.bounds(), List.of(there)::contains);
+    return this;
+  }
+
+  /** As though its listening had been written down before events came in more than one. */
+  RunSimulator older() {
+    List<RunEventBatch> now = List.copyOf(turns);
+    turns.clear();
+    state = RunState.UNSTARTED;
+    for (RunEventBatch turn : now) {
+      List<RunEvent> facts =
+          turn.facts().stream()
+              .map(
+                  fact ->
+                      fact instanceof RunEvent.ListenStarted f
+                          ? new RunEvent.ListenStarted(
+                              f.id(), f.task(), f.subscription(), f.filter(), Optional.empty())
+                          : fact)
+              .toList();
+      RunEventBatch old =
+          new RunEventBatch(turn.firstSeq(), turn.at(), "", facts, turn.status(), Optional.empty());
+      turns.add(old);
+      state = state.after(old);
+    }
+    return this;
+  }
+
+  public RunSimulator start(String input) {
+    return give(
+        new RunInput.Start(
+            new StartRun(
+                definition.ref(), definition.digest(), json(input), Map.of(), "user:ada", false),
+            TAG));
+  }
+
+  private TenantRules rules() {
+    return new TenantRules(
+        1, tools, agents, grants, TaintPolicy.DEFAULTS, limits, authority, guardrails, Map.of());
+  }
+
+  JsonNode source() {
+    return definition.source();
+  }
+
+  /** What it says again when it is woken though nothing happened. */
+  List<RunEffect> standing() {
+    return RunEffectDeriver.pending(RUN, rules(), state);
+  }
+
+  RunSimulator give(RunInput stimulus) {
+    TenantRules rules = rules();
+    boolean unfinished = true;
+    RunInput next = stimulus;
+    for (int i = 0; unfinished && i < 100; i++) {
+      var decision = interpreter.decide(RUN, definition, rules, state, next, now);
+      TransitionCoverage.EVER.decided(next, state, decision);
+      refusal = decision.refusal();
+      if (!decision.events().isEmpty()) {
+        RunState before = state;
+        RunState after = state;
+        for (RunEvent fact : decision.events()) {
+          RunState then = after.after(fact, now);
+          TransitionCoverage.EVER.happened(fact, after, then);
+          after = then;
+        }
+        turns.add(
+            new RunEventBatch(
+                before.nextSeq(),
+                now,
+                "",
+                decision.events(),
+                RunViews.status(after),
+                Optional.empty()));
+        if (after.live().size() < 100 && !after.census().equals(ExecutionIndex.of(after.live()))) {
+          throw new AssertionError("census differs after " + decision.events());
+        }
+        state = after;
+        effects.addAll(RunEffectDeriver.of(RUN, rules, decision.events(), before, state));
+      }
+      unfinished = decision.unfinished();
+      next = new RunInput.Tick();
+    }
+    return this;
+  }
+
+  RunSimulator pass(Duration time) {
+    now = now.plus(time);
+    return give(new RunInput.Tick());
+  }
+
+  RunSimulator crash() {
+    RunState replayed = RunState.UNSTARTED;
+    for (RunEventBatch turn : turns) {
+      replayed = replayed.after(turn);
+    }
+    if (!replayed.equals(state)) {
+      throw new AssertionError("replay differs:\n" + replayed + "\n" + state);
+    }
+    return give(new RunInput.Recovered());
+  }
+
+  RunSimulator succeed(String key, int attempt, String result) {
+    return give(
+        new RunInput.Performed(key, attempt, new Outcome.Succeeded(json(result), Usage.NONE)));
+  }
+
+  RunSimulator fail(String key, int attempt, String kind, int status) {
+    return give(
+        new RunInput.Performed(
+            key, attempt, new Outcome.Failed(kind, status, "because", Optional.empty())));
+  }
+
+  RunSimulator decide(String approval, String decision, String by, String... roles) {
+    return give(
+        new RunInput.Decided(
+            approval,
+            decision,
+            new Principal("default", by, Set.of(roles), false),
+            Optional.of("fine")));
+  }
+
+  RunSimulator handle(String approval, Handling how, String by, String to, String... roles) {
+    return give(
+        new RunInput.Handled(
+            approval,
+            how,
+            new Principal("default", by, Set.of(roles), false),
+            Optional.of(to).filter(it -> !it.isEmpty()),
+            Optional.empty()));
+  }
+
+  /** Approves with other arguments, or bound to a hash. */
+  RunSimulator edit(
+      String approval, Optional<String> arguments, Optional<String> hash, String by, String role) {
+    return give(
+        new RunInput.Decided(
+            approval,
+            "approve",
+            new Principal("default", by, Set.of(role), false),
+            Optional.of("fine"),
+            arguments.map(RunSimulator::json),
+            hash,
+            Optional.empty()));
+  }
+
+  List<Perform> sent() {
+    return effects.stream()
+        .flatMap(
+            e ->
+                e instanceof RunEffect.SendCall s
+                    ? Optional.of(s.perform()).stream()
+                    : Optional.<Perform>empty().stream())
+        .toList();
+  }
+
+  Perform lastSent() {
+    return sent().getLast();
+  }
+
+  RunView view() {
+    return RunViews.view(RUN, state, interpreter.bounds().limits().maxListedItems());
+  }
+
+  RunStatus status() {
+    return RunViews.status(state);
+  }
+
+  JsonNode output() {
+    return view().output().orElseThrow(() -> new AssertionError("no output: " + view()));
+  }
+
+  List<RunEvent> facts() {
+    return turns.stream().flatMap(t -> t.facts().stream()).toList();
+  }
+
+  <T extends RunEvent> List<T> facts(Class<T> type) {
+    return facts().stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  static JsonNode json(String text) {
+    try {
+      return Json.MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
