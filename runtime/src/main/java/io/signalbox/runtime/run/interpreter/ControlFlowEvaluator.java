@@ -75,14 +75,28 @@ final class ControlFlowEvaluator {
         .orElse(true);
   }
 
+  /** Returns the directive that the switch selects for this execution. */
   Optional<FlowDirective> choose(
       RunState state, TaskExecution execution, WorkflowTask.Switch choice) {
-    Map<String, JsonNode> variables = ExpressionVariables.of(run, definition, state, execution);
-    return choice.cases().stream()
+    return selectCase(
+        choice, execution.input(), ExpressionVariables.of(run, definition, state, execution));
+  }
+
+  /**
+   * Returns the directive of the first case whose condition holds. The default case applies only if
+   * no condition holds, wherever it is listed.
+   */
+  static Optional<FlowDirective> selectCase(
+      WorkflowTask.Switch task, JsonNode input, Map<String, JsonNode> variables) {
+    return task.cases().stream()
         .filter(
-            c ->
-                c.when().map(w -> Expressions.isTrue(w, execution.input(), variables)).orElse(true))
-        .map(WorkflowTask.Case::then)
-        .findFirst();
+            option ->
+                option
+                    .when()
+                    .filter(when -> Expressions.isTrue(when, input, variables))
+                    .isPresent())
+        .findFirst()
+        .or(() -> task.cases().stream().filter(option -> option.when().isEmpty()).findFirst())
+        .map(WorkflowTask.Case::then);
   }
 }

@@ -68,17 +68,7 @@ final class LeafTaskHandler {
   private void choose(
       TaskExecution execution, WorkflowTask.Switch task, Map<String, JsonNode> variables) {
     Optional<FlowDirective> then =
-        task.cases().stream()
-            .filter(
-                c ->
-                    c.when()
-                        .map(
-                            condition ->
-                                Expressions.isTrue(condition, execution.input(), variables))
-                        .orElse(false))
-            .findFirst()
-            .or(() -> task.cases().stream().filter(c -> c.when().isEmpty()).findFirst())
-            .map(WorkflowTask.Case::then);
+        ControlFlowEvaluator.selectCase(task, execution.input(), variables);
     context.complete(execution, execution.input(), false, then);
   }
 

@@ -121,6 +121,26 @@ class MigrationCheckerTest {
     fits(was.formatted("1") + HOLD, was.formatted("1 and true") + HOLD);
   }
 
+  private static final String DEFAULT_CASE_FIRST =
+      "- s: { switch: [ { rest: { then: hold } }, { one: { when: '.n == %s', then: other } } ] }"
+          + HOLD
+          + "\n- other: { wait: PT2H }";
+
+  @Test
+  void aMatchingCaseTakesPrecedenceOverAnEarlierDefaultCase() {
+    fits(DEFAULT_CASE_FIRST.formatted("1"), DEFAULT_CASE_FIRST.formatted("1 and true"));
+  }
+
+  @Test
+  void aCaseThatNowMatchesAfterTheDefaultCaseIsADifference() {
+    differs(DEFAULT_CASE_FIRST.formatted("2"), DEFAULT_CASE_FIRST.formatted("1"), "/do/0/s");
+  }
+
+  @Test
+  void theDefaultCaseStillAppliesIfNoConditionMatches() {
+    fits(DEFAULT_CASE_FIRST.formatted("2"), DEFAULT_CASE_FIRST.formatted("3"));
+  }
+
   @Test
   void aListThatWouldGoOnIsTold() {
     String one = "- d: { do: [ { x: { set: { n: 1 } } } ] }" + HOLD;
