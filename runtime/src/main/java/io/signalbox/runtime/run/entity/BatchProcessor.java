@@ -35,16 +35,16 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
    * @param written absent if there are no events
    * @param state the resulting state, with all blobs resolved
    * @param weight the size of its events, in bytes
-   * @param goOn whether more work can be done at once
+   * @param hasMoreWork whether more work can be done at once
    */
   record DecidedBatch(
       Optional<RunBlobCache.PreparedRow> written,
       TenantRules rules,
       RunState state,
       long weight,
-      List<RunInput> heeded,
-      List<RunResponder.PendingReply> owed,
-      boolean goOn) {}
+      List<RunInput> handled,
+      List<RunResponder.PendingReply> replies,
+      boolean hasMoreWork) {}
 
   DecidedBatch decide(
       RunEntity.PersistedRun persisted, WorkflowDefinition definition, List<PendingInput> queue) {

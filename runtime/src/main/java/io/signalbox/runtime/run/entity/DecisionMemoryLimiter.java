@@ -19,9 +19,9 @@ public final class DecisionMemoryLimiter {
   private long reservedBytes;
 
   private enum PermitStatus {
-    OUTSIDE,
+    RELEASED,
     WAITING,
-    SEATED
+    GRANTED
   }
 
   /** Creates a limiter with a total limit in bytes. */
@@ -40,7 +40,7 @@ public final class DecisionMemoryLimiter {
   final class Permit {
     private final String tenant;
     private final Runnable onGranted;
-    private volatile PermitStatus status = PermitStatus.OUTSIDE;
+    private volatile PermitStatus status = PermitStatus.RELEASED;
     private long bytes;
 
     private Permit(String tenant, Runnable onGranted) {
@@ -54,15 +54,15 @@ public final class DecisionMemoryLimiter {
      */
     boolean tryAcquire(long needed) {
       return switch (status) {
-        case OUTSIDE -> needed <= MIN_TRACKED_BYTES || enter(this, needed);
+        case RELEASED -> needed <= MIN_TRACKED_BYTES || enter(this, needed);
         case WAITING -> false;
-        case SEATED -> true;
+        case GRANTED -> true;
       };
     }
 
     /** Releases the permit or cancels the wait. This is idempotent. */
     void release() {
-      if (status != PermitStatus.OUTSIDE) {
+      if (status != PermitStatus.RELEASED) {
         free(this);
       }
     }
@@ -79,12 +79,12 @@ public final class DecisionMemoryLimiter {
   }
 
   private synchronized void free(Permit permit) {
-    if (permit.status == PermitStatus.SEATED) {
+    if (permit.status == PermitStatus.GRANTED) {
       reservedBytes -= permit.bytes;
     }
     queues.computeIfPresent(
         permit.tenant, (_, queue) -> queue.remove(permit) && queue.isEmpty() ? null : queue);
-    permit.status = PermitStatus.OUTSIDE;
+    permit.status = PermitStatus.RELEASED;
     while (!queues.isEmpty() && admit(queues.firstEntry().getValue().getFirst())) {
       SequencedSet<Permit> queue = queues.pollFirstEntry().getValue();
       Permit next = queue.removeFirst();
@@ -100,7 +100,7 @@ public final class DecisionMemoryLimiter {
       return false;
     }
     reservedBytes += permit.bytes;
-    permit.status = PermitStatus.SEATED;
+    permit.status = PermitStatus.GRANTED;
     return true;
   }
 }

@@ -171,7 +171,7 @@ final class EffectDispatcher {
 
   /** Handles the database's answer to a subscription. */
   void onSubscribed(InternalRunCommand.Subscribed result) {
-    if (result.kept()) {
+    if (result.accepted()) {
       subscribed.put(result.effect().subscription(), result.effect());
     } else {
       timers.startSingleTimer(

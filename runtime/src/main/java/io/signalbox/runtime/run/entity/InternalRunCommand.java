@@ -28,7 +28,7 @@ sealed interface InternalRunCommand extends RunCommand {
   /** The definition and the tenant's rules are loaded. */
   record Ready(WorkflowDefinition definition, TenantRules rules) implements InternalRunCommand {}
 
-  record NotReady(Throwable why) implements InternalRunCommand {}
+  record NotReady(Throwable cause) implements InternalRunCommand {}
 
   /**
    * The run's journal was replayed against the target definition of a migration.
@@ -36,15 +36,15 @@ sealed interface InternalRunCommand extends RunCommand {
    * @param rows the number of rows read
    * @param rounds the number of times that reading continued
    */
-  record Checked(Migrate order, MigrationChecker replay, long rows, int rounds)
+  record Checked(Migrate command, MigrationChecker replay, long rows, int rounds)
       implements InternalRunCommand {}
 
   /** The migration check could not be made. */
-  record Unchecked(Migrate order, Throwable why) implements InternalRunCommand {}
+  record Unchecked(Migrate command, Throwable cause) implements InternalRunCommand {}
 
   /** The event batches of a fork's source run, or the reason that it cannot be forked. */
   record Copied(
-      Fork order,
+      Fork command,
       List<RunEventBatch> prefix,
       Optional<WorkflowDefinition> definition,
       Optional<Refusal> refusal)
@@ -56,22 +56,22 @@ sealed interface InternalRunCommand extends RunCommand {
 
   /** All rows of a fork. The blobs of its first own row are stored. */
   record Copy(
-      Fork order,
+      Fork command,
       WorkflowDefinition definition,
       List<JournalRow<RunEventBatch>> rows,
-      List<RunEvent> facts,
+      List<RunEvent> events,
       boolean unfinished,
       Set<JsonBlob> values)
       implements InternalRunCommand {}
 
   /** The source run could not be read. */
-  record Uncopied(Fork order, Throwable why) implements InternalRunCommand {}
+  record Uncopied(Fork command, Throwable cause) implements InternalRunCommand {}
 
   /** An event batch was decided on another thread. */
   record Reached(BatchProcessor.DecidedBatch decided) implements InternalRunCommand {}
 
   /** A decision on another thread failed. */
-  record Broken(Throwable why) implements InternalRunCommand {}
+  record Broken(Throwable cause) implements InternalRunCommand {}
 
   /** The blobs that the run needs in order to decide. */
   record Fetched(Map<BlobReference, JsonNode> values) implements InternalRunCommand {}
@@ -86,7 +86,7 @@ sealed interface InternalRunCommand extends RunCommand {
   record Due() implements InternalRunCommand {}
 
   /** The runs of this node hold too much memory, and this one is the largest. */
-  record Evicted(RunInput.MemoryExceeded why) implements InternalRunCommand {}
+  record Evicted(RunInput.MemoryExceeded cause) implements InternalRunCommand {}
 
   /** The idle timer fired. */
   record Idle() implements InternalRunCommand {}
@@ -95,16 +95,16 @@ sealed interface InternalRunCommand extends RunCommand {
   record Again(RunEffect effect) implements InternalRunCommand {}
 
   /** Executes an effect, given both with its blobs resolved and as it was journalled. */
-  record Act(RunEffect whole, RunEffect effect) implements InternalRunCommand {}
+  record Act(RunEffect resolved, RunEffect effect) implements InternalRunCommand {}
 
   /** The blobs of an effect could not be fetched. */
   record ActLater(RunEffect effect) implements InternalRunCommand {}
 
   /** Schedules the retry of an effect after a delay. */
-  record AgainLater(String key, RunEffect effect, Duration pause) implements InternalRunCommand {}
+  record AgainLater(String key, RunEffect effect, Duration delay) implements InternalRunCommand {}
 
   /** A subscription was stored or refused. */
-  record Subscribed(RunEffect.Subscribe effect, boolean kept) implements InternalRunCommand {}
+  record Subscribed(RunEffect.Subscribe effect, boolean accepted) implements InternalRunCommand {}
 
   /** The result of looking up a child workflow in the catalog. */
   record ChildFound(String key, Optional<DefinitionCache.ResolvedVersion> workflow)

@@ -25,9 +25,8 @@ import java.util.function.Function;
  * which sees only values, and replaces them with blob references in the resulting events (decision
  * 11). A run without large values pays only one size comparison per batch.
  */
-@SuppressWarnings(
-    "ReferenceEquality") // Identity comparison avoids fetching the blobs of an unchanged state
-// again.
+// Identity comparison avoids fetching the blobs of an unchanged state again.
+@SuppressWarnings("ReferenceEquality")
 final class RunBlobCache {
   /**
    * Above this many values or bytes the cache is cleared. The node's cache still holds the most
@@ -48,8 +47,8 @@ final class RunBlobCache {
   /** A state with blob references, and the same state with values. */
   private record ResolvedState(RunState resident, RunState state) {}
 
-  /** A row that can be journalled once the blobs in {@code keep} are stored. */
-  record PreparedRow(JournalRow<RunEventBatch> row, Set<JsonBlob> keep) {}
+  /** A row that can be journalled once the blobs in {@code newBlobs} are stored. */
+  record PreparedRow(JournalRow<RunEventBatch> row, Set<JsonBlob> newBlobs) {}
 
   /** Creates the cache. {@code toRow} turns an event batch into a journal row. */
   RunBlobCache(

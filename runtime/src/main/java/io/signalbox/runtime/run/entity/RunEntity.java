@@ -21,7 +21,6 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
-import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.state.ConversationProgress;
 import io.signalbox.runtime.run.state.DueTimes;
@@ -34,14 +33,12 @@ import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.storage.RecentRowCache;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -66,7 +63,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * The actor of one run. It queues the inputs that arrive during a write, lets the interpreter
  * decide them as one event batch, journals the batch, and only then acts.
  *
- * <p>One batch is in progress at a time, and it goes through these steps:
+ * <p>One batch is in progress at a time, and it goes through these steps (see {@link BatchPhase}):
  *
  * <ol>
  *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
@@ -91,23 +88,9 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 public final class RunEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
         RunCommand, JournalRow<RunEventBatch>, RunEntity.PersistedRun> {
-  private static final String DUE = "due";
-  private static final String STORE = "store";
-  private static final String IDLE = "idle";
-  private static final String THAW = "thaw";
-  private static final String EVICT = "evict";
-  private static final String LEAVE = "leave";
-
-  /** Pekko's scheduler accepts at most 248 days, so a later timer is set in several steps. */
-  private static final Duration MAX_TIMER_DELAY = Duration.ofDays(1);
-
-  /** How often, and how many times, a stopping run checks whether all replies have been sent. */
-  private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(20);
-
-  private static final int MAX_STOP_POLLS = 100;
-
-  /** This is twice as often as the rules are refreshed. */
-  private static final Duration THAW_POLL_INTERVAL = Duration.ofMillis(500);
+  private static final String STORE_TIMER = "store";
+  private static final String EVICT_TIMER = "evict";
+  private static final Duration EVICT_RETRY_INTERVAL = Duration.ofMillis(500);
 
   /**
    * The state and the digest of the last stored row.
@@ -117,21 +100,16 @@ public final class RunEntity
    */
   public record PersistedRun(RunState state, String head, boolean claimed) {}
 
-  /**
-   * A row that is being written and the state that it leads to, so that it is not applied twice.
-   */
-  private record AppliedRow(JournalRow<RunEventBatch> row, RunState state) {}
-
   private static final RunSnapshotSerializer SNAPSHOTS = new RunSnapshotSerializer();
 
   private final RunId run;
   private final RunDependencies dependencies;
   private final ActorContext<RunCommand> context;
   private final TimerScheduler<RunCommand> timers;
-  private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final EffectDispatcher dispatcher;
   private final RunResponder responder;
-  private final RunHistoryReader historyReader;
+  private final RunMigrator migrator;
+  private final RunForker forker;
   private final CallFollowers followers;
   private final RecentRowCache recent;
   private final RunBlobCache blobCache;
@@ -140,20 +118,16 @@ public final class RunEntity
   private final BatchProcessor batchProcessor;
   private final EntityEncryption cipher;
   private final UnjournalledCalls.RunCalls unjournalled;
-  private final List<PendingInput> queue = new ArrayList<>();
-  private Optional<WorkflowDefinition> definition = Optional.empty();
-  private Optional<DecidedBatch> storing = Optional.empty();
-  private boolean flushing;
+  private final RunInputQueue queue;
+  private final RunWakeUpTimer wakeUpTimer;
+  private final RunPassivation passivation;
+  private final PendingEffectRepeater effectRepeater;
   private final SlowDecisionExecutor.CpuUsage cpuUsage = new SlowDecisionExecutor.CpuUsage();
-  private boolean deciding;
-  private boolean receivedMessage;
-  private boolean frozen;
-  private boolean loading;
-  private boolean effectsRepeated = true;
-  private boolean passivating;
-  private int stopPolls;
-  private Optional<AppliedRow> applied = Optional.empty();
-  private Optional<Instant> timerDue = Optional.empty();
+
+  private BatchPhase phase = new BatchPhase.Idle();
+
+  /** The run's definition. It is loaded for the first batch and kept for all later ones. */
+  private Optional<WorkflowDefinition> definition = Optional.empty();
 
   /** Creates the entity of one run. It restarts with backoff when its journal fails. */
   public static Behavior<RunCommand> create(
@@ -191,11 +165,10 @@ public final class RunEntity
     this.dependencies = dependencies;
     this.context = context;
     this.timers = timers;
-    this.shard = shard;
     registerShard();
     this.unjournalled = UnjournalledCalls.of(Adapter.toClassic(context.getSystem())).open(run);
     this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
-    this.historyReader = new RunHistoryReader(run, dependencies);
+    this.migrator = new RunMigrator(run, dependencies);
     this.followers = new CallFollowers(run);
     this.responder =
         new RunResponder(
@@ -223,6 +196,17 @@ public final class RunEntity
             dependencies.blobs(),
             batch -> cipher.encrypt(batch, batch.previous().isEmpty()));
     this.batchProcessor = new BatchProcessor(run, dependencies, blobCache);
+    this.forker = new RunForker(run, dependencies, blobCache, batchProcessor, cipher);
+    this.queue =
+        new RunInputQueue(
+            dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));
+    this.wakeUpTimer = new RunWakeUpTimer(dependencies.clock(), timers);
+    this.passivation =
+        new RunPassivation(
+            dependencies.settings().idle(),
+            timers,
+            () -> shard.tell(new ClusterSharding.Passivate<>(self)));
+    this.effectRepeater = new PendingEffectRepeater(run, dispatcher, timers);
   }
 
   /** Records that this run's shard is hosted on this node. */
@@ -243,14 +227,10 @@ public final class RunEntity
     return (persisted, stored) -> {
       JournalRow<RunEventBatch> row = cipher.decrypt(stored, RunEventBatch.class);
       return new PersistedRun(
-          appliedState(row).orElseGet(() -> persisted.state().after(row.batch())),
+          phase.stateAfter(row).orElseGet(() -> persisted.state().after(row.batch())),
           row.digest(),
           persisted.claimed() || row.batch().claims().isPresent());
     };
-  }
-
-  private Optional<RunState> appliedState(JournalRow<RunEventBatch> row) {
-    return applied.filter(f -> f.row() == row).map(AppliedRow::state);
   }
 
   @Override
@@ -279,17 +259,19 @@ public final class RunEntity
         .onSignal(
             RecoveryCompleted.instance(),
             persisted -> {
-              startIdleTimer(dependencies.settings().idle());
+              // This object survives the restart that follows a failed write.
+              phase = phase.writeEnded();
+              passivation.startIdleTimer();
               memoryMonitor.measure(
                   persisted.state()); // This also counts an ended run that is only being read.
               if (isActive(persisted.state())) {
-                effectsRepeated = false;
+                effectRepeater.onRecovered();
                 if (dependencies.crashLoopDetector().isSuspect(run)) {
                   dependencies.crashLoopDetector().forget(run);
-                  enqueue(suspendAfterCrashes(), Optional.empty());
+                  queue.add(suspendAfterCrashes());
                 }
-                unjournalled.outcomes().forEach(it -> enqueue(performed(it), Optional.empty()));
-                enqueue(new RunInput.Recovered(unjournalled.inFlight()), Optional.empty());
+                unjournalled.outcomes().forEach(it -> queue.add(performed(it)));
+                queue.add(new RunInput.Recovered(unjournalled.inFlight()));
               }
             })
         .onSignal(PreRestart.instance(), _ -> release())
@@ -337,7 +319,7 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> handle(
       PersistedRun persisted, RunCommand command) {
-    receivedMessage |= !(command instanceof InternalRunCommand.Idle);
+    passivation.onCommand(command);
     return switch (command) {
       case RunCommand.Start c -> {
         if (c.settled()) {
@@ -404,32 +386,40 @@ public final class RunEntity
           Effect().reply(c.replyTo(), responder.approval(persisted.state(), c.approvalId()));
       case RunCommand.Await c -> await(persisted.state(), c.replyTo());
       case RunCommand.Wake c -> wake(persisted.state(), c.seenAt());
-      case RunCommand.GoOn c -> proceed(c);
-      case RunCommand.Migrate c -> migrate(persisted.state(), c);
-      case RunCommand.Fork c -> fork(persisted.state(), c);
-      case InternalRunCommand.Checked c -> onMigrationChecked(persisted, c);
-      case InternalRunCommand.Unchecked c -> onReadFailed(c.order().replyTo(), c.why());
-      case InternalRunCommand.Copied c -> onForkSourceRead(persisted, c);
-      case InternalRunCommand.CopiedWhole c -> {
-        blobCache.cache(c.values());
-        yield onForkSourceRead(persisted, c.copied());
+      case RunCommand.GoOn handover -> onHandover(handover);
+      case RunCommand.Migrate request ->
+          migrate(persisted, request, migrator.begin(persisted.state(), request));
+      case InternalRunCommand.Checked checked ->
+          migrate(
+              persisted,
+              checked.command(),
+              migrator.onChecked(persisted.state(), checked, phase.isBatchInProgress()));
+      case InternalRunCommand.Unchecked failed ->
+          onReadFailed(failed.command().replyTo(), failed.cause());
+      case RunCommand.Fork request -> fork(persisted, request, () -> forker.begin(request));
+      case InternalRunCommand.Copied source -> onForkSourceRead(persisted, source);
+      case InternalRunCommand.CopiedWhole fetched -> {
+        blobCache.cache(fetched.values());
+        yield onForkSourceRead(persisted, fetched.copied());
       }
-      case InternalRunCommand.Copy c -> persistFork(persisted, c);
-      case InternalRunCommand.Uncopied c -> onReadFailed(c.order().replyTo(), c.why());
+      case InternalRunCommand.Copy copy ->
+          fork(persisted, copy.command(), () -> new RunForker.Step.Write(copy));
+      case InternalRunCommand.Uncopied failed ->
+          onReadFailed(failed.command().replyTo(), failed.cause());
       case InternalRunCommand.Due _ -> onTimer(persisted);
       case InternalRunCommand.Flush _ -> flush(persisted);
       case InternalRunCommand.Ready c -> onLoaded(persisted, c);
-      case InternalRunCommand.NotReady c -> onLoadFailed(c.why());
+      case InternalRunCommand.NotReady c -> onLoadFailed(c.cause());
       case InternalRunCommand.Fetched c -> onBlobsFetched(persisted, c);
       case InternalRunCommand.Reached c -> onDecided(persisted, c.decided());
-      case InternalRunCommand.Broken c -> onDecisionFailed(c.why());
+      case InternalRunCommand.Broken c -> onDecisionFailed(c.cause());
       case InternalRunCommand.Stored c -> onBlobsStored(persisted, c.failure());
       case InternalRunCommand.StoreAgain _ -> storeBlobs();
       case InternalRunCommand.Act c -> execute(c);
       case InternalRunCommand.ActLater c -> executeLater(c);
       case InternalRunCommand.Again c -> retryEffect(persisted.state(), c.effect());
       case InternalRunCommand.AgainLater c -> {
-        timers.startSingleTimer(c.key(), new InternalRunCommand.Again(c.effect()), c.pause());
+        timers.startSingleTimer(c.key(), new InternalRunCommand.Again(c.effect()), c.delay());
         yield Effect().noReply();
       }
       case InternalRunCommand.Subscribed c -> onSubscribed(persisted.state(), c);
@@ -444,9 +434,9 @@ public final class RunEntity
       case InternalRunCommand.ChildGone c ->
           submit(persisted, new RunInput.ChildStopped(c.key(), c.how()), Optional.empty());
       case InternalRunCommand.Noted _ -> Effect().noReply();
-      case InternalRunCommand.Evicted c -> onEvicted(persisted.state(), c.why());
+      case InternalRunCommand.Evicted c -> onEvicted(persisted.state(), c.cause());
       case InternalRunCommand.Idle _ -> onIdle(persisted.state());
-      case InternalRunCommand.Stop _ -> leave(persisted.state());
+      case InternalRunCommand.Stop _ -> onStop(persisted.state());
       default -> throw new IllegalArgumentException("Unknown run command: " + command.getClass());
     };
   }
@@ -455,40 +445,14 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> submit(
       PersistedRun persisted, RunInput input, Optional<ActorRef<RunReply>> replyTo) {
-    if (queue.isEmpty()
-        && !flushing
-        && !isBatchInProgress()
+    if (queue.isIdle()
+        && !phase.isBatchInProgress()
         && persisted.state().census().awaitsAtMostOneAnswer()) {
-      queue.add(new PendingInput(input, replyTo));
+      queue.addWithoutFlush(input, replyTo);
       return flush(persisted);
     }
-    enqueue(input, replyTo);
+    queue.add(input, replyTo);
     return Effect().noReply();
-  }
-
-  /**
-   * Queues an input. Inputs that arrive before the flush are decided in one batch, and later ones
-   * form the next.
-   */
-  private void enqueue(RunInput input, Optional<ActorRef<RunReply>> replyTo) {
-    if (replyTo.isPresent() && queue.size() >= dependencies.settings().maxArrived()) {
-      // Only requests that can be retried are refused. Call outcomes are bounded by the calls in
-      // flight.
-      replyTo
-          .get()
-          .tell(
-              new RunReply.Refused(
-                  new Refusal.TooBusy(
-                          "The run has too many pending requests. Retry shortly.",
-                          Duration.ofSeconds(1))
-                      .withCode(ErrorCode.OVERLOADED)));
-      return;
-    }
-    queue.add(new PendingInput(input, replyTo));
-    if (!flushing) {
-      flushing = true;
-      context.getSelf().tell(new InternalRunCommand.Flush());
-    }
   }
 
   /**
@@ -498,7 +462,7 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> deliver(
       PersistedRun persisted, RunCommand.Deliver c) {
     if (ListenEventApplier.isAhead(c.subscription(), persisted.state())) {
-      passivate();
+      passivation.request();
       return Effect()
           .reply(
               c.replyTo(),
@@ -520,15 +484,14 @@ public final class RunEntity
             execution ->
                 execution
                     .asked()
-                    .map(q -> q.callId().equals(c.callId()) && q.session().equals(c.session()))
+                    .map(
+                        origin ->
+                            origin.callId().equals(c.callId())
+                                && origin.session().equals(c.session()))
                     .orElse(false))
         .flatMap(
             execution ->
-                RunEffectDeriver.answerAgent(
-                    run,
-                    dependencies.rulebooks().current(run.tenant()),
-                    execution.id(),
-                    persisted.state())
+                RunEffectDeriver.answerAgent(run, currentRules(), execution.id(), persisted.state())
                     .stream())
         .forEach(dispatcher::execute);
     return submit(
@@ -541,64 +504,40 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> wake(RunState state, long seenAt) {
     boolean stale = lastSequenceNumber(context) > seenAt;
     if (!stale && isActive(state)) {
-      definition.ifPresent(_ -> repeatPendingEffects(state));
-      enqueue(new RunInput.Tick(), Optional.empty());
+      definition.ifPresent(_ -> effectRepeater.repeatAll(currentRules(), state));
+      queue.add(new RunInput.Tick());
     }
     return Effect().noReply();
   }
 
   /** Applies a handover before the in-flight calls are decided. */
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> proceed(RunCommand.GoOn c) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onHandover(RunCommand.GoOn c) {
     c.underWay().forEach(unjournalled::markSent);
-    queue.replaceAll(
-        pending ->
-            pending.input() instanceof RunInput.Recovered
-                ? new PendingInput(new RunInput.Recovered(c.underWay()), pending.replyTo())
-                : pending);
+    queue.replaceRecovery(new RunInput.Recovered(c.underWay()));
     return Effect().noReply();
   }
 
-  /** Returns whether a caller waits for the result of a batch in progress. */
-  private boolean hasPendingReplies() {
-    return queue.stream().anyMatch(pending -> pending.replyTo().isPresent())
-        || storing.filter(decided -> !decided.owed().isEmpty()).isPresent();
-  }
-
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> leave(RunState state) {
-    if (hasPendingReplies() && stopPolls < MAX_STOP_POLLS) {
-      stopPolls++;
-      timers.startSingleTimer(LEAVE, new InternalRunCommand.Stop(), STOP_POLL_INTERVAL);
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onStop(RunState state) {
+    if ((queue.hasWaitingCallers() || phase.hasPendingReplies()) && passivation.tryPostponeStop()) {
       return Effect().noReply();
     }
     List<RunCommand.Performed> remaining = unjournalled.close();
-    if (!passivating
+    if (!passivation.wasRequested()
         && isActive(state)
         && (hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty())) {
       Set<String> inFlight =
-          queue.stream()
-              .flatMap(
-                  pending ->
-                      pending.input() instanceof RunInput.Recovered r
-                          ? Stream.of(r.underWay())
-                          : Stream.empty())
-              .findFirst()
+          queue
+              .find(RunInput.Recovered.class)
+              .map(RunInput.Recovered::underWay)
               .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
       RunHandover.continueElsewhere(context.getSystem(), run, inFlight, remaining);
     }
     return Effect().stop().thenNoReply();
   }
 
-  private void repeatPendingEffects(RunState state) {
-    RunEffectDeriver.pending(run, dependencies.rulebooks().current(run.tenant()), state)
-        .forEach(dispatcher::execute);
-  }
-
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> retryEffect(
       RunState state, RunEffect effect) {
-    if (RunEffectDeriver.pending(run, dependencies.rulebooks().current(run.tenant()), state)
-        .contains(effect)) {
-      dispatcher.execute(effect);
-    }
+    effectRepeater.retry(effect, currentRules(), state);
     return Effect().noReply();
   }
 
@@ -612,72 +551,47 @@ public final class RunEntity
   // Deciding
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> flush(PersistedRun persisted) {
-    flushing = false;
-    if (isBatchInProgress()) {
+    queue.onFlush();
+    if (phase.isBatchInProgress()) {
       return Effect().noReply(); // The inputs are decided after the previous batch is stored.
     }
     Optional<String> digest = digest(persisted.state());
     if (digest.isEmpty()) {
-      answerAll(
-          new RunReply.Refused(
-              new Refusal.NotFound("There is no run " + run.id() + ".")
-                  .withCode(ErrorCode.RUN_NOT_FOUND)));
+      queue.refuseCallers(
+          new Refusal.NotFound("There is no run " + run.id() + ".")
+              .withCode(ErrorCode.RUN_NOT_FOUND));
       queue.clear();
       return Effect().noReply();
     }
     if (definition.isPresent()) {
       return decideBatch(persisted, definition.get());
     }
-    return loading ? Effect().noReply() : load(persisted, digest.get());
-  }
-
-  /** Returns whether a batch is in progress that is not yet in the journal. */
-  private boolean isBatchInProgress() {
-    return deciding || storing.isPresent();
+    return phase.isLoadInProgress() ? Effect().noReply() : load(persisted, digest.get());
   }
 
   private Optional<String> digest(RunState state) {
     return state
         .begun()
         .map(RunStartInfo::digest)
-        .or(
-            () ->
-                queue.stream()
-                    .flatMap(
-                        pending ->
-                            pending.input() instanceof RunInput.Start s
-                                ? Optional.of(s.order().digest()).stream()
-                                : Optional.<String>empty().stream())
-                    .findFirst());
-  }
-
-  /** A new run must see everything that was deployed before it started, on any node. */
-  private long requiredCatalogVersion() {
-    return queue.stream()
-        .flatMap(
-            pending ->
-                pending.input() instanceof RunInput.Start s
-                    ? s.order().catalog().stream()
-                    : Optional.<Long>empty().stream())
-        .findFirst()
-        .orElse(0L);
+        .or(() -> queue.find(RunInput.Start.class).map(start -> start.order().digest()));
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> load(
       PersistedRun persisted, String digest) {
+    // A new run must see everything that was deployed before it started, on any node.
     CompletableFuture<InternalRunCommand.Ready> needed =
         dependencies
             .definitions()
             .byDigest(run.tenant(), digest)
             .thenCombine(
-                dependencies.rulebooks().load(run.tenant(), requiredCatalogVersion()),
+                dependencies.rulebooks().load(run.tenant(), queue.requiredCatalogVersion()),
                 InternalRunCommand.Ready::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
       return onLoaded(
           persisted, needed.resultNow()); // The node has it cached, which is the usual case.
     }
-    loading = true;
+    phase = phase.loadStarted();
     context.pipeToSelf(
         needed,
         (ready, failure) -> failure == null ? ready : new InternalRunCommand.NotReady(failure));
@@ -686,37 +600,34 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onLoaded(
       PersistedRun persisted, InternalRunCommand.Ready ready) {
-    loading = false;
+    phase = phase.loadEnded();
     if (!digest(persisted.state()).equals(Optional.of(ready.definition().digest()))) {
       return flush(persisted); // The run has migrated to another definition in the meantime.
     }
     definition = Optional.of(ready.definition());
+    if (phase.isBatchInProgress()) {
+      return Effect().noReply(); // A batch overtook this load and starts the next batch itself.
+    }
     return decideBatch(persisted, ready.definition());
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onLoadFailed(Throwable reason) {
-    loading = false;
+    phase = phase.loadEnded();
     memoryPermit.release();
     context.getLog().warn("Run {} could not load its definition, rules or blobs.", run, reason);
-    answerAll(
-        new RunReply.Refused(
-            new Refusal.TooBusy(
-                "The run's definition, rules or blobs are unavailable. Retry shortly.",
-                Duration.ofSeconds(2))));
+    queue.refuseCallers(
+        new Refusal.TooBusy(
+            "The run's definition, rules or blobs are unavailable. Retry shortly.",
+            Duration.ofSeconds(2)));
     // Inputs without a waiting caller stay queued, such as results and the recovery of calls.
-    wakeAt(dependencies.clock().instant().plusSeconds(2));
+    wakeUpTimer.wakeAt(dependencies.clock().instant().plusSeconds(2));
     return Effect().noReply();
-  }
-
-  private void answerAll(RunReply reply) {
-    queue.forEach(pending -> pending.replyTo().ifPresent(to -> to.tell(reply)));
-    queue.removeIf(pending -> pending.replyTo().isPresent());
   }
 
   /** Fetches the blobs that a decision needs. They arrive as {@link InternalRunCommand.Fetched}. */
   private void fetch(Set<BlobReference> missing) {
-    if (!loading) {
-      loading = true;
+    if (!phase.isLoadInProgress()) {
+      phase = phase.loadStarted();
       context.pipeToSelf(
           blobCache.fetch(missing),
           (values, failure) ->
@@ -728,14 +639,14 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onBlobsFetched(
       PersistedRun persisted, InternalRunCommand.Fetched fetched) {
-    loading = false;
+    phase = phase.loadEnded();
     blobCache.cache(fetched.values());
     return flush(persisted);
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> decideBatch(
       PersistedRun persisted, WorkflowDefinition pinned) {
-    List<RunInput> inputs = queue.stream().map(PendingInput::input).toList();
+    List<RunInput> inputs = queue.inputs();
     int max = blobCache.batchSize(inputs);
     Set<BlobReference> missing = blobCache.missing(persisted, inputs.subList(0, max));
     long producedBytes =
@@ -750,13 +661,13 @@ public final class RunEntity
       fetch(missing);
       return Effect().noReply();
     }
-    List<PendingInput> next = List.copyOf(queue.subList(0, max));
+    List<PendingInput> next = queue.first(max);
     Supplier<DecidedBatch> decide = () -> batchProcessor.decide(persisted, pinned, next);
     if (!dependencies.slowDecisions().shouldOffload(pinned.digest(), cpuUsage)) {
       return onDecided(
           persisted, dependencies.slowDecisions().runInline(pinned.digest(), cpuUsage, decide));
     }
-    deciding = true;
+    phase = phase.decisionStarted();
     context.pipeToSelf(
         dependencies.slowDecisions().decide(run.tenant(), pinned.digest(), cpuUsage, decide),
         (decided, failure) ->
@@ -775,52 +686,45 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onDecided(
       PersistedRun persisted, DecidedBatch decided) {
-    deciding = false;
-    queue.subList(0, decided.heeded().size()).clear();
+    phase = phase.decisionEnded();
+    queue.removeFirst(decided.handled().size());
     if (decided.written().isEmpty()) {
-      markJournalled(decided.heeded());
+      markJournalled(decided.handled());
       return Effect()
           .none()
           .thenRun(
               (PersistedRun updated) -> {
-                afterBatch(persisted, updated, decided.rules(), List.of(), decided.owed());
-                proceed(decided.goOn());
+                afterBatch(persisted, updated, decided.rules(), List.of(), decided.replies());
+                startNextBatch(decided.hasMoreWork());
               })
           .thenNoReply();
     }
     RunBlobCache.PreparedRow written = decided.written().get();
-    if (!persisted.claimed() && written.row().batch().claims().isEmpty()) {
-      // Without blobs, the decided state is exactly what the row leads to.
-      applied = Optional.of(new AppliedRow(written.row(), decided.state()));
-    }
-    if (written.keep().isEmpty()) {
+    if (written.newBlobs().isEmpty()) {
       return persist(persisted, decided, written);
     }
-    storing = Optional.of(decided);
+    phase = phase.storeStarted(decided);
     return storeBlobs();
   }
 
   /** Starts the next batch for unfinished work or for inputs that arrived in the meantime. */
-  private void proceed(boolean unfinished) {
+  private void startNextBatch(boolean unfinished) {
     blobCache.trim();
     memoryPermit.release();
     if (unfinished) {
-      enqueue(new RunInput.Tick(), Optional.empty());
-    } else if (!queue.isEmpty() && !flushing) {
-      flushing = true;
-      context.getSelf().tell(new InternalRunCommand.Flush());
+      queue.add(new RunInput.Tick());
+    } else {
+      queue.requestFlush();
     }
   }
 
   /** Stores the blobs before the batch that refers to them. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> storeBlobs() {
-    storing
-        .flatMap(DecidedBatch::written)
-        .ifPresent(
-            written ->
-                context.pipeToSelf(
-                    blobCache.store(written.keep()),
-                    (_, failure) -> new InternalRunCommand.Stored(Optional.ofNullable(failure))));
+    if (phase instanceof BatchPhase.Storing storing) {
+      context.pipeToSelf(
+          blobCache.store(storing.batch().written().orElseThrow().newBlobs()),
+          (_, failure) -> new InternalRunCommand.Stored(Optional.ofNullable(failure)));
+    }
     return Effect().noReply();
   }
 
@@ -828,13 +732,16 @@ public final class RunEntity
       PersistedRun persisted, Optional<Throwable> failure) {
     if (failure.isPresent()) {
       context.getLog().warn("Run {} could not store a blob and will retry.", run, failure.get());
-      timers.startSingleTimer(STORE, new InternalRunCommand.StoreAgain(), Duration.ofSeconds(2));
+      timers.startSingleTimer(
+          STORE_TIMER, new InternalRunCommand.StoreAgain(), Duration.ofSeconds(2));
       return Effect().noReply();
     }
-    DecidedBatch decided = storing.orElseThrow();
-    storing = Optional.empty();
+    if (!(phase instanceof BatchPhase.Storing storing)) {
+      throw new IllegalStateException("Blobs were stored, but no event batch waits for them.");
+    }
+    DecidedBatch decided = storing.batch();
     RunBlobCache.PreparedRow written = decided.written().orElseThrow();
-    blobCache.onBlobsStored(written.keep());
+    blobCache.onBlobsStored(written.newBlobs());
     return persist(persisted, decided, written);
   }
 
@@ -843,16 +750,22 @@ public final class RunEntity
     List<RunEvent> events = written.row().batch().facts();
     TenantRules rules = decided.rules();
     recent.add(persistenceId().id(), lastSequenceNumber(context) + 1, written.row());
+    // Without blobs, the decided state is exactly the state after the row.
+    Optional<RunState> result =
+        !persisted.claimed() && written.row().batch().claims().isEmpty()
+            ? Optional.of(decided.state())
+            : Optional.empty();
+    phase = phase.writeStarted(written.row(), result);
     Optional<List<RunEffect>> derivedEffects =
-        appliedState(written.row())
-            .map(after -> RunEffectDeriver.of(run, rules, events, persisted.state(), after));
+        result.map(after -> RunEffectDeriver.of(run, rules, events, persisted.state(), after));
     derivedEffects.ifPresent(effects -> dispatcher.prefetchQuota(effects, rules));
     return Effect()
         .persist(written.row())
         .thenRun(
             (PersistedRun updated) -> {
+              phase = phase.writeEnded();
               dispatcher.onBatchWritten();
-              markJournalled(decided.heeded());
+              markJournalled(decided.handled());
               blobCache.onBatchStored(
                   updated, decided.state(), RunViews.status(decided.state()) != RunStatus.RUNNING);
               derivedEffects
@@ -861,12 +774,12 @@ public final class RunEntity
                           RunEffectDeriver.of(
                               run, rules, events, persisted.state(), updated.state()))
                   .forEach(effect -> execute(effect, updated.claimed()));
-              afterBatch(persisted, updated, rules, events, decided.owed());
+              afterBatch(persisted, updated, rules, events, decided.replies());
               RunTelemetry.record(run, persisted.state(), written.row().batch(), updated.state());
               memoryMonitor
                   .afterBatch(decided.state(), updated.state(), decided.weight())
-                  .ifPresent(reason -> enqueue(reason, Optional.empty()));
-              proceed(decided.goOn());
+                  .ifPresent(reason -> queue.add(reason));
+              startNextBatch(decided.hasMoreWork());
             })
         .thenNoReply();
   }
@@ -882,151 +795,61 @@ public final class RunEntity
   // Migration and forks
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> migrate(
-      RunState state, RunCommand.Migrate request) {
-    Optional<Refusal> refusal = RunHistoryReader.checkMigratable(state, run);
-    if (refusal.isPresent()) {
-      return refuse(request.replyTo(), refusal.get());
-    }
-    context.pipeToSelf(
-        historyReader.checkMigration(state, request),
-        (checked, failure) ->
-            failure == null ? checked : new InternalRunCommand.Unchecked(request, failure));
-    return Effect().noReply();
+      PersistedRun persisted, RunCommand.Migrate request, RunMigrator.Step step) {
+    return switch (step) {
+      case RunMigrator.Step.Refuse(Refusal refusal) -> refuse(request.replyTo(), refusal);
+      case RunMigrator.Step.Await await -> {
+        context.pipeToSelf(
+            await.check(),
+            (checked, failure) ->
+                failure == null ? checked : new InternalRunCommand.Unchecked(request, failure));
+        yield Effect().noReply();
+      }
+      case RunMigrator.Step.KeepDefinition _ ->
+          Effect().reply(request.replyTo(), responder.viewReply(persisted.state()));
+      case RunMigrator.Step.Write write -> persistMigration(persisted, write, request.replyTo());
+    };
   }
 
-  /**
-   * Migrates only after the whole journal was checked. Rows written in the meantime are checked
-   * first.
-   */
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onMigrationChecked(
-      PersistedRun persisted, InternalRunCommand.Checked c) {
-    Optional<Refusal> refusal = RunHistoryReader.checkMigratable(persisted.state(), run);
-    if (refusal.isPresent()) {
-      return refuse(c.order().replyTo(), refusal.get());
-    }
-    boolean behind = c.replay().state().nextSeq() != persisted.state().nextSeq();
-    if ((behind || isBatchInProgress()) && c.replay().firstMismatch().isEmpty()) {
-      if (RunHistoryReader.exceededRounds(c)) {
-        return refuse(c.order().replyTo(), RunHistoryReader.cannotCatchUp());
-      }
-      context.pipeToSelf(
-          historyReader.continueCheck(c),
-          (checked, failure) ->
-              failure == null ? checked : new InternalRunCommand.Unchecked(c.order(), failure));
-      return Effect().noReply();
-    }
-    Optional<Refusal> mismatch = RunHistoryReader.mismatch(c.replay());
-    if (mismatch.isPresent()) {
-      return refuse(c.order().replyTo(), mismatch.get());
-    }
-    RunStartInfo startInfo = persisted.state().startInfo();
-    if (c.order().dryRun() || startInfo.digest().equals(c.order().digest())) {
-      return Effect().reply(c.order().replyTo(), responder.viewReply(persisted.state()));
-    }
-    RunEvent migrated =
-        new RunEvent.RunMigrated(
-            c.order().by(),
-            startInfo.workflow(),
-            startInfo.digest(),
-            c.order().workflow(),
-            c.order().digest());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> persistMigration(
+      PersistedRun persisted, RunMigrator.Step.Write write, ActorRef<RunReply> replyTo) {
     Instant now = dependencies.clock().instant();
-    RunState state = persisted.state().after(migrated, now);
+    RunState state = persisted.state().after(write.event(), now);
     return Effect()
         .persist(
             cipher.encrypt(
-                batchProcessor.newBatch(persisted, List.of(migrated), state, now), false))
-        .thenRun((PersistedRun _) -> definition = Optional.of(c.replay().definition()))
-        .thenReply(
-            c.order().replyTo(), (PersistedRun updated) -> responder.viewReply(updated.state()));
+                batchProcessor.newBatch(persisted, List.of(write.event()), state, now), false))
+        .thenRun((PersistedRun _) -> definition = Optional.of(write.definition()))
+        .thenReply(replyTo, (PersistedRun updated) -> responder.viewReply(updated.state()));
   }
 
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> fork(
-      RunState state, RunCommand.Fork request) {
-    if (state.begun().isPresent() || !queue.isEmpty()) {
-      return refuse(request.replyTo(), idConflict());
-    }
-    context.pipeToSelf(
-        historyReader.readForkSource(request),
-        (copied, failure) ->
-            failure == null ? copied : new InternalRunCommand.Uncopied(request, failure));
-    return Effect().noReply();
-  }
-
-  private static Refusal idConflict() {
-    return new Refusal.Conflict("A run with this id was started before.")
-        .withCode(ErrorCode.RUN_ALREADY_EXISTS);
-  }
-
-  /** The copied rows and the fork's first own row are one write, so a fork is never partial. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onForkSourceRead(
-      PersistedRun persisted, InternalRunCommand.Copied c) {
+      PersistedRun persisted, InternalRunCommand.Copied source) {
+    return fork(persisted, source.command(), () -> forker.onSourceRead(persisted, source));
+  }
+
+  /** Takes the next step of a fork. Another request can take the run's id between any two steps. */
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> fork(
+      PersistedRun persisted, RunCommand.Fork request, Supplier<RunForker.Step> nextStep) {
     if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
-      return refuse(c.order().replyTo(), idConflict());
+      return refuse(request.replyTo(), RunForker.idConflict());
     }
-    if (c.refusal().isPresent() || c.definition().isEmpty()) {
-      return refuse(c.order().replyTo(), c.refusal().orElseGet(RunEntity::idConflict));
-    }
-    WorkflowDefinition forkDefinition = c.definition().get();
-    TenantRules rules = dependencies.rulebooks().current(run.tenant());
-    Instant now = dependencies.clock().instant();
-    List<JournalRow<RunEventBatch>> rows = new ArrayList<>();
-    PersistedRun copy = persisted;
-    for (RunEventBatch batch : c.prefix()) {
-      RunEventBatch own = RunHistoryReader.copyOf(batch, c.order(), copy.head());
-      JournalRow<RunEventBatch> row = cipher.encrypt(own, rows.isEmpty());
-      rows.add(row);
-      boolean claimed = copy.claimed() || batch.claims().isPresent();
-      copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
-    }
-    RunInput forked =
-        new RunInput.Forked(
-            c.order().order(), c.prefix().getLast().at(), RunHistoryReader.emitted(c.prefix()));
-    Set<BlobReference> missing = blobCache.missing(copy, List.of(forked));
-    if (!missing.isEmpty()) {
-      context.pipeToSelf(
-          blobCache.fetch(missing),
-          (values, failure) ->
-              failure == null
-                  ? new InternalRunCommand.CopiedWhole(c, values)
-                  : new InternalRunCommand.Uncopied(c.order(), failure));
-      return Effect().noReply();
-    }
-    RunState whole = blobCache.resolve(copy);
-    var decision =
-        dependencies
-            .interpreter()
-            .decide(run, forkDefinition, rules, whole, blobCache.resolve(forked), now);
-    if (decision.refusal().isPresent()) {
-      return refuse(c.order().replyTo(), decision.refusal().get());
-    }
-    RunState state = whole;
-    for (RunEvent event : decision.events()) {
-      state = state.after(event, now);
-    }
-    RunBlobCache.PreparedRow last =
-        blobCache.prepareRow(batchProcessor.newBatch(copy, decision.events(), state, now));
-    rows.add(last.row());
-    InternalRunCommand.Copy ready =
-        new InternalRunCommand.Copy(
-            c.order(), forkDefinition, rows, decision.events(), decision.unfinished(), last.keep());
-    if (last.keep().isEmpty()) {
-      return persistFork(persisted, ready);
-    }
-    // Blobs are stored before the batch that refers to them.
-    context.pipeToSelf(
-        blobCache.store(last.keep()),
-        (_, failure) ->
-            failure == null ? ready : new InternalRunCommand.Uncopied(c.order(), failure));
-    return Effect().noReply();
+    return switch (nextStep.get()) {
+      case RunForker.Step.Refuse(Refusal refusal) -> refuse(request.replyTo(), refusal);
+      case RunForker.Step.Await await -> {
+        context.pipeToSelf(
+            await.result(),
+            (result, failure) ->
+                failure == null ? result : new InternalRunCommand.Uncopied(request, failure));
+        yield Effect().noReply();
+      }
+      case RunForker.Step.Write write -> persistFork(persisted, write.copy());
+    };
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> persistFork(
       PersistedRun persisted, InternalRunCommand.Copy copy) {
-    if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
-      return refuse(copy.order().replyTo(), idConflict());
-    }
-    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    TenantRules rules = currentRules();
     return Effect()
         .persist(copy.rows())
         .thenRun(
@@ -1034,15 +857,16 @@ public final class RunEntity
               definition = Optional.of(copy.definition());
               blobCache.clear();
               // Start from an empty state, so that no work of the source run is cancelled.
-              RunEffectDeriver.of(run, rules, copy.facts(), RunState.UNSTARTED, updated.state())
+              RunEffectDeriver.of(run, rules, copy.events(), RunState.UNSTARTED, updated.state())
                   .forEach(dispatcher::execute);
               afterBatch(persisted, updated, rules, List.of(), List.of());
               if (copy.unfinished()) {
-                enqueue(new RunInput.Tick(), Optional.empty());
+                queue.add(new RunInput.Tick());
               }
             })
         .thenReply(
-            copy.order().replyTo(), (PersistedRun updated) -> responder.viewReply(updated.state()));
+            copy.command().replyTo(),
+            (PersistedRun updated) -> responder.viewReply(updated.state()));
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> refuse(
@@ -1060,6 +884,8 @@ public final class RunEntity
             Duration.ofSeconds(2)));
   }
 
+  // Effects, timers and passivation
+
   private void execute(RunEffect effect, boolean claimed) {
     if (claimed) {
       dispatcher.execute(effect);
@@ -1069,10 +895,10 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.Act c) {
-    if (c.whole().equals(c.effect())) {
+    if (c.resolved().equals(c.effect())) {
       dispatcher.execute(c.effect());
     } else {
-      dispatcher.execute(c.whole(), c.effect());
+      dispatcher.execute(c.resolved(), c.effect());
     }
     return Effect().noReply();
   }
@@ -1089,61 +915,26 @@ public final class RunEntity
       TenantRules rules,
       List<RunEvent> events,
       List<RunResponder.PendingReply> replies) {
-    if (!effectsRepeated) {
-      effectsRepeated = true;
-      RunEffectDeriver.pending(run, rules, persisted.state()).forEach(dispatcher::execute);
-    }
+    effectRepeater.repeatIfRecovered(rules, persisted.state());
     responder.replyToBatch(replies, before.state(), events, persisted.state());
     followers.notifyOf(persisted.state());
-    pollForThaw(rules, persisted.state());
-    DueTimes.nextDueTime(persisted.state()).ifPresent(this::wakeAt);
+    effectRepeater.pollForThaw(rules, persisted.state());
+    DueTimes.nextDueTime(persisted.state()).ifPresent(wakeUpTimer::wakeAt);
     if (!events.isEmpty() && !isActive(persisted.state()) && queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
       blobCache.clear();
-      passivate();
-    }
-  }
-
-  private void passivate() {
-    passivating = true;
-    shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
-  }
-
-  /** Polls for the end of a freeze, which sends no message. */
-  private void pollForThaw(TenantRules rules, RunState state) {
-    if (FreezeRules.waitsForThaw(rules, state)) {
-      frozen = true;
-      timers.startSingleTimer(THAW, new InternalRunCommand.Due(), THAW_POLL_INTERVAL);
-    } else if (frozen) {
-      frozen = false;
-      RunEffectDeriver.pending(run, rules, state).forEach(dispatcher::execute);
-    }
-  }
-
-  /**
-   * An earlier timer is kept. It costs one extra wake-up, whereas resetting it would cost every
-   * batch.
-   */
-  private void wakeAt(Instant at) {
-    if (timerDue.filter(set -> !set.isAfter(at)).isEmpty()) {
-      timerDue = Optional.of(at);
-      Duration whole = Duration.between(dependencies.clock().instant(), at);
-      Duration left = whole.compareTo(MAX_TIMER_DELAY) > 0 ? MAX_TIMER_DELAY : whole;
-      timers.startSingleTimer(
-          DUE,
-          new InternalRunCommand.Due(),
-          left.isNegative() ? Duration.ZERO : left.plusMillis(1));
+      passivation.request();
     }
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onTimer(PersistedRun persisted) {
-    timerDue = Optional.empty();
+    wakeUpTimer.onFired();
     return submit(persisted, new RunInput.Tick(), Optional.empty());
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> await(
       RunState state, ActorRef<RunReply> replyTo) {
-    if ((state.begun().isEmpty() && queue.isEmpty() && !isBatchInProgress())
+    if ((state.begun().isEmpty() && queue.isEmpty() && !phase.isBatchInProgress())
         || responder.isSettled(state)) {
       return Effect().reply(replyTo, responder.viewReply(state));
     }
@@ -1151,21 +942,15 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Uses one timer, because a receive timeout would be reset by every message. */
-  private void startIdleTimer(Duration idle) {
-    receivedMessage = false;
-    timers.startSingleTimer(IDLE, new InternalRunCommand.Idle(), idle);
-  }
-
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onIdle(RunState state) {
-    boolean quiet = !receivedMessage;
-    startIdleTimer(dependencies.settings().idle());
-    if (!quiet || isBatchInProgress()) {
+    boolean quiet = passivation.isQuiet();
+    passivation.startIdleTimer();
+    if (!quiet || phase.isBatchInProgress()) {
       return Effect().noReply();
     }
     blobCache.clear();
     if (queue.isEmpty() && !hasTimerSoon(state) && !isBusy(state)) {
-      passivate();
+      passivation.request();
     }
     return Effect().noReply();
   }
@@ -1181,17 +966,21 @@ public final class RunEntity
     }
     if (isBusy(state)) {
       if (RunMemoryMonitor.canFault(state)) {
-        enqueue(reason, Optional.empty());
+        queue.add(reason);
       }
-    } else if (isBatchInProgress() || !queue.isEmpty()) {
+    } else if (phase.isBatchInProgress() || !queue.isEmpty()) {
       timers.startSingleTimer(
-          EVICT,
+          EVICT_TIMER,
           new InternalRunCommand.Evicted(reason),
-          THAW_POLL_INTERVAL); // The batch in progress determines which case applies.
+          EVICT_RETRY_INTERVAL); // The batch in progress determines which case applies.
     } else {
-      passivate();
+      passivation.request();
     }
     return Effect().noReply();
+  }
+
+  private TenantRules currentRules() {
+    return dependencies.rulebooks().current(run.tenant());
   }
 
   private boolean hasTimerSoon(RunState state) {

@@ -35,7 +35,7 @@ final class RunResponder {
   }
 
   /** A reply to send once the event batch is stored. */
-  record PendingReply(ActorRef<RunReply> to, RunInput stimulus, Optional<Refusal> refusal) {}
+  record PendingReply(ActorRef<RunReply> replyTo, RunInput input, Optional<Refusal> refusal) {}
 
   /** Returns the current view of the run as a reply. */
   RunReply viewReply(RunState state) {
@@ -61,20 +61,20 @@ final class RunResponder {
   void replyToBatch(
       List<PendingReply> replies, RunState before, List<RunEvent> events, RunState state) {
     for (PendingReply pending : replies) {
-      boolean deferred = deferredStarter.filter(pending.to()::equals).isPresent();
+      boolean deferred = deferredStarter.filter(pending.replyTo()::equals).isPresent();
       if (deferred) {
         deferredStarter = Optional.empty();
       }
       if (deferred && pending.refusal().isEmpty()) {
-        await(pending.to());
+        await(pending.replyTo());
       } else {
         pending
-            .to()
+            .replyTo()
             .tell(
                 pending
                     .refusal()
                     .<RunReply>map(RunReply.Refused::new)
-                    .orElseGet(() -> replyFor(pending.stimulus(), before, events, state)));
+                    .orElseGet(() -> replyFor(pending.input(), before, events, state)));
       }
     }
     notifyWaiters(state);

@@ -55,8 +55,8 @@ class RunBlobCacheTest {
     RunEntity.PersistedRun now = new RunEntity.PersistedRun(RunState.UNSTARTED, "", false);
     for (RunEventBatch turn : turns) {
       RunBlobCache.PreparedRow written = claims.prepareRow(turn);
-      claims.store(written.keep());
-      claims.onBlobsStored(written.keep());
+      claims.store(written.newBlobs());
+      claims.onBlobsStored(written.newBlobs());
       RunEventBatch light = written.row().batch();
       now =
           new RunEntity.PersistedRun(
@@ -120,7 +120,7 @@ class RunBlobCacheTest {
     RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}");
     play.start("{\"a\": 1}");
     RunBlobCache.PreparedRow written = claims.prepareRow(play.turns.getFirst());
-    assertThat(written.keep()).isEmpty();
+    assertThat(written.newBlobs()).isEmpty();
     assertThat(written.row().batch()).isSameAs(play.turns.getFirst());
   }
 
@@ -137,7 +137,7 @@ class RunBlobCacheTest {
             RunStatus.COMPLETED,
             Optional.empty());
     RunBlobCache.PreparedRow written = claims.prepareRow(turn);
-    assertThat(written.keep()).isEmpty();
+    assertThat(written.newBlobs()).isEmpty();
     assertThat(written.row().batch().claims()).contains(List.of(blob.claim().digest()));
   }
 }

@@ -4,136 +4,126 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
-import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.state.RunState;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the history that a run's entity needs before it migrates to another definition or starts as
- * a fork. It works off the actor's thread, and the entity receives the results as messages.
+ * Prepares the journal of a run that starts as a fork of another. It reads the source run off the
+ * actor's thread and returns each next step to the entity, which alone writes to the journal.
  */
-final class RunHistoryReader {
-  private static final int MAX_ROUNDS = 20;
+final class RunForker {
+  /** The next step of a fork. */
+  sealed interface Step {
+    record Refuse(Refusal refusal) implements Step {}
+
+    /** The entity sends the result to itself. */
+    record Await(CompletionStage<? extends InternalRunCommand> result) implements Step {}
+
+    /** The entity journals all rows in one write, so a fork is never partial. */
+    record Write(InternalRunCommand.Copy copy) implements Step {}
+  }
 
   private final RunId run;
   private final RunDependencies dependencies;
+  private final RunBlobCache blobCache;
+  private final BatchProcessor batchProcessor;
+  private final EntityEncryption cipher;
 
-  RunHistoryReader(RunId run, RunDependencies dependencies) {
+  RunForker(
+      RunId run,
+      RunDependencies dependencies,
+      RunBlobCache blobCache,
+      BatchProcessor batchProcessor,
+      EntityEncryption cipher) {
     this.run = run;
     this.dependencies = dependencies;
+    this.blobCache = blobCache;
+    this.batchProcessor = batchProcessor;
+    this.cipher = cipher;
   }
 
-  // Migration
+  Step begin(RunCommand.Fork request) {
+    return new Step.Await(readForkSource(request));
+  }
 
-  /** Returns a refusal if the run's state does not allow a migration. */
-  static Optional<Refusal> checkMigratable(RunState state, RunId run) {
-    if (state.begun().isEmpty()) {
-      return Optional.of(
-          new Refusal.NotFound("There is no run " + run.id() + ".")
-              .withCode(ErrorCode.RUN_NOT_FOUND));
+  /** Copies the source's batches and decides the fork's first own batch. */
+  Step onSourceRead(PersistedRun persisted, InternalRunCommand.Copied source) {
+    if (source.refusal().isPresent() || source.definition().isEmpty()) {
+      return new Step.Refuse(source.refusal().orElseGet(RunForker::idConflict));
     }
-    if (state.saga().cause().isPresent()) {
-      return Optional.of(
-          new Refusal.Conflict("The run is compensating or has been compensated.")
-              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    RunCommand.Fork request = source.command();
+    WorkflowDefinition definition = source.definition().get();
+    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    Instant now = dependencies.clock().instant();
+    List<JournalRow<RunEventBatch>> rows = new ArrayList<>();
+    PersistedRun copy = persisted;
+    for (RunEventBatch batch : source.prefix()) {
+      JournalRow<RunEventBatch> row =
+          cipher.encrypt(copyOf(batch, request, copy.head()), rows.isEmpty());
+      rows.add(row);
+      boolean claimed = copy.claimed() || batch.claims().isPresent();
+      copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
     }
-    return switch (state.phase()) {
-      case RunPhase.Deleted _ ->
-          Optional.of(
-              new Refusal.NotFound("There is no run " + run.id() + ".")
-                  .withCode(ErrorCode.RUN_NOT_FOUND));
-      case RunPhase.Erased _ ->
-          Optional.of(
-              new Refusal.Conflict("The run's content was erased.")
-                  .withCode(ErrorCode.CONTENT_ERASED));
-      case RunPhase.Completed _, RunPhase.Cancelled _ ->
-          Optional.of(
-              new Refusal.Conflict("The run has ended. Fork it at an earlier point.")
-                  .withCode(ErrorCode.RUN_STATE_CONFLICT));
-      case RunPhase.Unstarted _,
-          RunPhase.Running _,
-          RunPhase.Suspended _,
-          RunPhase.Frozen _,
-          RunPhase.Faulted _ ->
-          Optional.empty();
-    };
+    RunInput forked =
+        new RunInput.Forked(
+            request.order(), source.prefix().getLast().at(), emitted(source.prefix()));
+    Set<BlobReference> missing = blobCache.missing(copy, List.of(forked));
+    if (!missing.isEmpty()) {
+      return new Step.Await(
+          blobCache
+              .fetch(missing)
+              .thenApply(values -> new InternalRunCommand.CopiedWhole(source, values)));
+    }
+    RunState state = blobCache.resolve(copy);
+    var decision =
+        dependencies
+            .interpreter()
+            .decide(run, definition, rules, state, blobCache.resolve(forked), now);
+    if (decision.refusal().isPresent()) {
+      return new Step.Refuse(decision.refusal().get());
+    }
+    for (RunEvent event : decision.events()) {
+      state = state.after(event, now);
+    }
+    RunBlobCache.PreparedRow last =
+        blobCache.prepareRow(batchProcessor.newBatch(copy, decision.events(), state, now));
+    rows.add(last.row());
+    InternalRunCommand.Copy ready =
+        new InternalRunCommand.Copy(
+            request, definition, rows, decision.events(), decision.unfinished(), last.newBlobs());
+    // Blobs are stored before the batch that refers to them.
+    return last.newBlobs().isEmpty()
+        ? new Step.Write(ready)
+        : new Step.Await(blobCache.store(last.newBlobs()).thenApply(_ -> ready));
   }
 
-  /** Replays the journal against the target definition. */
-  CompletionStage<InternalRunCommand.Checked> checkMigration(
-      RunState state, RunCommand.Migrate request) {
-    CompletionStage<WorkflowDefinition> oldDefinition =
-        dependencies.definitions().byDigest(run.tenant(), state.startInfo().digest());
-    return oldDefinition
-        .thenCombine(
-            dependencies.definitions().byDigest(run.tenant(), request.digest()),
-            (from, to) -> new MigrationChecker(run, from, to))
-        .thenCompose(
-            replay -> continueCheck(new InternalRunCommand.Checked(request, replay, 0, 0)));
+  static Refusal idConflict() {
+    return new Refusal.Conflict("A run with this id was started before.")
+        .withCode(ErrorCode.RUN_ALREADY_EXISTS);
   }
-
-  /** Continues the check with the rows written since. */
-  CompletionStage<InternalRunCommand.Checked> continueCheck(InternalRunCommand.Checked progress) {
-    return dependencies
-        .journal()
-        .read(
-            run,
-            progress.rows() + 1,
-            row -> {
-              progress.replay().apply(row);
-              return true;
-            })
-        .thenApply(
-            rows ->
-                new InternalRunCommand.Checked(
-                    progress.order(), progress.replay(), rows, progress.rounds() + 1));
-  }
-
-  /** Returns a refusal if a completed check found a difference. */
-  static Optional<Refusal> mismatch(MigrationChecker replay) {
-    String version = replay.definition().ref().version();
-    return replay
-        .difference()
-        .map(
-            difference ->
-                new Refusal.Conflict(
-                        "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
-                            .formatted(
-                                version, difference.pointer(), difference.was(), difference.now()),
-                        List.of(
-                            new ValidationError(
-                                difference.pointer(),
-                                "was: " + difference.was() + "; now: " + difference.now())))
-                    .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
-  }
-
-  static boolean exceededRounds(InternalRunCommand.Checked checked) {
-    return checked.rounds() >= MAX_ROUNDS;
-  }
-
-  static Refusal cannotCatchUp() {
-    return new Refusal.TooBusy(
-        "The run advances faster than its journal can be checked. Suspend it first.",
-        Duration.ofSeconds(1));
-  }
-
-  // Forks
 
   /**
    * Reads the source run's batches, up to and including the one that contains the history number.
    */
-  CompletionStage<InternalRunCommand.Copied> readForkSource(RunCommand.Fork request) {
+  private CompletionStage<InternalRunCommand.Copied> readForkSource(RunCommand.Fork request) {
     List<RunEventBatch> prefix = new ArrayList<>();
     int max = dependencies.settings().forkTurns();
     return dependencies
@@ -152,7 +142,7 @@ final class RunHistoryReader {
   }
 
   /** Returns a batch of the source run as it is stored in the fork's journal. */
-  static RunEventBatch copyOf(RunEventBatch batch, RunCommand.Fork request, String head) {
+  private static RunEventBatch copyOf(RunEventBatch batch, RunCommand.Fork request, String head) {
     return new RunEventBatch(
         batch.firstSeq(),
         batch.at(),
@@ -194,7 +184,10 @@ final class RunHistoryReader {
             dependencies.rulebooks().load(run.tenant()),
             (replay, _) ->
                 new InternalRunCommand.Copied(
-                    request, prefix, Optional.of(replay.definition()), mismatch(replay)));
+                    request,
+                    prefix,
+                    Optional.of(replay.definition()),
+                    RunMigrator.mismatch(replay)));
   }
 
   private static Optional<Refusal> refusal(
@@ -232,7 +225,7 @@ final class RunHistoryReader {
   }
 
   /** Returns the last CloudEvents that these batches emit, oldest first. */
-  static List<RunEvent.EventEmitted> emitted(List<RunEventBatch> batches) {
+  private static List<RunEvent.EventEmitted> emitted(List<RunEventBatch> batches) {
     return batches.reversed().stream()
         .flatMap(it -> it.facts().reversed().stream())
         .filter(RunEvent.EventEmitted.class::isInstance)

@@ -1,0 +1,72 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Repeats the effects whose results a run still waits for. This is necessary after a recovery and
+ * after a freeze, because the effects may never have been executed. Not thread-safe.
+ */
+final class PendingEffectRepeater {
+  private static final String THAW_TIMER = "thaw";
+
+  /** This is twice as often as the rules are refreshed. */
+  private static final Duration THAW_POLL_INTERVAL = Duration.ofMillis(500);
+
+  private enum Trigger {
+    RECOVERY,
+    THAW
+  }
+
+  private final RunId run;
+  private final EffectDispatcher dispatcher;
+  private final TimerScheduler<RunCommand> timers;
+  private final Set<Trigger> armed = EnumSet.noneOf(Trigger.class);
+
+  PendingEffectRepeater(RunId run, EffectDispatcher dispatcher, TimerScheduler<RunCommand> timers) {
+    this.run = run;
+    this.dispatcher = dispatcher;
+    this.timers = timers;
+  }
+
+  void onRecovered() {
+    armed.add(Trigger.RECOVERY);
+  }
+
+  /** Repeats the effects if this is the first batch since a recovery. */
+  void repeatIfRecovered(TenantRules rules, RunState state) {
+    if (armed.remove(Trigger.RECOVERY)) {
+      repeatAll(rules, state);
+    }
+  }
+
+  /** Polls for the end of a freeze, which sends no message, and then repeats the effects. */
+  void pollForThaw(TenantRules rules, RunState state) {
+    if (FreezeRules.waitsForThaw(rules, state)) {
+      armed.add(Trigger.THAW);
+      timers.startSingleTimer(THAW_TIMER, new InternalRunCommand.Due(), THAW_POLL_INTERVAL);
+    } else if (armed.remove(Trigger.THAW)) {
+      repeatAll(rules, state);
+    }
+  }
+
+  void repeatAll(TenantRules rules, RunState state) {
+    RunEffectDeriver.pending(run, rules, state).forEach(dispatcher::execute);
+  }
+
+  /** Retries an effect that failed, unless the run no longer waits for it. */
+  void retry(RunEffect effect, TenantRules rules, RunState state) {
+    if (RunEffectDeriver.pending(run, rules, state).contains(effect)) {
+      dispatcher.execute(effect);
+    }
+  }
+}

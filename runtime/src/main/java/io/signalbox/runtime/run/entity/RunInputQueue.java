@@ -1,0 +1,140 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
+import io.signalbox.runtime.run.interpreter.RunInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The inputs of a run that have not been decided yet, oldest first. Inputs that arrive before a
+ * flush are decided in one batch, and later ones form the next. Not thread-safe.
+ */
+final class RunInputQueue {
+  private final List<PendingInput> queue = new ArrayList<>();
+  private final int maxSize;
+  private final Runnable sendFlush;
+  private boolean flushRequested;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param maxSize the size at which the requests of callers are refused
+   * @param sendFlush sends {@link InternalRunCommand.Flush} to the entity
+   */
+  RunInputQueue(int maxSize, Runnable sendFlush) {
+    this.maxSize = maxSize;
+    this.sendFlush = sendFlush;
+  }
+
+  boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  /** Returns whether the queue is empty and no flush is on its way. */
+  boolean isIdle() {
+    return queue.isEmpty() && !flushRequested;
+  }
+
+  /** Queues an input that the entity decides at once, so no flush is requested. */
+  void addWithoutFlush(RunInput input, Optional<ActorRef<RunReply>> replyTo) {
+    queue.add(new PendingInput(input, replyTo));
+  }
+
+  /** Queues an input for which no caller waits, and requests a flush. */
+  void add(RunInput input) {
+    add(input, Optional.empty());
+  }
+
+  /** Queues an input and requests a flush, or refuses its caller if the queue is full. */
+  void add(RunInput input, Optional<ActorRef<RunReply>> replyTo) {
+    if (replyTo.isPresent() && queue.size() >= maxSize) {
+      // Only requests that can be retried are refused. Call outcomes are bounded by the calls in
+      // flight.
+      replyTo
+          .get()
+          .tell(
+              new RunReply.Refused(
+                  new Refusal.TooBusy(
+                          "The run has too many pending requests. Retry shortly.",
+                          Duration.ofSeconds(1))
+                      .withCode(ErrorCode.OVERLOADED)));
+      return;
+    }
+    queue.add(new PendingInput(input, replyTo));
+    requestFlush();
+  }
+
+  /** Requests a flush, unless the queue is empty or a flush is already on its way. */
+  void requestFlush() {
+    if (!queue.isEmpty() && !flushRequested) {
+      flushRequested = true;
+      sendFlush.run();
+    }
+  }
+
+  /** Records that the entity is flushing, so that the next input requests another flush. */
+  void onFlush() {
+    flushRequested = false;
+  }
+
+  List<RunInput> inputs() {
+    return queue.stream().map(PendingInput::input).toList();
+  }
+
+  /** Returns a copy of the oldest entries, which another thread may read. */
+  List<PendingInput> first(int count) {
+    return List.copyOf(queue.subList(0, count));
+  }
+
+  void removeFirst(int count) {
+    queue.subList(0, count).clear();
+  }
+
+  void clear() {
+    queue.clear();
+  }
+
+  /** Returns the oldest queued input of this type. */
+  <T extends RunInput> Optional<T> find(Class<T> type) {
+    return all(type).findFirst();
+  }
+
+  /** Returns the catalog version that a queued start requires, or 0 if there is none. */
+  long requiredCatalogVersion() {
+    return all(RunInput.Start.class)
+        .flatMap(start -> start.order().catalog().stream())
+        .findFirst()
+        .orElse(0L);
+  }
+
+  private <T extends RunInput> Stream<T> all(Class<T> type) {
+    return queue.stream().map(PendingInput::input).filter(type::isInstance).map(type::cast);
+  }
+
+  /** Replaces a queued recovery with one that knows more about the calls in flight. */
+  void replaceRecovery(RunInput.Recovered recovered) {
+    queue.replaceAll(
+        pending ->
+            pending.input() instanceof RunInput.Recovered
+                ? new PendingInput(recovered, pending.replyTo())
+                : pending);
+  }
+
+  boolean hasWaitingCallers() {
+    return queue.stream().anyMatch(pending -> pending.replyTo().isPresent());
+  }
+
+  /** Refuses all waiting callers and removes their inputs. The other inputs stay queued. */
+  void refuseCallers(Refusal refusal) {
+    RunReply reply = new RunReply.Refused(refusal);
+    queue.forEach(pending -> pending.replyTo().ifPresent(caller -> caller.tell(reply)));
+    queue.removeIf(pending -> pending.replyTo().isPresent());
+  }
+}

@@ -1,0 +1,178 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Decides whether a run may migrate to another definition. It replays the journal off the actor's
+ * thread and returns each next step to the entity, which alone writes to the journal.
+ */
+final class RunMigrator {
+  private static final int MAX_ROUNDS = 20;
+
+  /** The next step of a migration. */
+  sealed interface Step {
+    record Refuse(Refusal refusal) implements Step {}
+
+    /** The entity passes the result to {@link #onChecked}. */
+    record Await(CompletionStage<InternalRunCommand.Checked> check) implements Step {}
+
+    /** The check passed, but it was a dry run or the run already has the target definition. */
+    record KeepDefinition() implements Step {}
+
+    /** The entity journals the event and then follows the definition. */
+    record Write(RunEvent.RunMigrated event, WorkflowDefinition definition) implements Step {}
+  }
+
+  private final RunId run;
+  private final RunDependencies dependencies;
+
+  RunMigrator(RunId run, RunDependencies dependencies) {
+    this.run = run;
+    this.dependencies = dependencies;
+  }
+
+  Step begin(RunState state, RunCommand.Migrate request) {
+    Optional<Refusal> refusal = checkMigratable(state);
+    return refusal.isPresent()
+        ? new Step.Refuse(refusal.get())
+        : new Step.Await(checkMigration(state, request));
+  }
+
+  /**
+   * Migrates only after the whole journal was checked. Rows written in the meantime are checked
+   * first.
+   */
+  Step onChecked(RunState state, InternalRunCommand.Checked checked, boolean batchInProgress) {
+    Optional<Refusal> refusal = checkMigratable(state);
+    if (refusal.isPresent()) {
+      return new Step.Refuse(refusal.get());
+    }
+    MigrationChecker replay = checked.replay();
+    boolean behind = replay.state().nextSeq() != state.nextSeq();
+    if ((behind || batchInProgress) && replay.firstMismatch().isEmpty()) {
+      return checked.rounds() >= MAX_ROUNDS
+          ? new Step.Refuse(cannotCatchUp())
+          : new Step.Await(continueCheck(checked));
+    }
+    Optional<Refusal> mismatch = mismatch(replay);
+    if (mismatch.isPresent()) {
+      return new Step.Refuse(mismatch.get());
+    }
+    RunCommand.Migrate request = checked.command();
+    RunStartInfo startInfo = state.startInfo();
+    if (request.dryRun() || startInfo.digest().equals(request.digest())) {
+      return new Step.KeepDefinition();
+    }
+    return new Step.Write(
+        new RunEvent.RunMigrated(
+            request.by(),
+            startInfo.workflow(),
+            startInfo.digest(),
+            request.workflow(),
+            request.digest()),
+        replay.definition());
+  }
+
+  /** Returns a refusal if the run's state does not allow a migration. */
+  private Optional<Refusal> checkMigratable(RunState state) {
+    if (state.begun().isEmpty()) {
+      return Optional.of(
+          new Refusal.NotFound("There is no run " + run.id() + ".")
+              .withCode(ErrorCode.RUN_NOT_FOUND));
+    }
+    if (state.saga().cause().isPresent()) {
+      return Optional.of(
+          new Refusal.Conflict("The run is compensating or has been compensated.")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    return switch (state.phase()) {
+      case RunPhase.Deleted _ ->
+          Optional.of(
+              new Refusal.NotFound("There is no run " + run.id() + ".")
+                  .withCode(ErrorCode.RUN_NOT_FOUND));
+      case RunPhase.Erased _ ->
+          Optional.of(
+              new Refusal.Conflict("The run's content was erased.")
+                  .withCode(ErrorCode.CONTENT_ERASED));
+      case RunPhase.Completed _, RunPhase.Cancelled _ ->
+          Optional.of(
+              new Refusal.Conflict("The run has ended. Fork it at an earlier point.")
+                  .withCode(ErrorCode.RUN_STATE_CONFLICT));
+      case RunPhase.Unstarted _,
+          RunPhase.Running _,
+          RunPhase.Suspended _,
+          RunPhase.Frozen _,
+          RunPhase.Faulted _ ->
+          Optional.empty();
+    };
+  }
+
+  /** Replays the journal against the target definition. */
+  private CompletionStage<InternalRunCommand.Checked> checkMigration(
+      RunState state, RunCommand.Migrate request) {
+    CompletionStage<WorkflowDefinition> oldDefinition =
+        dependencies.definitions().byDigest(run.tenant(), state.startInfo().digest());
+    return oldDefinition
+        .thenCombine(
+            dependencies.definitions().byDigest(run.tenant(), request.digest()),
+            (from, to) -> new MigrationChecker(run, from, to))
+        .thenCompose(
+            replay -> continueCheck(new InternalRunCommand.Checked(request, replay, 0, 0)));
+  }
+
+  /** Continues the check with the rows written since. */
+  private CompletionStage<InternalRunCommand.Checked> continueCheck(
+      InternalRunCommand.Checked progress) {
+    return dependencies
+        .journal()
+        .read(
+            run,
+            progress.rows() + 1,
+            row -> {
+              progress.replay().apply(row);
+              return true;
+            })
+        .thenApply(
+            rows ->
+                new InternalRunCommand.Checked(
+                    progress.command(), progress.replay(), rows, progress.rounds() + 1));
+  }
+
+  /** Returns a refusal if a completed check found a difference. */
+  static Optional<Refusal> mismatch(MigrationChecker replay) {
+    String version = replay.definition().ref().version();
+    return replay
+        .difference()
+        .map(
+            difference ->
+                new Refusal.Conflict(
+                        "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
+                            .formatted(
+                                version, difference.pointer(), difference.was(), difference.now()),
+                        List.of(
+                            new ValidationError(
+                                difference.pointer(),
+                                "was: " + difference.was() + "; now: " + difference.now())))
+                    .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
+  }
+
+  private static Refusal cannotCatchUp() {
+    return new Refusal.TooBusy(
+        "The run advances faster than its journal can be checked. Suspend it first.",
+        Duration.ofSeconds(1));
+  }
+}
