@@ -64,12 +64,13 @@ public record QuotaState(
 
   QuotaState apply(QuotaEvent event, Instant at) {
     return switch (event) {
-      case QuotaEvent.Reserved f -> reserve(f, at);
-      case QuotaEvent.Settled f -> end(f.key(), Optional.of(f.actual()), Stage.MADE, at);
-      case QuotaEvent.Kept f -> end(f.key(), Optional.empty(), Stage.UNKNOWN, at);
-      case QuotaEvent.Returned f -> refund(f.key());
-      case QuotaEvent.Dropped f -> drop(f.budget());
-      case QuotaEvent.Swept f -> sweep(f, at);
+      case QuotaEvent.Reserved reserved -> reserve(reserved, at);
+      case QuotaEvent.Settled settled ->
+          end(settled.key(), Optional.of(settled.actual()), Stage.MADE, at);
+      case QuotaEvent.Kept kept -> end(kept.key(), Optional.empty(), Stage.UNKNOWN, at);
+      case QuotaEvent.Returned returned -> refund(returned.key());
+      case QuotaEvent.Dropped dropped -> drop(dropped.budget());
+      case QuotaEvent.Swept swept -> sweep(swept, at);
     };
   }
 

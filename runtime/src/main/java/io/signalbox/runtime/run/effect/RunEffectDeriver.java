@@ -84,52 +84,53 @@ public final class RunEffectDeriver {
   private static Stream<RunEffect> of(
       RunId run, TenantRules rules, RunEvent event, RunState before, RunState after) {
     return switch (event) {
-      case RunEvent.CallDispatched f when f.kind() == CallKind.AGENT ->
-          AgentMessageBuilder.messageEffect(run, rules, after, f.id());
-      case RunEvent.CallDispatched f
-          when f.kind() == CallKind.WORKFLOW && f.arguments().has("run") ->
-          ChildRunEffects.pinned(run, f.id(), after, true);
-      case RunEvent.CallDispatched f when f.kind() == CallKind.WORKFLOW ->
+      case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.AGENT ->
+          AgentMessageBuilder.messageEffect(run, rules, after, dispatched.id());
+      case RunEvent.CallDispatched dispatched
+          when dispatched.kind() == CallKind.WORKFLOW && dispatched.arguments().has("run") ->
+          ChildRunEffects.pinned(run, dispatched.id(), after, true);
+      case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.WORKFLOW ->
           Stream.of(
               new RunEffect.FindChild(
-                  f.key(),
-                  f.arguments().path("namespace").asText(),
-                  f.arguments().path("name").asText(),
-                  f.arguments().path("version").asText()));
-      case RunEvent.CallDispatched f when f.kind() == CallKind.JOB -> Stream.of();
-      case RunEvent.CallDispatched f ->
+                  dispatched.key(),
+                  dispatched.arguments().path("namespace").asText(),
+                  dispatched.arguments().path("name").asText(),
+                  dispatched.arguments().path("version").asText()));
+      case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.JOB -> Stream.of();
+      case RunEvent.CallDispatched dispatched ->
           Stream.of(
               new RunEffect.SendCall(
                   new Perform(
                           run,
-                          f.key(),
-                          f.attempt(),
+                          dispatched.key(),
+                          dispatched.attempt(),
                           Mode.SEND,
-                          f.kind(),
-                          f.kind() == CallKind.MODEL
-                              ? ModelCallHandler.executorArguments(f, after.startInfo())
-                              : f.arguments(),
-                          f.kind() == CallKind.TOOL
-                              ? Optional.ofNullable(after.tools().get(f.target()))
+                          dispatched.kind(),
+                          dispatched.kind() == CallKind.MODEL
+                              ? ModelCallHandler.executorArguments(dispatched, after.startInfo())
+                              : dispatched.arguments(),
+                          dispatched.kind() == CallKind.TOOL
+                              ? Optional.ofNullable(after.tools().get(dispatched.target()))
                               : Optional.empty(),
-                          f.leaseUntil())
-                      .withParentSpan(callerSpan(run, after, f.id()))
-                      .doubted(mayHaveTakenEffect(after, f.id()))
-                      .withBill(CallBilling.billFor(run, rules, after, f))
+                          dispatched.leaseUntil())
+                      .withParentSpan(callerSpan(run, after, dispatched.id()))
+                      .doubted(mayHaveTakenEffect(after, dispatched.id()))
+                      .withBill(CallBilling.billFor(run, rules, after, dispatched))
                       .withGuards(
                           GuardrailSelector.forCall(
                               rules,
                               after,
-                              f.id(),
-                              f.kind() == CallKind.MODEL ? "" : f.target(),
-                              f.cleared().isPresent()))));
-      case RunEvent.CallProbed f -> probe(run, f, after).stream();
-      case RunEvent.EventEmitted f ->
-          Stream.of(new RunEffect.Publish(run.id() + "-" + f.id(), f.event()));
-      case RunEvent.ListenStarted f -> ListenEventApplier.effect(f).stream();
-      case RunEvent.EventReceived f -> ListenEventApplier.effect(run, f, after).stream();
-      case RunEvent.EventProcessed f when f.last() ->
-          Stream.of(new RunEffect.Unsubscribe(run.id() + "-" + f.id()));
+                              dispatched.id(),
+                              dispatched.kind() == CallKind.MODEL ? "" : dispatched.target(),
+                              dispatched.cleared().isPresent()))));
+      case RunEvent.CallProbed probed -> probe(run, probed, after).stream();
+      case RunEvent.EventEmitted emitted ->
+          Stream.of(new RunEffect.Publish(run.id() + "-" + emitted.id(), emitted.event()));
+      case RunEvent.ListenStarted started -> ListenEventApplier.effect(started).stream();
+      case RunEvent.EventReceived received ->
+          ListenEventApplier.effect(run, received, after).stream();
+      case RunEvent.EventProcessed processed when processed.last() ->
+          Stream.of(new RunEffect.Unsubscribe(run.id() + "-" + processed.id()));
       case RunEvent.EventProcessed _ -> Stream.of();
       case RunEvent.RunFaulted _ ->
           Stream.concat(
@@ -138,15 +139,15 @@ public final class RunEffectDeriver {
       case RunEvent.RunRetried _ ->
           ListenEventApplier.activeListeners(after)
               .flatMap(work -> ListenEventApplier.subscribe(work).stream());
-      case RunEvent.CallSettled f -> settled(run, rules, f, before, after);
-      case RunEvent.ToolRefused f -> answerAgent(run, rules, f.id(), after).stream();
+      case RunEvent.CallSettled settled -> settled(run, rules, settled, before, after);
+      case RunEvent.ToolRefused refused -> answerAgent(run, rules, refused.id(), after).stream();
       case RunEvent.RunFrozen _, RunEvent.CallHeld _ -> Stream.of();
       // Deliver the tool results that were withheld from agents during the freeze.
       case RunEvent.RunThawed _ ->
           after.live().keySet().stream().flatMap(id -> answerAgent(run, rules, id, after).stream());
-      case RunEvent.TaskFaulted f -> abandon(run, f.id(), before).stream();
-      case RunEvent.TaskCancelled f -> abandon(run, f.id(), before).stream();
-      case RunEvent.ChildPinned f -> ChildRunEffects.pinned(run, f.id(), after, false);
+      case RunEvent.TaskFaulted faulted -> abandon(run, faulted.id(), before).stream();
+      case RunEvent.TaskCancelled cancelled -> abandon(run, cancelled.id(), before).stream();
+      case RunEvent.ChildPinned pinned -> ChildRunEffects.pinned(run, pinned.id(), after, false);
       case RunEvent.RunCompleted _, RunEvent.RunCancelled _ ->
           ChildRunEffects.reportToParent(run, after);
       case RunEvent.RunStarted _, RunEvent.RunSuspended _, RunEvent.RunResumed _ -> Stream.of();

@@ -62,7 +62,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
     BooleanSupplier timeExceeded = () -> System.nanoTime() - startNanos > MAX_NANOS;
     Bounds bounds = dependencies.interpreter().bounds();
     Instant now = dependencies.clock().instant();
-    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    TenantRules rules = dependencies.tenantRules().current(run.tenant());
     List<RunEvent> events = new ArrayList<>();
     List<RunInput> handled = new ArrayList<>();
     List<RunResponder.PendingReply> replies = new ArrayList<>();

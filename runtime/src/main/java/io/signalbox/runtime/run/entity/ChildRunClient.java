@@ -129,7 +129,7 @@ final class ChildRunClient {
       return performed(childEffect, new Outcome.Succeeded(Json.object(), Usage.NONE));
     }
     return ChildRunEventApplier.outcome(child)
-        .map(o -> performed(childEffect, o))
+        .map(outcome -> performed(childEffect, outcome))
         .orElseGet(InternalRunCommand.Noted::new);
   }
 

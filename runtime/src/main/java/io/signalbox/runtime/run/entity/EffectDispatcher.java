@@ -105,32 +105,32 @@ final class EffectDispatcher {
    */
   void execute(RunEffect resolved, RunEffect effect) {
     switch (resolved) {
-      case RunEffect.SendCall e ->
+      case RunEffect.SendCall send ->
           dependencies
               .inlineExecutor()
-              .apply(e.perform())
+              .apply(send.perform())
               .ifPresentOrElse(
-                  outcome -> deliverOutcome(performed(e.perform(), outcome)),
+                  outcome -> deliverOutcome(performed(send.perform(), outcome)),
                   () -> {
-                    unjournalled.markSent(e.perform().key());
-                    dependencies.callDispatcher().tell(e.perform());
+                    unjournalled.markSent(send.perform().key());
+                    dependencies.callDispatcher().tell(send.perform());
                   });
-      case RunEffect.SendToSession e ->
-          sharding.entityRefFor(SessionCommand.KEY, e.session().text()).tell(e.command());
-      case RunEffect.Publish e -> publish(e, effect);
-      case RunEffect.Subscribe e -> subscribe(e);
-      case RunEffect.Unsubscribe e -> {
-        subscribed.remove(e.subscription());
-        dependencies.events().tell(new EventCommand.Unsubscribe(run, e.subscription()));
+      case RunEffect.SendToSession send ->
+          sharding.entityRefFor(SessionCommand.KEY, send.session().text()).tell(send.command());
+      case RunEffect.Publish publish -> publish(publish, effect);
+      case RunEffect.Subscribe subscribe -> subscribe(subscribe);
+      case RunEffect.Unsubscribe unsubscribe -> {
+        subscribed.remove(unsubscribe.subscription());
+        dependencies.events().tell(new EventCommand.Unsubscribe(run, unsubscribe.subscription()));
       }
-      case RunEffect.FindChild e -> children.find(e);
-      case RunEffect.StartChild e ->
-          children.start(e, dependencies.rulebooks().current(run.tenant()).version());
-      case RunEffect.CancelChild e -> children.cancel(e);
-      case RunEffect.ReportToParent e ->
+      case RunEffect.FindChild find -> children.find(find);
+      case RunEffect.StartChild start ->
+          children.start(start, dependencies.tenantRules().current(run.tenant()).version());
+      case RunEffect.CancelChild cancel -> children.cancel(cancel);
+      case RunEffect.ReportToParent report ->
           sharding
-              .entityRefFor(RunCommand.KEY, e.parent().text())
-              .tell(new RunCommand.Performed(e.key(), 1, e.outcome()));
+              .entityRefFor(RunCommand.KEY, report.parent().text())
+              .tell(new RunCommand.Performed(report.key(), 1, report.outcome()));
     }
   }
 
@@ -143,30 +143,32 @@ final class EffectDispatcher {
     return new RunCommand.Performed(request.key(), request.attempt(), outcome);
   }
 
-  private void publish(RunEffect.Publish e, RunEffect effect) {
+  private void publish(RunEffect.Publish publish, RunEffect effect) {
     context.ask(
         EventCommand.Reply.class,
         dependencies.events(),
         TIMEOUT,
-        replyTo -> new EventCommand.Publish(run.tenant(), List.of(e.event()), replyTo),
+        replyTo -> new EventCommand.Publish(run.tenant(), List.of(publish.event()), replyTo),
         (reply, failure) ->
             reply instanceof EventCommand.Reply.Accepted
                 ? new RunCommand.Performed(
-                    e.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE))
-                : retryLater(e.key(), effect));
+                    publish.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE))
+                : retryLater(publish.key(), effect));
   }
 
-  private void subscribe(RunEffect.Subscribe e) {
-    if (e.equals(subscribed.get(e.subscription()))) {
+  private void subscribe(RunEffect.Subscribe subscribe) {
+    if (subscribe.equals(subscribed.get(subscribe.subscription()))) {
       return;
     }
     context.ask(
         EventCommand.Reply.class,
         dependencies.events(),
         TIMEOUT,
-        replyTo -> new EventCommand.Subscribe(run, e.subscription(), e.filters(), replyTo),
+        replyTo ->
+            new EventCommand.Subscribe(run, subscribe.subscription(), subscribe.filters(), replyTo),
         (reply, failure) ->
-            new InternalRunCommand.Subscribed(e, reply instanceof EventCommand.Reply.Accepted));
+            new InternalRunCommand.Subscribed(
+                subscribe, reply instanceof EventCommand.Reply.Accepted));
   }
 
   /** Handles the database's answer to a subscription. */
@@ -193,7 +195,9 @@ final class EffectDispatcher {
     List<RunView.WaitingFor> confirmed =
         view.waitingFor().stream()
             .filter(
-                w -> !w.kind().equals("event") || w.id().map(subscribed::containsKey).orElse(true))
+                wait ->
+                    !wait.kind().equals("event")
+                        || wait.id().map(subscribed::containsKey).orElse(true))
             .toList();
     return view.waitingFor(confirmed);
   }

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 public record RunDependencies(
     RunInterpreter interpreter,
     DefinitionCache definitions,
-    TenantRulesCache rulebooks,
+    TenantRulesCache tenantRules,
     Function<Perform, Optional<Outcome>> inlineExecutor,
     QuotaPrefetcher quotaPrefetcher,
     ActorRef<Perform> callDispatcher,

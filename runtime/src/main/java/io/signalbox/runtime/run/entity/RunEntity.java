@@ -300,15 +300,16 @@ public final class RunEntity
         Optional.empty());
   }
 
-  private static RunInput performed(RunCommand.Performed c) {
-    return new RunInput.Performed(c.key(), c.attempt(), c.outcome(), c.guarded());
+  private static RunInput performed(RunCommand.Performed performed) {
+    return new RunInput.Performed(
+        performed.key(), performed.attempt(), performed.outcome(), performed.guarded());
   }
 
   private static boolean isActive(RunState state) {
     return state.phase() instanceof RunPhase.Running
         || state.phase() instanceof RunPhase.Suspended
         || state.phase() instanceof RunPhase.Frozen
-        || state.census().children() > 0;
+        || state.index().children() > 0;
   }
 
   @Override
@@ -321,71 +322,89 @@ public final class RunEntity
       PersistedRun persisted, RunCommand command) {
     passivation.onCommand(command);
     return switch (command) {
-      case RunCommand.Start c -> {
-        if (c.settled()) {
-          responder.deferUntilSettled(c.replyTo());
+      case RunCommand.Start request -> {
+        if (request.settled()) {
+          responder.deferUntilSettled(request.replyTo());
         }
         yield submit(
             persisted,
-            new RunInput.Start(c.order(), SecretTagGenerator.generate()),
-            Optional.of(c.replyTo()));
+            new RunInput.Start(request.order(), SecretTagGenerator.generate()),
+            Optional.of(request.replyTo()));
       }
-      case RunCommand.Control c ->
+      case RunCommand.Control request ->
           submit(
               persisted,
-              new RunInput.Control(c.verb(), c.by(), c.reason(), c.task()),
-              Optional.of(c.replyTo()));
-      case RunCommand.Resolve c ->
+              new RunInput.Control(request.verb(), request.by(), request.reason(), request.task()),
+              Optional.of(request.replyTo()));
+      case RunCommand.Resolve request ->
           submit(
               persisted,
               new RunInput.Resolved(
-                  c.task(), c.call(), c.outcome(), c.result(), c.reason(), c.by()),
-              Optional.of(c.replyTo()));
-      case RunCommand.Decide c ->
+                  request.task(),
+                  request.call(),
+                  request.outcome(),
+                  request.result(),
+                  request.reason(),
+                  request.by()),
+              Optional.of(request.replyTo()));
+      case RunCommand.Decide request ->
           submit(
               persisted,
               new RunInput.Decided(
-                  c.approvalId(),
-                  c.decision(),
-                  c.by(),
-                  c.reason(),
-                  c.arguments(),
-                  c.argumentsHash(),
-                  c.via()),
-              Optional.of(c.replyTo()));
-      case RunCommand.Handle c ->
+                  request.approvalId(),
+                  request.decision(),
+                  request.by(),
+                  request.reason(),
+                  request.arguments(),
+                  request.argumentsHash(),
+                  request.via()),
+              Optional.of(request.replyTo()));
+      case RunCommand.Handle request ->
           submit(
               persisted,
-              new RunInput.Handled(c.approvalId(), c.how(), c.by(), c.to(), c.reason()),
-              Optional.of(c.replyTo()));
-      case RunCommand.Deliver c -> deliver(persisted, c);
-      case RunCommand.Performed c -> submit(persisted, performed(c), Optional.empty());
-      case RunCommand.Noticed c ->
-          submit(persisted, new RunInput.GuardrailFindings(c.key(), c.guarded()), Optional.empty());
-      case RunCommand.RequestTool c -> onToolRequest(persisted, c);
-      case RunCommand.Drive c ->
+              new RunInput.Handled(
+                  request.approvalId(),
+                  request.how(),
+                  request.by(),
+                  request.to(),
+                  request.reason()),
+              Optional.of(request.replyTo()));
+      case RunCommand.Deliver request -> deliver(persisted, request);
+      case RunCommand.Performed performed ->
+          submit(persisted, performed(performed), Optional.empty());
+      case RunCommand.Noticed findings ->
           submit(
               persisted,
-              new RunInput.JobRequested(c.wish(), c.by(), c.process(), c.ticket()),
-              Optional.of(c.replyTo()));
-      case RunCommand.Follow c -> {
-        followers.follow(c, persisted.state());
+              new RunInput.GuardrailFindings(findings.key(), findings.guarded()),
+              Optional.empty());
+      case RunCommand.RequestTool request -> onToolRequest(persisted, request);
+      case RunCommand.Drive request ->
+          submit(
+              persisted,
+              new RunInput.JobRequested(
+                  request.wish(), request.by(), request.process(), request.ticket()),
+              Optional.of(request.replyTo()));
+      case RunCommand.Follow request -> {
+        followers.follow(request, persisted.state());
         yield Effect().noReply();
       }
-      case RunCommand.Said c -> {
-        followers.onModelOutput(c, persisted.state());
+      case RunCommand.Said output -> {
+        followers.onModelOutput(output, persisted.state());
         yield Effect().noReply();
       }
-      case RunCommand.Get c -> Effect().reply(c.replyTo(), responder.viewReply(persisted.state()));
-      case RunCommand.Shares c ->
+      case RunCommand.Get request ->
+          Effect().reply(request.replyTo(), responder.viewReply(persisted.state()));
+      case RunCommand.Shares request ->
           Effect()
               .reply(
-                  c.replyTo(),
-                  ConversationProgress.share(run, persisted.state(), c.conversation()));
-      case RunCommand.GetApproval c ->
-          Effect().reply(c.replyTo(), responder.approval(persisted.state(), c.approvalId()));
-      case RunCommand.Await c -> await(persisted.state(), c.replyTo());
-      case RunCommand.Wake c -> wake(persisted.state(), c.seenAt());
+                  request.replyTo(),
+                  ConversationProgress.share(run, persisted.state(), request.conversation()));
+      case RunCommand.GetApproval request ->
+          Effect()
+              .reply(
+                  request.replyTo(), responder.approval(persisted.state(), request.approvalId()));
+      case RunCommand.Await request -> await(persisted.state(), request.replyTo());
+      case RunCommand.Wake request -> wake(persisted.state(), request.seenAt());
       case RunCommand.GoOn handover -> onHandover(handover);
       case RunCommand.Migrate request ->
           migrate(persisted, request, migrator.begin(persisted.state(), request));
@@ -408,33 +427,35 @@ public final class RunEntity
           onReadFailed(failed.command().replyTo(), failed.cause());
       case InternalRunCommand.Due _ -> onTimer(persisted);
       case InternalRunCommand.Flush _ -> flush(persisted);
-      case InternalRunCommand.Ready c -> onLoaded(persisted, c);
-      case InternalRunCommand.NotReady c -> onLoadFailed(c.cause());
-      case InternalRunCommand.Fetched c -> onBlobsFetched(persisted, c);
-      case InternalRunCommand.Reached c -> onDecided(persisted, c.decided());
-      case InternalRunCommand.Broken c -> onDecisionFailed(c.cause());
-      case InternalRunCommand.Stored c -> onBlobsStored(persisted, c.failure());
+      case InternalRunCommand.Ready ready -> onLoaded(persisted, ready);
+      case InternalRunCommand.NotReady failed -> onLoadFailed(failed.cause());
+      case InternalRunCommand.Fetched fetched -> onBlobsFetched(persisted, fetched);
+      case InternalRunCommand.Reached reached -> onDecided(persisted, reached.decided());
+      case InternalRunCommand.Broken failed -> onDecisionFailed(failed.cause());
+      case InternalRunCommand.Stored stored -> onBlobsStored(persisted, stored.failure());
       case InternalRunCommand.StoreAgain _ -> storeBlobs();
-      case InternalRunCommand.Act c -> execute(c);
-      case InternalRunCommand.ActLater c -> executeLater(c);
-      case InternalRunCommand.Again c -> retryEffect(persisted.state(), c.effect());
-      case InternalRunCommand.AgainLater c -> {
-        timers.startSingleTimer(c.key(), new InternalRunCommand.Again(c.effect()), c.delay());
+      case InternalRunCommand.Act act -> execute(act);
+      case InternalRunCommand.ActLater act -> executeLater(act);
+      case InternalRunCommand.Again retry -> retryEffect(persisted.state(), retry.effect());
+      case InternalRunCommand.AgainLater retry -> {
+        timers.startSingleTimer(
+            retry.key(), new InternalRunCommand.Again(retry.effect()), retry.delay());
         yield Effect().noReply();
       }
-      case InternalRunCommand.Subscribed c -> onSubscribed(persisted.state(), c);
-      case InternalRunCommand.ChildFound c ->
+      case InternalRunCommand.Subscribed subscribed -> onSubscribed(persisted.state(), subscribed);
+      case InternalRunCommand.ChildFound found ->
           submit(
               persisted,
               new RunInput.ChildFound(
-                  c.key(),
-                  c.workflow().map(DefinitionCache.ResolvedVersion::ref),
-                  c.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse("")),
+                  found.key(),
+                  found.workflow().map(DefinitionCache.ResolvedVersion::ref),
+                  found.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse("")),
               Optional.empty());
-      case InternalRunCommand.ChildGone c ->
-          submit(persisted, new RunInput.ChildStopped(c.key(), c.how()), Optional.empty());
+      case InternalRunCommand.ChildGone stopped ->
+          submit(
+              persisted, new RunInput.ChildStopped(stopped.key(), stopped.how()), Optional.empty());
       case InternalRunCommand.Noted _ -> Effect().noReply();
-      case InternalRunCommand.Evicted c -> onEvicted(persisted.state(), c.cause());
+      case InternalRunCommand.Evicted evicted -> onEvicted(persisted.state(), evicted.cause());
       case InternalRunCommand.Idle _ -> onIdle(persisted.state());
       case InternalRunCommand.Stop _ -> onStop(persisted.state());
       default -> throw new IllegalArgumentException("Unknown run command: " + command.getClass());
@@ -447,7 +468,7 @@ public final class RunEntity
       PersistedRun persisted, RunInput input, Optional<ActorRef<RunReply>> replyTo) {
     if (queue.isIdle()
         && !phase.isBatchInProgress()
-        && persisted.state().census().awaitsAtMostOneAnswer()) {
+        && persisted.state().index().awaitsAtMostOneAnswer()) {
       queue.addWithoutFlush(input, replyTo);
       return flush(persisted);
     }
@@ -460,24 +481,26 @@ public final class RunEntity
    * than this state.
    */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> deliver(
-      PersistedRun persisted, RunCommand.Deliver c) {
-    if (ListenEventApplier.isAhead(c.subscription(), persisted.state())) {
+      PersistedRun persisted, RunCommand.Deliver request) {
+    if (ListenEventApplier.isAhead(request.subscription(), persisted.state())) {
       passivation.request();
       return Effect()
           .reply(
-              c.replyTo(),
+              request.replyTo(),
               new RunReply.Refused(
                   new Refusal.TooBusy(
                       "The run is reloading its journal. Retry shortly.", Duration.ofSeconds(1))));
     }
     return submit(
-        persisted, new RunInput.Delivered(c.subscription(), c.event()), Optional.of(c.replyTo()));
+        persisted,
+        new RunInput.Delivered(request.subscription(), request.event()),
+        Optional.of(request.replyTo()));
   }
 
   /** A tool call that is already settled is answered at once, without an event batch. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onToolRequest(
-      PersistedRun persisted, RunCommand.RequestTool c) {
-    RunEffectDeriver.abandonOrphan(persisted.state(), c.session(), c.agentKey())
+      PersistedRun persisted, RunCommand.RequestTool request) {
+    RunEffectDeriver.abandonOrphan(persisted.state(), request.session(), request.agentKey())
         .ifPresent(dispatcher::execute);
     persisted.state().live().values().stream()
         .filter(
@@ -486,8 +509,8 @@ public final class RunEntity
                     .asked()
                     .map(
                         origin ->
-                            origin.callId().equals(c.callId())
-                                && origin.session().equals(c.session()))
+                            origin.callId().equals(request.callId())
+                                && origin.session().equals(request.session()))
                     .orElse(false))
         .flatMap(
             execution ->
@@ -497,7 +520,12 @@ public final class RunEntity
     return submit(
         persisted,
         new RunInput.ToolRequested(
-            c.session(), c.agentKey(), c.callId(), c.tool(), c.arguments(), c.memory()),
+            request.session(),
+            request.agentKey(),
+            request.callId(),
+            request.tool(),
+            request.arguments(),
+            request.memory()),
         Optional.empty());
   }
 
@@ -511,9 +539,10 @@ public final class RunEntity
   }
 
   /** Applies a handover before the in-flight calls are decided. */
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onHandover(RunCommand.GoOn c) {
-    c.underWay().forEach(unjournalled::markSent);
-    queue.replaceRecovery(new RunInput.Recovered(c.underWay()));
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onHandover(
+      RunCommand.GoOn handover) {
+    handover.underWay().forEach(unjournalled::markSent);
+    queue.replaceRecovery(new RunInput.Recovered(handover.underWay()));
     return Effect().noReply();
   }
 
@@ -528,7 +557,7 @@ public final class RunEntity
       Set<String> inFlight =
           queue
               .find(RunInput.Recovered.class)
-              .map(RunInput.Recovered::underWay)
+              .map(RunInput.Recovered::inFlight)
               .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
       RunHandover.continueElsewhere(context.getSystem(), run, inFlight, remaining);
     }
@@ -542,8 +571,8 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onSubscribed(
-      RunState state, InternalRunCommand.Subscribed s) {
-    dispatcher.onSubscribed(s);
+      RunState state, InternalRunCommand.Subscribed subscribed) {
+    dispatcher.onSubscribed(subscribed);
     responder.notifyWaiters(state);
     return Effect().noReply();
   }
@@ -584,7 +613,7 @@ public final class RunEntity
             .definitions()
             .byDigest(run.tenant(), digest)
             .thenCombine(
-                dependencies.rulebooks().load(run.tenant(), queue.requiredCatalogVersion()),
+                dependencies.tenantRules().load(run.tenant(), queue.requiredCatalogVersion()),
                 InternalRunCommand.Ready::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
@@ -894,18 +923,18 @@ public final class RunEntity
     }
   }
 
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.Act c) {
-    if (c.resolved().equals(c.effect())) {
-      dispatcher.execute(c.effect());
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.Act act) {
+    if (act.resolved().equals(act.effect())) {
+      dispatcher.execute(act.effect());
     } else {
-      dispatcher.execute(c.resolved(), c.effect());
+      dispatcher.execute(act.resolved(), act.effect());
     }
     return Effect().noReply();
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> executeLater(
-      InternalRunCommand.ActLater c) {
-    dispatcher.executeLater(c.effect());
+      InternalRunCommand.ActLater act) {
+    dispatcher.executeLater(act.effect());
     return Effect().noReply();
   }
 
@@ -980,7 +1009,7 @@ public final class RunEntity
   }
 
   private TenantRules currentRules() {
-    return dependencies.rulebooks().current(run.tenant());
+    return dependencies.tenantRules().current(run.tenant());
   }
 
   private boolean hasTimerSoon(RunState state) {

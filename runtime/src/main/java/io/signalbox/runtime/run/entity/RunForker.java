@@ -71,7 +71,7 @@ final class RunForker {
     }
     RunCommand.Fork request = source.command();
     WorkflowDefinition definition = source.definition().get();
-    TenantRules rules = dependencies.rulebooks().current(run.tenant());
+    TenantRules rules = dependencies.tenantRules().current(run.tenant());
     Instant now = dependencies.clock().instant();
     List<JournalRow<RunEventBatch>> rows = new ArrayList<>();
     PersistedRun copy = persisted;
@@ -181,7 +181,7 @@ final class RunForker {
               return replay;
             })
         .thenCombine(
-            dependencies.rulebooks().load(run.tenant()),
+            dependencies.tenantRules().load(run.tenant()),
             (replay, _) ->
                 new InternalRunCommand.Copied(
                     request,

@@ -83,26 +83,27 @@ final class RunResponder {
   private RunReply replyFor(
       RunInput input, RunState before, List<RunEvent> events, RunState state) {
     return switch (input) {
-      case RunInput.Delivered d ->
-          ListenEventApplier.wasConsumed(d.subscription(), d.event(), before, events)
+      case RunInput.Delivered delivered ->
+          ListenEventApplier.wasConsumed(
+                  delivered.subscription(), delivered.event(), before, events)
               ? new RunReply.Done()
               : new RunReply.Refused(
                   new Refusal.Conflict("The run does not wait for this event.")
                       .withCode(ErrorCode.RUN_STATE_CONFLICT));
-      case RunInput.Decided d ->
-          RunViews.decidedApproval(run, before, events, d.approvalId())
+      case RunInput.Decided decided ->
+          RunViews.decidedApproval(run, before, events, decided.approvalId())
               .<RunReply>map(RunReply.IsApproval::new)
               .orElseGet(() -> viewReply(state));
-      case RunInput.Handled h ->
-          RunViews.decidedApproval(run, before, events, h.approvalId())
-              .or(() -> RunViews.approval(run, state, h.approvalId()))
+      case RunInput.Handled handled ->
+          RunViews.decidedApproval(run, before, events, handled.approvalId())
+              .or(() -> RunViews.approval(run, state, handled.approvalId()))
               .<RunReply>map(RunReply.IsApproval::new)
               .orElseGet(() -> viewReply(state));
       case RunInput.Control _ when state.phase() instanceof RunPhase.Deleted -> new RunReply.Done();
       case RunInput.Start _, RunInput.Control _, RunInput.Resolved _, RunInput.Performed _ ->
           viewReply(state);
       case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
-      case RunInput.JobRequested d -> jobCallReply(d.ticket(), events, state);
+      case RunInput.JobRequested requested -> jobCallReply(requested.ticket(), events, state);
       case RunInput.Forked _, RunInput.GuardrailFindings _ -> viewReply(state);
       case RunInput.ChildFound _, RunInput.ChildStopped _, RunInput.MemoryExceeded _ ->
           viewReply(state);
@@ -136,13 +137,13 @@ final class RunResponder {
 
   void notifyWaiters(RunState state) {
     if (!waiters.isEmpty() && isSettled(state)) {
-      waiters.forEach(w -> w.tell(viewReply(state)));
+      waiters.forEach(waiter -> waiter.tell(viewReply(state)));
       waiters.clear();
     }
   }
 
   private static boolean hasHeldCall(RunState state) {
-    return state.census().outside() > 0
+    return state.index().externalWaits() > 0
         && state.live().values().stream()
             .anyMatch(execution -> execution.work() instanceof TaskState.Held);
   }
@@ -157,8 +158,8 @@ final class RunResponder {
       return true;
     }
     return (status == RunStatus.WAITING || (status == RunStatus.RUNNING && hasHeldCall(state)))
-        && state.census().outside() > 0
+        && state.index().externalWaits() > 0
         && dispatcher.visibleView(RunViews.view(run, state)).waitingFor().stream()
-            .anyMatch(w -> !w.kind().equals("timer") && !w.kind().equals("run"));
+            .anyMatch(wait -> !wait.kind().equals("timer") && !wait.kind().equals("run"));
   }
 }

@@ -158,7 +158,7 @@ public final class ApprovalHandler {
         : approval.decisions().getLast().by()
             + " decided: "
             + approval.decisions().getLast().decision()
-            + approval.decisions().getLast().reason().map(r -> " (" + r + ")").orElse("");
+            + approval.decisions().getLast().reason().map(reason -> " (" + reason + ")").orElse("");
   }
 
   /** Refuses a held call because the rules have changed. */

@@ -168,23 +168,23 @@ final class ApprovalVoteHandler {
         : Optional.empty();
   }
 
-  private void vote(OpenApproval open, RunInput.Decided d) {
+  private void vote(OpenApproval open, RunInput.Decided decided) {
     ApprovalView approval = open.approval();
     // Identical arguments are not an edit, so earlier votes still count.
     Optional<JsonNode> changed =
-        d.arguments().filter(it -> !Optional.of(it).equals(approval.arguments()));
+        decided.arguments().filter(it -> !Optional.of(it).equals(approval.arguments()));
     Optional<String> hash = changed.map(JsonHashes::of).or(approval::argumentsHash);
     Vote vote =
         new Vote(
-            d.decision(),
-            d.by().id(),
-            d.reason(),
+            decided.decision(),
+            decided.by().id(),
+            decided.reason(),
             context.now,
             hash,
-            d.via(),
-            approval.approvers().stream().anyMatch(d.by()::matches)
+            decided.via(),
+            approval.approvers().stream().anyMatch(decided.by()::matches)
                 ? Optional.empty()
-                : ApprovalRules.delegator(approval, d.by()));
+                : ApprovalRules.delegator(approval, decided.by()));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
     context.record(

@@ -233,7 +233,7 @@ final class CallHandler {
             target,
             arguments,
             // A definition that is already in the journal is not written again.
-            tool.filter(t -> !t.equals(context.state().tools().get(t.name()))),
+            tool.filter(current -> !current.equals(context.state().tools().get(current.name()))),
             policy,
             CallLeases.expiry(context, kind, tool),
             Optional.empty(),
@@ -258,7 +258,8 @@ final class CallHandler {
             call.kind(),
             call.target(),
             call.arguments(),
-            call.tool().filter(t -> !t.equals(context.state().tools().get(t.name()))),
+            call.tool()
+                .filter(current -> !current.equals(context.state().tools().get(current.name()))),
             call.onUnknownOutcome(),
             CallLeases.expiry(context, call.kind(), call.tool()),
             Optional.of(reason),

@@ -57,7 +57,10 @@ final class CompensationHandler {
 
   /** Binds the variables of a compensation. */
   static void bind(CompensableTask entry, Map<String, JsonNode> variables) {
-    entry.variables().properties().forEach(v -> variables.putIfAbsent(v.getKey(), v.getValue()));
+    entry
+        .variables()
+        .properties()
+        .forEach(variable -> variables.putIfAbsent(variable.getKey(), variable.getValue()));
     ObjectNode compensated = Json.object().put("task", entry.task());
     compensated.set("input", entry.input());
     compensated.set("output", entry.output());
@@ -156,7 +159,10 @@ final class CompensationHandler {
   private record CompensationScope(Optional<TaskExecution> attempt) {
     boolean covers(CompensableTask entry) {
       return attempt
-          .map(t -> entry.within().contains(t.id()) && entry.task().startsWith(t.task() + "/try/"))
+          .map(
+              attempt ->
+                  entry.within().contains(attempt.id())
+                      && entry.task().startsWith(attempt.task() + "/try/"))
           .orElse(true);
     }
   }

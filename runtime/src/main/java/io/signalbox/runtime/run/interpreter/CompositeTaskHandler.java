@@ -144,7 +144,7 @@ final class CompositeTaskHandler {
       startBranches(execution, work, task.branches());
     } else if (execution.children().isEmpty()) {
       ArrayNode outputs = JsonNodeFactory.instance.arrayNode();
-      task.branches().forEach(b -> outputs.add(result(work, b.pointer())));
+      task.branches().forEach(branch -> outputs.add(result(work, branch.pointer())));
       context.complete(execution, outputs, false, Optional.empty());
     }
   }

@@ -66,12 +66,12 @@ final class ControlFlowEvaluator {
 
   /** Whether the loop's {@code while} holds for the item at this index. */
   boolean loopContinues(RunState state, TaskExecution execution, WorkflowTask.For loop, int index) {
-    TaskState.Loop w = (TaskState.Loop) execution.work();
+    TaskState.Loop work = (TaskState.Loop) execution.work();
     Map<String, JsonNode> variables = ExpressionVariables.of(run, definition, state, execution);
-    variables.put(loop.each(), w.items().path(index));
+    variables.put(loop.each(), work.items().path(index));
     variables.put(loop.at(), IntNode.valueOf(index));
     return loop.whilst()
-        .map(condition -> Expressions.isTrue(condition, w.cursor().value(), variables))
+        .map(condition -> Expressions.isTrue(condition, work.cursor().value(), variables))
         .orElse(true);
   }
 

@@ -45,11 +45,11 @@ import java.util.function.Predicate;
  * next flow directive, in one place.
  */
 public final class DecisionContext {
-  public final RunId run;
-  public final WorkflowDefinition definition;
+  final RunId run;
+  final WorkflowDefinition definition;
   final TenantRules rules;
   final Bounds bounds;
-  public final Instant now;
+  final Instant now;
   private final BooleanSupplier shouldYield;
   final CompositeTaskHandler composites = new CompositeTaskHandler(this);
   final LeafTaskHandler leaves = new LeafTaskHandler(this);
@@ -131,7 +131,7 @@ public final class DecisionContext {
    * after a stop.
    */
   void scheduleAll() {
-    state.census().movable().forEach(this::schedule);
+    state.index().runnable().forEach(this::schedule);
   }
 
   /** Advances all scheduled executions as far as they can go without external input. */
@@ -166,7 +166,7 @@ public final class DecisionContext {
       value = definition.inputFrom().map(from -> transform(from, request.input(), variables));
       JsonNode input = value.orElse(request.input());
       at = "/timeout";
-      deadline = definition.timeout().map(t -> now.plus(duration(t, input, variables)));
+      deadline = definition.timeout().map(timeout -> now.plus(duration(timeout, input, variables)));
     } catch (ExpressionException | IllegalArgumentException e) {
       error = Optional.of(toWorkflowError(e, at));
     }
@@ -184,7 +184,8 @@ public final class DecisionContext {
             tag,
             request.caller(),
             request.trace()));
-    error.ifPresentOrElse(e -> record(new RunEvent.RunFaulted(e)), () -> schedule(RunState.ROOT));
+    error.ifPresentOrElse(
+        failure -> record(new RunEvent.RunFaulted(failure)), () -> schedule(RunState.ROOT));
   }
 
   private void advance(TaskExecution execution) {
@@ -234,7 +235,7 @@ public final class DecisionContext {
               execution,
               unknown
                   .answer()
-                  .map(said -> error(execution, said))
+                  .map(failure -> error(execution, failure))
                   .orElseGet(
                       () ->
                           faults
@@ -291,7 +292,7 @@ public final class DecisionContext {
       }
       variables.put("input", effectiveInput);
       Optional<Instant> deadline =
-          step.timeout().map(t -> now.plus(duration(t, effectiveInput, variables)));
+          step.timeout().map(timeout -> now.plus(duration(timeout, effectiveInput, variables)));
       Optional<JsonNode> items = Optional.empty();
       if (step.task() instanceof WorkflowTask.For loop) {
         items = Optional.of(checkLoopSize(items("for", loop.in(), effectiveInput, variables)));
@@ -436,13 +437,13 @@ public final class DecisionContext {
     }
   }
 
-  /** Fails if a schema is declared at this place and the value violates it. */
-  void validateSchema(String pointer, String place, JsonNode value) {
+  /** Fails if a schema is declared for this section of the task and the value violates it. */
+  void validateSchema(String pointer, String section, JsonNode value) {
     DataSchemaValidator.of(definition)
-        .validate(pointer, place, value)
+        .validate(pointer, section, value)
         .ifPresent(
             reason -> {
-              throw place.equals("output")
+              throw section.equals("output")
                   ? new OutputSchemaException(reason)
                   : new IllegalArgumentException(reason);
             });

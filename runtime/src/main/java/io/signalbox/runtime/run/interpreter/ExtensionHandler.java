@@ -52,7 +52,7 @@ final class ExtensionHandler {
         .filter(extension -> extension.extendsKind(kind))
         .filter(
             extension ->
-                extension.when().map(w -> Expressions.isTrue(w, input, visible)).orElse(true))
+                extension.when().map(when -> Expressions.isTrue(when, input, visible)).orElse(true))
         .map(WorkflowExtension::pointer)
         .toList();
   }
@@ -63,13 +63,13 @@ final class ExtensionHandler {
         && taskLists(execution, true).findAny().isPresent();
   }
 
-  void advance(TaskExecution execution, TaskState.Extending w) {
+  void advance(TaskExecution execution, TaskState.Extending extending) {
     if (!execution.children().isEmpty()) {
       return;
     }
-    StepCursor cursor = w.cursor();
+    StepCursor cursor = extending.cursor();
     Optional<StepList> current =
-        taskLists(execution, w.result().isPresent())
+        taskLists(execution, extending.result().isPresent())
             .filter(list -> list.pointer().equals(cursor.steps()))
             .findFirst();
     Next next =
@@ -79,24 +79,27 @@ final class ExtensionHandler {
       case Next.Stop _ -> context.composites.end(execution, cursor.value());
       case Next.Done(boolean exited) when exited ->
           context.settle(execution, cursor.value(), false, Optional.empty());
-      case Next.Done _ -> proceed(execution, w);
+      case Next.Done _ -> proceed(execution, extending);
     }
   }
 
-  private void proceed(TaskExecution execution, TaskState.Extending w) {
+  private void proceed(TaskExecution execution, TaskState.Extending extending) {
     Optional<StepList> following =
-        taskLists(execution, w.result().isPresent())
+        taskLists(execution, extending.result().isPresent())
             .dropWhile(
-                list -> !w.cursor().steps().isEmpty() && !list.pointer().equals(w.cursor().steps()))
-            .skip(w.cursor().steps().isEmpty() ? 0 : 1)
+                list ->
+                    !extending.cursor().steps().isEmpty()
+                        && !list.pointer().equals(extending.cursor().steps()))
+            .skip(extending.cursor().steps().isEmpty() ? 0 : 1)
             .findFirst();
     if (following.isPresent()) {
       context.record(
           new RunEvent.ExtensionStarted(
               execution.id(), execution.task(), following.get().pointer()));
       context.schedule(execution.id());
-    } else if (w.result().isPresent()) {
-      context.settle(execution, w.result().get().output(), true, w.result().get().then());
+    } else if (extending.result().isPresent()) {
+      context.settle(
+          execution, extending.result().get().output(), true, extending.result().get().then());
     } else {
       context.record(new RunEvent.TaskEntered(execution.id(), execution.task()));
       context.schedule(execution.id());

@@ -139,7 +139,7 @@ final class HeldCallHandler {
 
   /** Omits a definition that the run has already recorded. */
   private Optional<ToolDefinition> unlessRecorded(Optional<ToolDefinition> tool) {
-    return tool.filter(t -> !t.equals(context.state().tools().get(t.name())));
+    return tool.filter(current -> !current.equals(context.state().tools().get(current.name())));
   }
 
   /** Holds the same call in a fork of the run, under the given key. */

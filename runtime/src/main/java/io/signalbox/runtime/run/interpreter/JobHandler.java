@@ -78,7 +78,7 @@ public final class JobHandler {
                       + " a job of its own.")
               .withCode(ErrorCode.JOB_IN_USE));
     }
-    return switch (it.wish()) {
+    return switch (it.request()) {
       case JobRequest.End _ -> {
         end(job, it.by());
         yield context.runScheduled();

@@ -74,17 +74,17 @@ final class LeafTaskHandler {
 
   private void raise(
       TaskExecution execution, WorkflowTask.Raise task, Map<String, JsonNode> variables) {
-    JsonNode e = Expressions.evaluateTemplate(task.error(), execution.input(), variables);
+    JsonNode error = Expressions.evaluateTemplate(task.error(), execution.input(), variables);
     Optional<String> detail =
-        e.hasNonNull("detail") ? Optional.of(e.get("detail").asText()) : Optional.empty();
+        error.hasNonNull("detail") ? Optional.of(error.get("detail").asText()) : Optional.empty();
     context.faults.raise(
         execution,
         new WorkflowError(
-                e.path("type").asText("about:blank"),
-                e.path("status").asInt(500),
-                e.path("title").asText("Error"),
+                error.path("type").asText("about:blank"),
+                error.path("status").asInt(500),
+                error.path("title").asText("Error"),
                 detail,
-                e.path("instance").asText(execution.task()))
+                error.path("instance").asText(execution.task()))
             .withCode(ErrorCode.ERROR_RAISED),
         Optional.empty());
   }

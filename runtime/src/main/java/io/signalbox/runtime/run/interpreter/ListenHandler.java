@@ -38,38 +38,38 @@ import java.util.TreeSet;
  * when listening ends.
  */
 final class ListenHandler {
-  private final DecisionContext turn;
+  private final DecisionContext context;
 
   ListenHandler(DecisionContext context) {
-    this.turn = context;
+    this.context = context;
   }
 
   void begin(TaskExecution execution, WorkflowTask.Listen task, Map<String, JsonNode> variables) {
     EventConsumption to = EventFilterResolver.resolve(task.to(), execution.input(), variables);
-    turn.record(
+    context.record(
         new RunEvent.ListenStarted(
             execution.id(),
             execution.task(),
-            turn.run.id() + "-" + execution.id(),
+            context.run.id() + "-" + execution.id(),
             to.filters().getFirst(),
             Optional.of(new ListenSpec(to, task.read(), task.foreach().isPresent()))));
   }
 
   Decision onDelivered(RunInput.Delivered delivery) {
-    if (turn.state().phase() instanceof RunPhase.Faulted) {
-      return turn.runScheduled();
+    if (context.state().phase() instanceof RunPhase.Faulted) {
+      return context.runScheduled();
     }
-    for (TaskExecution execution : List.copyOf(turn.state().live().values())) {
+    for (TaskExecution execution : List.copyOf(context.state().live().values())) {
       switch (execution.work()) {
         case TaskState.Listening work when work.subscription().equals(delivery.subscription()) -> {
-          turn.record(
+          context.record(
               new RunEvent.EventReceived(
                   execution.id(), execution.task(), delivery.event(), Optional.empty()));
-          turn.schedule(execution.id());
+          context.schedule(execution.id());
         }
         case TaskState.Consuming work
             when work.subscription().equals(delivery.subscription()) && !work.closed() -> {
-          if (work.queue().size() >= turn.bounds.eventsQueued()) {
+          if (work.queue().size() >= context.bounds.eventsQueued()) {
             return Decision.refused(
                 new Refusal.TooBusy(
                         "Task " + execution.task() + " has too many events to process.",
@@ -81,7 +81,7 @@ final class ListenHandler {
         default -> {} // This execution does not listen for the event.
       }
     }
-    return turn.runScheduled();
+    return context.runScheduled();
   }
 
   /**
@@ -89,8 +89,8 @@ final class ListenHandler {
    * and has not received it.
    */
   void deliverOwnEvent(long emitter, CloudEvent event) {
-    for (long id : new TreeSet<>(turn.state().live().keySet()).headSet(emitter)) {
-      TaskExecution execution = turn.state().live().get(id);
+    for (long id : new TreeSet<>(context.state().live().keySet()).headSet(emitter)) {
+      TaskExecution execution = context.state().live().get(id);
       if (execution != null
           && execution.work() instanceof TaskState.Consuming work
           && !work.closed()) {
@@ -104,31 +104,34 @@ final class ListenHandler {
       return;
     }
     Map<String, JsonNode> variables =
-        ExpressionVariables.of(turn.run, turn.definition, turn.state(), execution);
+        ExpressionVariables.of(context.run, context.definition, context.state(), execution);
     JsonNode envelope = event.toJson();
     try {
       Optional<ListenMatch> matched = match(work, event, envelope, variables);
       if (matched.isPresent()) {
-        if (work.seen().size() >= turn.bounds.eventsPerListen()) {
-          turn.faults.raise(
+        if (work.seen().size() >= context.bounds.eventsPerListen()) {
+          context.faults.raise(
               execution,
-              turn.faults
+              context
+                  .faults
                   .runtimeError(tooManyEventsMessage(), execution.task())
                   .withCode(ErrorCode.LIMIT_EXCEEDED),
               Optional.empty());
           return;
         }
-        turn.record(new RunEvent.EventReceived(execution.id(), execution.task(), event, matched));
-        turn.schedule(execution.id());
+        context.record(
+            new RunEvent.EventReceived(execution.id(), execution.task(), event, matched));
+        context.schedule(execution.id());
       }
     } catch (ExpressionException e) {
-      turn.faults.raise(execution, turn.toWorkflowError(e, execution.task()), Optional.empty());
+      context.faults.raise(
+          execution, context.toWorkflowError(e, execution.task()), Optional.empty());
     }
   }
 
   private String tooManyEventsMessage() {
     return "A listen task consumes at most %d events (signalbox.runtime.runs.events-per-listen). End it earlier and start it again."
-        .formatted(turn.bounds.eventsPerListen());
+        .formatted(context.bounds.eventsPerListen());
   }
 
   /** Finds the filter that matches the event. Filters that end the listening take precedence. */
@@ -223,7 +226,7 @@ final class ListenHandler {
     if (work.index() >= 0) {
       SubscriptionIterator each = foreach(execution);
       if (each.body().isPresent()) {
-        turn.composites.advanceList(
+        context.composites.advanceList(
             execution,
             each.body().get(),
             work.cursor(),
@@ -232,16 +235,16 @@ final class ListenHandler {
         processed(execution, work, each, false);
       }
     } else if (!work.queue().isEmpty()) {
-      turn.record(
+      context.record(
           new RunEvent.IterationStarted(execution.id(), execution.task(), work.done().size()));
-      turn.schedule(execution.id());
+      context.schedule(execution.id());
     } else if (work.closed()) {
-      turn.complete(execution, ListenEventApplier.output(work), true, Optional.empty());
+      context.complete(execution, ListenEventApplier.output(work), true, Optional.empty());
     }
   }
 
   private SubscriptionIterator foreach(TaskExecution execution) {
-    return ((WorkflowTask.Listen) turn.step(execution.task()).task())
+    return ((WorkflowTask.Listen) context.step(execution.task()).task())
         .foreach()
         .orElseThrow(() -> new IllegalStateException(execution.task() + " has no 'foreach'"));
   }
@@ -259,24 +262,26 @@ final class ListenHandler {
       boolean exited) {
     JsonNode raw = work.cursor().value();
     Map<String, JsonNode> variables =
-        ExpressionVariables.of(turn.run, turn.definition, turn.state(), execution);
+        ExpressionVariables.of(context.run, context.definition, context.state(), execution);
     try {
       variables.put("output", raw);
       Optional<JsonNode> transformed =
-          each.outputAs().map(as -> turn.transform(as, raw, variables));
+          each.outputAs().map(as -> context.transform(as, raw, variables));
       JsonNode output = transformed.orElse(raw);
       variables.put("output", output);
-      Optional<JsonNode> context = each.exportAs().map(as -> turn.transform(as, output, variables));
-      context.ifPresent(it -> variables.put("context", it));
+      Optional<JsonNode> exported =
+          each.exportAs().map(as -> context.transform(as, output, variables));
+      exported.ifPresent(it -> variables.put("context", it));
       List<JsonNode> done = new ArrayList<>(work.done());
       done.add(output);
       boolean last = exited || (!work.closed() && untilHolds(work, done, variables));
-      turn.record(
+      context.record(
           new RunEvent.EventProcessed(
-              execution.id(), execution.task(), work.index(), transformed, context, last));
-      turn.schedule(execution.id());
+              execution.id(), execution.task(), work.index(), transformed, exported, last));
+      context.schedule(execution.id());
     } catch (ExpressionException e) {
-      turn.faults.raise(execution, turn.toWorkflowError(e, execution.task()), Optional.empty());
+      context.faults.raise(
+          execution, context.toWorkflowError(e, execution.task()), Optional.empty());
     }
   }
 }

@@ -60,7 +60,9 @@ final class MapTaskHandler {
       return false;
     }
     double max =
-        task.tolerate().map(t -> t < 1 ? t * work.items().size() : t).orElse(Double.MAX_VALUE);
+        task.tolerate()
+            .map(tolerated -> tolerated < 1 ? tolerated * work.items().size() : tolerated)
+            .orElse(Double.MAX_VALUE);
     return work.failed() + 1 <= max;
   }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class MigrationChecker {
   private final WorkflowDefinition was;
   private final WorkflowDefinition now;
-  private final ControlFlowEvaluator steering;
+  private final ControlFlowEvaluator controlFlow;
   private RunState state = RunState.UNSTARTED;
   private boolean hasBlobs;
   private Optional<Difference> found = Optional.empty();
@@ -56,7 +56,7 @@ public final class MigrationChecker {
   public MigrationChecker(RunId run, WorkflowDefinition was, WorkflowDefinition now) {
     this.was = was;
     this.now = now;
-    this.steering = new ControlFlowEvaluator(run, now);
+    this.controlFlow = new ControlFlowEvaluator(run, now);
   }
 
   public RunState state() {
@@ -89,19 +89,20 @@ public final class MigrationChecker {
 
   private Optional<Difference> check(RunEvent event) {
     return switch (event) {
-      case RunEvent.TaskStarted f -> started(f);
-      case RunEvent.TaskSkipped f -> skipped(f);
-      case RunEvent.TaskExtended f -> extended(f);
-      case RunEvent.TaskCompleted f -> completed(f);
-      case RunEvent.TaskFaulted f -> checkCatchFilters(f.id());
-      case RunEvent.ItemFaulted f -> checkCatchFilters(f.id());
-      case RunEvent.IterationStarted f -> iterated(f);
-      case RunEvent.ItemCompleted f -> checkListEnded(state.get(f.id()), "the item was done");
-      case RunEvent.ErrorCaught f -> caught(f);
-      case RunEvent.RetryScheduled f -> retried(f);
-      case RunEvent.CompensationStarted f -> checkCompensation(f);
-      case RunEvent.CompensationCompleted f ->
-          checkListEnded(state.get(f.id()), "the compensation was done");
+      case RunEvent.TaskStarted started -> started(started);
+      case RunEvent.TaskSkipped skipped -> skipped(skipped);
+      case RunEvent.TaskExtended extended -> extended(extended);
+      case RunEvent.TaskCompleted completed -> completed(completed);
+      case RunEvent.TaskFaulted faulted -> checkCatchFilters(faulted.id());
+      case RunEvent.ItemFaulted faulted -> checkCatchFilters(faulted.id());
+      case RunEvent.IterationStarted started -> iterated(started);
+      case RunEvent.ItemCompleted completed ->
+          checkListEnded(state.get(completed.id()), "the item was done");
+      case RunEvent.ErrorCaught caught -> caught(caught);
+      case RunEvent.RetryScheduled scheduled -> retried(scheduled);
+      case RunEvent.CompensationStarted started -> checkCompensation(started);
+      case RunEvent.CompensationCompleted completed ->
+          checkListEnded(state.get(completed.id()), "the compensation was done");
       default -> Optional.empty(); // No other event depends on the definition alone.
     };
   }
@@ -146,7 +147,7 @@ public final class MigrationChecker {
       return Optional
           .empty(); // Branches, extensions and event handlers are outside the run's main sequence.
     }
-    CompositeTaskHandler.Next next = steering.next(state, enclosing);
+    CompositeTaskHandler.Next next = controlFlow.next(state, enclosing);
     return next instanceof CompositeTaskHandler.Next.Run(WorkflowStep step)
             && step.pointer().equals(task)
         ? Optional.empty()
@@ -163,7 +164,7 @@ public final class MigrationChecker {
       return notComparable(step.pointer());
     }
     try {
-      boolean runs = steering.conditionHolds(state, state.get(parent), step);
+      boolean runs = controlFlow.conditionHolds(state, state.get(parent), step);
       return runs == ran
           ? Optional.empty()
           : differs(
@@ -210,7 +211,7 @@ public final class MigrationChecker {
 
   /** Checks that the execution's task list has no further task. */
   private Optional<Difference> checkListEnded(TaskExecution execution, String happened) {
-    CompositeTaskHandler.Next next = steering.next(state, execution);
+    CompositeTaskHandler.Next next = controlFlow.next(state, execution);
     return next instanceof CompositeTaskHandler.Next.Run
         ? differs(execution.task(), happened, ControlFlowEvaluator.text(next))
         : Optional.empty();
@@ -219,7 +220,7 @@ public final class MigrationChecker {
   private Optional<Difference> checkLoopEnded(TaskExecution execution, WorkflowTask.For loop) {
     TaskState.Loop work = (TaskState.Loop) execution.work();
     if (work.index() >= 0) {
-      CompositeTaskHandler.Next next = steering.next(state, execution);
+      CompositeTaskHandler.Next next = controlFlow.next(state, execution);
       if (next instanceof CompositeTaskHandler.Next.Run) {
         return differs(execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
       }
@@ -233,7 +234,7 @@ public final class MigrationChecker {
     }
     return more
             && !loop.whilst().equals(oldWhileCondition(execution))
-            && steering.loopContinues(state, execution, loop, work.index() + 1)
+            && controlFlow.loopContinues(state, execution, loop, work.index() + 1)
         ? differs(execution.task(), "the loop was done", "it continues")
         : Optional.empty();
   }
@@ -245,7 +246,7 @@ public final class MigrationChecker {
       return differs(event.task(), "a loop", "there is none");
     }
     if (event.index() > 0) {
-      CompositeTaskHandler.Next next = steering.next(state, execution);
+      CompositeTaskHandler.Next next = controlFlow.next(state, execution);
       boolean iterationEnded =
           next instanceof CompositeTaskHandler.Next.Done(boolean exited) && !exited;
       if (!iterationEnded) {
@@ -258,7 +259,7 @@ public final class MigrationChecker {
     if (hasBlobs) {
       return notComparable(event.task());
     }
-    return steering.loopContinues(state, execution, loop, event.index())
+    return controlFlow.loopContinues(state, execution, loop, event.index())
         ? Optional.empty()
         : differs(event.task(), "the next round began", "its condition does not hold");
   }
@@ -287,7 +288,7 @@ public final class MigrationChecker {
       return notComparable(step.pointer());
     }
     try {
-      Optional<FlowDirective> flow = steering.choose(state, execution, choice);
+      Optional<FlowDirective> flow = controlFlow.choose(state, execution, choice);
       return flow.equals(then)
           ? Optional.empty()
           : differs(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
@@ -362,14 +363,17 @@ public final class MigrationChecker {
 
   private static Object filter(WorkflowDefinition definition, TaskExecution execution) {
     return caughtBy(definition, execution.task())
-        .<Object>map(c -> List.of(c.with(), c.as(), c.when(), c.exceptWhen()))
+        .<Object>map(
+            clause -> List.of(clause.with(), clause.as(), clause.when(), clause.exceptWhen()))
         .orElse("");
   }
 
   private static Object limits(WorkflowDefinition definition, String task) {
     return caughtBy(definition, task)
         .flatMap(CatchClause::retry)
-        .<Object>map(r -> List.of(r.when(), r.exceptWhen(), r.maxAttempts(), r.maxDuration()))
+        .<Object>map(
+            retry ->
+                List.of(retry.when(), retry.exceptWhen(), retry.maxAttempts(), retry.maxDuration()))
         .orElse("");
   }
 

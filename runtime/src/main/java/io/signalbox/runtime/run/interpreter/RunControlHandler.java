@@ -85,7 +85,7 @@ final class RunControlHandler {
   /** Returns whether the run has ended and has no child runs left to cancel. */
   private static boolean isFinished(RunState state) {
     return RunViews.status(state).ended()
-        && state.census().children() == 0
+        && state.index().children() == 0
         && !(state.phase() instanceof RunPhase.Deleted);
   }
 

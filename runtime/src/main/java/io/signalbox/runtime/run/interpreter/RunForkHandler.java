@@ -232,7 +232,10 @@ final class RunForkHandler {
             approval.quorum(),
             approval.expires().map(at -> at.plus(elapsed)),
             approval.escalate().stream()
-                .map(e -> new ApprovalView.Escalation(e.at().plus(elapsed), e.to(), e.channels()))
+                .map(
+                    step ->
+                        new ApprovalView.Escalation(
+                            step.at().plus(elapsed), step.to(), step.channels()))
                 .toList(),
             List.of(),
             approval.terms()));

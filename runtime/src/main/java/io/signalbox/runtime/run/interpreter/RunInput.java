@@ -137,7 +137,7 @@ public sealed interface RunInput {
   /**
    * The run's data takes {@code bytes} of memory, which exceeds the given bound and its maximum.
    */
-  record MemoryExceeded(long bytes, Bound bound, long most) implements RunInput {
+  record MemoryExceeded(long bytes, Bound bound, long maxBytes) implements RunInput {
     /** The memory limit that was exceeded. */
     public enum Bound {
       RUN,
@@ -147,7 +147,7 @@ public sealed interface RunInput {
   }
 
   /** A request to a job. */
-  record JobRequested(JobRequest wish, String by, Optional<String> process, String ticket)
+  record JobRequested(JobRequest request, String by, Optional<String> process, String ticket)
       implements RunInput {}
 
   /** Time has passed, so due work is executed. */
@@ -156,11 +156,11 @@ public sealed interface RunInput {
   /**
    * The run was recovered, so the outcome of its in-flight calls is unknown.
    *
-   * @param underWay the keys of the calls that are exempt because their executor is still alive
+   * @param inFlight the keys of the calls that are exempt because their executor is still alive
    */
-  record Recovered(Set<String> underWay) implements RunInput {
+  record Recovered(Set<String> inFlight) implements RunInput {
     public Recovered {
-      underWay = Set.copyOf(underWay);
+      inFlight = Set.copyOf(inFlight);
     }
 
     /** Creates a recovery with no surviving calls. */

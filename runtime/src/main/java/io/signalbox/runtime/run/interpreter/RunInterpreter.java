@@ -156,21 +156,22 @@ public final class RunInterpreter {
     FreezeRules.applyFreezes(context);
     return switch (input) {
       case RunInput.Start start -> start(context, start.order(), start.tag());
-      case RunInput.Control c -> RunControlHandler.decide(context, c);
-      case RunInput.Performed p -> context.calls.onOutcome(p);
-      case RunInput.GuardrailFindings n -> context.guards.onFindings(n);
-      case RunInput.Delivered d -> context.listeners.onDelivered(d);
-      case RunInput.Decided d -> context.voting.onDecision(d);
-      case RunInput.Handled h -> context.voting.onAction(h);
-      case RunInput.Resolved r -> context.unknownOutcomes.onResolved(r);
+      case RunInput.Control control -> RunControlHandler.decide(context, control);
+      case RunInput.Performed performed -> context.calls.onOutcome(performed);
+      case RunInput.GuardrailFindings findings -> context.guards.onFindings(findings);
+      case RunInput.Delivered delivered -> context.listeners.onDelivered(delivered);
+      case RunInput.Decided decided -> context.voting.onDecision(decided);
+      case RunInput.Handled handled -> context.voting.onAction(handled);
+      case RunInput.Resolved resolved -> context.unknownOutcomes.onResolved(resolved);
       case RunInput.ToolRequested wanted -> context.calls.onToolRequest(wanted);
       case RunInput.Forked fork -> new RunForkHandler(context).onForked(fork);
       case RunInput.ChildFound fork -> context.children.onWorkflowFound(fork);
-      case RunInput.ChildStopped g -> context.children.onChildGone(g);
-      case RunInput.MemoryExceeded o -> context.faults.onMemoryExceeded(o);
-      case RunInput.JobRequested d -> context.jobs.onRequest(d);
+      case RunInput.ChildStopped stopped -> context.children.onChildGone(stopped);
+      case RunInput.MemoryExceeded exceeded -> context.faults.onMemoryExceeded(exceeded);
+      case RunInput.JobRequested requested -> context.jobs.onRequest(requested);
       case RunInput.Tick _ -> context.timers.tick();
-      case RunInput.Recovered r -> context.unknownOutcomes.onRecovered(r.underWay());
+      case RunInput.Recovered recovered ->
+          context.unknownOutcomes.onRecovered(recovered.inFlight());
     };
   }
 

@@ -119,9 +119,9 @@ final class TaskErrorHandler {
           switch (it.bound()) {
             case RUN ->
                 "more than %d MiB (signalbox.runtime.runs.max-data-bytes)"
-                    .formatted(it.most() >> 20);
-            case TENANT -> sharedLimitMessage("its tenant's runs", it.most(), "tenant");
-            case NODE -> sharedLimitMessage("all runs", it.most(), "node");
+                    .formatted(it.maxBytes() >> 20);
+            case TENANT -> sharedLimitMessage("its tenant's runs", it.maxBytes(), "tenant");
+            case NODE -> sharedLimitMessage("all runs", it.maxBytes(), "node");
           };
       faultRun(
           runtimeError(
@@ -221,7 +221,9 @@ final class TaskErrorHandler {
           task.caught()
               .retry()
               .flatMap(WorkflowRetryPolicy::attemptDuration)
-              .map(d -> context.now.plus(context.duration(d, execution.input(), variables)));
+              .map(
+                  declared ->
+                      context.now.plus(context.duration(declared, execution.input(), variables)));
       context.record(
           new RunEvent.TaskRetried(execution.id(), execution.task(), trying.retries(), until));
       context.schedule(execution.id());
@@ -293,7 +295,7 @@ final class TaskErrorHandler {
     }
     Duration delay =
         RetryDelays.delayBefore(
-            attempt, policy, d -> context.duration(d, execution.input(), variables));
+            attempt, policy, declared -> context.duration(declared, execution.input(), variables));
     Duration jittered = delay.plus(jitter(policy, execution, variables));
     Duration requested = after.orElse(Duration.ZERO);
     Instant at = context.now.plus(requested.compareTo(jittered) > 0 ? requested : jittered);
@@ -301,9 +303,11 @@ final class TaskErrorHandler {
         policy
             .maxDuration()
             .map(
-                d ->
+                declared ->
                     at.isAfter(
-                        trying.since().plus(context.duration(d, execution.input(), variables))))
+                        trying
+                            .since()
+                            .plus(context.duration(declared, execution.input(), variables))))
             .orElse(false);
     return exceedsLimit ? Optional.empty() : Optional.of(at);
   }
@@ -320,7 +324,7 @@ final class TaskErrorHandler {
     long from =
         policy
             .jitterFrom()
-            .map(d -> context.duration(d, execution.input(), variables))
+            .map(declared -> context.duration(declared, execution.input(), variables))
             .orElse(Duration.ZERO)
             .toMillis();
     long to = context.duration(policy.jitterTo().get(), execution.input(), variables).toMillis();

@@ -26,7 +26,7 @@ public final class TimerHandler {
     if (!(context.state().phase() instanceof RunPhase.Running)) {
       return context.runScheduled();
     }
-    for (long id : context.state().census().dueExecutions(context.now)) {
+    for (long id : context.state().index().dueExecutions(context.now)) {
       TaskExecution execution = context.state().live().get(id);
       if (execution != null && context.state().phase() instanceof RunPhase.Running) {
         fireDue(execution);

@@ -317,7 +317,7 @@ public final class UnknownOutcomeHandler {
             resolution.by(),
             resolution.reason()));
     outcome.ifPresentOrElse(
-        o -> context.calls.settle(execution, call, o, "person"),
+        result -> context.calls.settle(execution, call, result, "person"),
         () -> resend(execution, call, "a person resolved it with a retry"));
     return context.runScheduled();
   }
@@ -327,9 +327,9 @@ public final class UnknownOutcomeHandler {
     SortedMap<String, TaskExecution> asked = new TreeMap<>();
     for (TaskExecution execution : context.state().live().values()) {
       if (execution.task().equals(task)
-          && execution.work() instanceof TaskState.Calling c
-          && c.stage() == Stage.ASKING) {
-        asked.put(c.key(), execution);
+          && execution.work() instanceof TaskState.Calling calling
+          && calling.stage() == Stage.ASKING) {
+        asked.put(calling.key(), execution);
       }
     }
     return asked;

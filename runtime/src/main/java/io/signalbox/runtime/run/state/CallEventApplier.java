@@ -167,12 +167,12 @@ public final class CallEventApplier {
    * have one.
    */
   public static TaskState upgradeSnapshot(TaskState work) {
-    if (work instanceof TaskState.Calling w
-        && w.sentUntil().isEmpty()
-        && w.doubts() == 0
-        && !w.kind().durable()
-        && (w.attempt() > 1 || w.stage() != Stage.SENT)) {
-      return w.withUnknownAttempts(1);
+    if (work instanceof TaskState.Calling calling
+        && calling.sentUntil().isEmpty()
+        && calling.doubts() == 0
+        && !calling.kind().durable()
+        && (calling.attempt() > 1 || calling.stage() != Stage.SENT)) {
+      return calling.withUnknownAttempts(1);
     }
     return work;
   }

@@ -74,11 +74,11 @@ public final class ChildRunEventApplier {
 
   /** Returns the child run that the task waits for, once it is pinned. */
   public static Optional<String> awaitedChild(TaskState work) {
-    return work instanceof TaskState.Calling w
-            && w.kind() == CallKind.WORKFLOW
-            && w.arguments().path("await").asBoolean(true)
-            && w.arguments().has("run")
-        ? Optional.of(w.arguments().path("run").asText())
+    return work instanceof TaskState.Calling calling
+            && calling.kind() == CallKind.WORKFLOW
+            && calling.arguments().path("await").asBoolean(true)
+            && calling.arguments().has("run")
+        ? Optional.of(calling.arguments().path("run").asText())
         : Optional.empty();
   }
 

@@ -21,20 +21,22 @@ public final class DueTimes {
     if (!(state.phase() instanceof RunPhase.Running)) {
       return Optional.empty();
     }
-    return state.census().nextDueTime();
+    return state.index().nextDueTime();
   }
 
   /** Returns the time at which the task must act without input, if any. */
   public static Optional<Instant> dueTime(TaskState work) {
     return switch (work) {
-      case TaskState.Waiting w -> Optional.of(w.until());
-      case TaskState.Trying w -> w.backoff().or(w::until);
-      case TaskState.Calling w when w.kind() == CallKind.JOB -> Optional.of(w.leaseUntil());
-      case TaskState.Calling w when w.kind().durable() -> deadline(w);
-      case TaskState.Calling w ->
-          w.stage() == Stage.ASKING ? Optional.empty() : Optional.of(w.leaseUntil());
-      case TaskState.Approving w when w.approval().status().equals("open") -> dueTime(w.approval());
-      case TaskState.Held w -> w.until();
+      case TaskState.Waiting waiting -> Optional.of(waiting.until());
+      case TaskState.Trying trying -> trying.backoff().or(trying::until);
+      case TaskState.Calling calling when calling.kind() == CallKind.JOB ->
+          Optional.of(calling.leaseUntil());
+      case TaskState.Calling calling when calling.kind().durable() -> deadline(calling);
+      case TaskState.Calling calling ->
+          calling.stage() == Stage.ASKING ? Optional.empty() : Optional.of(calling.leaseUntil());
+      case TaskState.Approving approving when approving.approval().status().equals("open") ->
+          dueTime(approving.approval());
+      case TaskState.Held held -> held.until();
       case TaskState.Fresh _,
           TaskState.Sequence _,
           TaskState.Loop _,

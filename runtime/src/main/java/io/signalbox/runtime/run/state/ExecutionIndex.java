@@ -18,21 +18,22 @@ import org.pcollections.TreePSet;
  * to scan them all, and a fork of n branches costs O(n log n) instead of O(n^2). It is never
  * stored, and {@link #of} always returns an equal index for the same executions.
  *
- * @param dues the times at which executions must be woken, earliest first
- * @param movable the executions that can continue without external input, oldest first
- * @param holding for each agent call, the number of its tool calls that wait for a person
+ * @param dueTimes the times at which executions must be woken, earliest first
+ * @param runnable the executions that can continue without external input, oldest first
+ * @param blockedToolCalls for each agent call, the number of its tool calls that wait for a person
  * @param busy the number of active executions, excluding agent calls
  * @param agents the number of agent calls in progress
- * @param outside the number of executions that wait for something other than time or an answer
+ * @param externalWaits the number of executions that wait for something other than time or an
+ *     answer
  * @param children the number of child runs that are awaited or still have to be cancelled
  */
 public record ExecutionIndex(
-    TreePSet<Due> dues,
-    TreePSet<Long> movable,
-    PMap<Long, Integer> holding,
+    TreePSet<Due> dueTimes,
+    TreePSet<Long> runnable,
+    PMap<Long, Integer> blockedToolCalls,
     int busy,
     int agents,
-    int outside,
+    int externalWaits,
     int children) {
   static final ExecutionIndex EMPTY =
       new ExecutionIndex(
@@ -62,7 +63,7 @@ public record ExecutionIndex(
   }
 
   boolean hasActiveWork() {
-    return busy > 0 || agents > holding.size();
+    return busy > 0 || agents > blockedToolCalls.size();
   }
 
   /**
@@ -70,17 +71,17 @@ public record ExecutionIndex(
    * way.
    */
   public boolean awaitsAtMostOneAnswer() {
-    return outside == 0 && busy + agents + children <= 1;
+    return externalWaits == 0 && busy + agents + children <= 1;
   }
 
   public Optional<Instant> nextDueTime() {
-    return dues.isEmpty() ? Optional.empty() : Optional.of(dues.first().at());
+    return dueTimes.isEmpty() ? Optional.empty() : Optional.of(dueTimes.first().at());
   }
 
   /** Returns the executions that are due, oldest first. */
   public List<Long> dueExecutions(Instant now) {
     List<Long> ids = new ArrayList<>();
-    for (Due due : dues) {
+    for (Due due : dueTimes) {
       if (due.at().isAfter(now)) {
         break;
       }
@@ -99,27 +100,29 @@ public record ExecutionIndex(
   }
 
   private ExecutionIndex plus(TaskExecution execution, int sign) {
-    TreePSet<Due> nextDues = dues;
+    TreePSet<Due> nextDueTimes = dueTimes;
     for (Due due : dueTimesOf(execution)) {
-      nextDues = sign > 0 ? nextDues.plus(due) : nextDues.minus(due);
+      nextDueTimes = sign > 0 ? nextDueTimes.plus(due) : nextDueTimes.minus(due);
     }
-    TreePSet<Long> nextMovable = movable;
-    if (movable(execution)) {
-      nextMovable = sign > 0 ? movable.plus(execution.id()) : movable.minus(execution.id());
+    TreePSet<Long> nextRunnable = runnable;
+    if (isRunnable(execution)) {
+      nextRunnable = sign > 0 ? runnable.plus(execution.id()) : runnable.minus(execution.id());
     }
-    PMap<Long, Integer> nextHolding = holding;
+    PMap<Long, Integer> nextBlocked = blockedToolCalls;
     if (execution.asked().isPresent() && isBlocked(execution.work())) {
-      int held = holding.getOrDefault(execution.parent(), 0) + sign;
-      nextHolding =
-          held == 0 ? holding.minus(execution.parent()) : holding.plus(execution.parent(), held);
+      int held = blockedToolCalls.getOrDefault(execution.parent(), 0) + sign;
+      nextBlocked =
+          held == 0
+              ? blockedToolCalls.minus(execution.parent())
+              : blockedToolCalls.plus(execution.parent(), held);
     }
     return new ExecutionIndex(
-        nextDues,
-        nextMovable,
-        nextHolding,
+        nextDueTimes,
+        nextRunnable,
+        nextBlocked,
         busy + (busy(execution) ? sign : 0),
         agents + (isAgentCall(execution.work()) ? sign : 0),
-        outside + (outside(execution.work()) ? sign : 0),
+        externalWaits + (waitsExternally(execution.work()) ? sign : 0),
         children + (ChildRunEventApplier.involvesChildRun(execution.work()) ? sign : 0));
   }
 
@@ -131,7 +134,7 @@ public record ExecutionIndex(
   }
 
   /** Returns whether the interpreter can advance the execution without external input. */
-  private static boolean movable(TaskExecution execution) {
+  private static boolean isRunnable(TaskExecution execution) {
     return switch (execution.work()) {
       case TaskState.Sequence _, TaskState.Loop _, TaskState.Extending _ ->
           execution.children().isEmpty();
@@ -173,19 +176,19 @@ public record ExecutionIndex(
 
   /** An agent that waits for a held tool call is not busy. The tool call is counted separately. */
   private static boolean isAgentCall(TaskState work) {
-    return work instanceof TaskState.Calling w && w.kind() == CallKind.AGENT;
+    return work instanceof TaskState.Calling calling && calling.kind() == CallKind.AGENT;
   }
 
   private static boolean isBlocked(TaskState work) {
     return work instanceof TaskState.Approving
-        || (work instanceof TaskState.Held w && w.until().isPresent())
-        || (work instanceof TaskState.Calling w && w.stage() == Stage.ASKING);
+        || (work instanceof TaskState.Held held && held.until().isPresent())
+        || (work instanceof TaskState.Calling calling && calling.stage() == Stage.ASKING);
   }
 
-  private static boolean outside(TaskState work) {
+  private static boolean waitsExternally(TaskState work) {
     return work instanceof TaskState.Listening
         || work instanceof TaskState.Held
-        || (work instanceof TaskState.Consuming w && ListenEventApplier.isIdle(w))
+        || (work instanceof TaskState.Consuming consuming && ListenEventApplier.isIdle(consuming))
         || isBlocked(work);
   }
 }

@@ -81,7 +81,8 @@ public final class JobEventApplier {
             execution -> {
               TaskState.Calling work = (TaskState.Calling) execution.work();
               boolean open =
-                  state.census().busy() + state.census().outside() + state.census().children() > 0;
+                  state.index().busy() + state.index().externalWaits() + state.index().children()
+                      > 0;
               Duration timeout =
                   open
                       ? BUSY_TIMEOUT

@@ -312,9 +312,10 @@ public final class ListenEventApplier {
             && work.seen().contains(eventKey(event)))
         || events.stream()
             .anyMatch(
-                fact ->
-                    (fact instanceof RunEvent.EventReceived r
-                            && eventKey(r.event()).equals(eventKey(event)))
-                        || (fact instanceof RunEvent.TaskFaulted f && f.id() == id));
+                recorded ->
+                    (recorded instanceof RunEvent.EventReceived received
+                            && eventKey(received.event()).equals(eventKey(event)))
+                        || (recorded instanceof RunEvent.TaskFaulted faulted
+                            && faulted.id() == id));
   }
 }

@@ -65,17 +65,17 @@ final class RunForkEventApplier {
   }
 
   private static TaskState shift(TaskState work, Duration delay) {
-    if (work instanceof TaskState.Waiting w) {
-      return new TaskState.Waiting(w.until().plus(delay));
+    if (work instanceof TaskState.Waiting waiting) {
+      return new TaskState.Waiting(waiting.until().plus(delay));
     }
-    return work instanceof TaskState.Trying w
+    return work instanceof TaskState.Trying waiting
         ? new TaskState.Trying(
-            w.retries(),
-            w.backoff().map(at -> at.plus(delay)),
-            w.handling(),
-            w.since().plus(delay),
-            w.cursor(),
-            w.until().map(at -> at.plus(delay)))
+            waiting.retries(),
+            waiting.backoff().map(at -> at.plus(delay)),
+            waiting.handling(),
+            waiting.since().plus(delay),
+            waiting.cursor(),
+            waiting.until().map(at -> at.plus(delay)))
         : work;
   }
 

@@ -40,8 +40,8 @@ public sealed interface RunPhase {
   /** Returns the time at which the run was suspended or frozen, if it is. */
   default Optional<Instant> pausedSince() {
     return switch (this) {
-      case Suspended p -> p.since();
-      case Frozen p -> p.since();
+      case Suspended suspended -> suspended.since();
+      case Frozen frozen -> frozen.since();
       case Unstarted _, Running _, Cancelled _, Faulted _ -> Optional.empty();
       case Deleted _, Erased _, Completed _ -> Optional.empty();
     };

@@ -25,7 +25,7 @@ import org.pcollections.PMap;
  *     can continue from the failed task
  * @param nextSeq the history number of the next event
  * @param tools the tools called so far, by name, as they were when last called
- * @param census an index derived from {@code live}
+ * @param index an index derived from {@code live}
  */
 public record RunState(
     RunPhase phase,
@@ -36,7 +36,7 @@ public record RunState(
     Usage usage,
     PMap<String, ToolDefinition> tools,
     SagaState saga,
-    ExecutionIndex census) {
+    ExecutionIndex index) {
   public static final long ROOT = 1;
 
   /** Creates a state and rebuilds the index of its live executions. */
@@ -90,111 +90,129 @@ public record RunState(
 
   private RunState apply(RunEvent event, Instant at) {
     return switch (event) {
-      case RunEvent.RunStarted f -> TaskEventApplier.begin(this, f, at);
-      case RunEvent.RunSuspended f ->
+      case RunEvent.RunStarted started -> TaskEventApplier.begin(this, started, at);
+      case RunEvent.RunSuspended suspended ->
           withPhase(
-              new RunPhase.Suspended(phase.pausedSince().or(() -> Optional.of(at)), f.reason()));
-      case RunEvent.RunResumed f ->
+              new RunPhase.Suspended(
+                  phase.pausedSince().or(() -> Optional.of(at)), suspended.reason()));
+      case RunEvent.RunResumed resumed ->
           JobEventApplier.resetIdleTimer(
-              TaskDeadlines.shift(withPhase(new RunPhase.Running()), f.since(), at), at);
-      case RunEvent.RunRetried f -> {
+              TaskDeadlines.shift(withPhase(new RunPhase.Running()), resumed.since(), at), at);
+      case RunEvent.RunRetried retried -> {
         RunState resumed = UnsettledCall.onRunRetried(withPhase(new RunPhase.Running()));
-        yield f.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
+        yield retried.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
       }
-      case RunEvent.RunFrozen f ->
-          withPhase(new RunPhase.Frozen(f.rule(), f.scope(), f.reason(), Optional.of(at)));
-      case RunEvent.RunThawed f ->
+      case RunEvent.RunFrozen frozen ->
+          withPhase(
+              new RunPhase.Frozen(frozen.rule(), frozen.scope(), frozen.reason(), Optional.of(at)));
+      case RunEvent.RunThawed thawed ->
           JobEventApplier.resetIdleTimer(
-              TaskDeadlines.shift(withPhase(new RunPhase.Running()), f.since(), at), at);
+              TaskDeadlines.shift(withPhase(new RunPhase.Running()), thawed.since(), at), at);
       case RunEvent.RunCancelled _ -> ended(new RunPhase.Cancelled(at));
-      case RunEvent.RunFaulted f when saga.cause().isPresent() ->
-          ended(new RunPhase.Faulted(f.error(), at));
-      case RunEvent.RunFaulted f -> withPhase(new RunPhase.Faulted(f.error(), at));
-      case RunEvent.RunCompleted f -> ended(new RunPhase.Completed(f.output(), at));
-      case RunEvent.RunDeleted f -> deleted(f.status(), at);
+      case RunEvent.RunFaulted faulted when saga.cause().isPresent() ->
+          ended(new RunPhase.Faulted(faulted.error(), at));
+      case RunEvent.RunFaulted faulted -> withPhase(new RunPhase.Faulted(faulted.error(), at));
+      case RunEvent.RunCompleted completed -> ended(new RunPhase.Completed(completed.output(), at));
+      case RunEvent.RunDeleted deleted -> deleted(deleted.status(), at);
       case RunEvent.RunErased _ -> erased(at);
-      case RunEvent.TaskStarted f -> TaskEventApplier.start(this, f, at);
-      case RunEvent.TaskExtended f -> ExtensionEventApplier.extend(this, f);
-      case RunEvent.ExtensionStarted f -> ExtensionEventApplier.begin(this, f);
-      case RunEvent.TaskEntered f -> ExtensionEventApplier.enter(this, f, at);
-      case RunEvent.TaskReturned f -> ExtensionEventApplier.returned(this, f);
-      case RunEvent.TaskSkipped f ->
-          TaskEventApplier.completeStep(this, f.parent(), f.task(), Optional.empty(), f.then());
-      case RunEvent.TaskCompleted f -> TaskEventApplier.complete(this, f);
-      case RunEvent.TaskFaulted f -> ChildRunEventApplier.abandon(this, f.id());
-      case RunEvent.TaskCancelled f -> ChildRunEventApplier.abandon(this, f.id());
-      case RunEvent.IterationStarted f -> TaskEventApplier.iterate(this, f);
-      case RunEvent.ErrorCaught f -> TaskEventApplier.caught(this, f);
-      case RunEvent.RetryScheduled f -> TaskEventApplier.scheduleRetry(this, f);
-      case RunEvent.TaskRetried f -> TaskEventApplier.retry(this, f);
-      case RunEvent.WaitStarted f -> withTaskState(f.id(), new TaskState.Waiting(f.until()));
-      case RunEvent.ListenStarted f -> ListenEventApplier.begin(this, f);
-      case RunEvent.EventReceived f -> ListenEventApplier.received(this, f);
-      case RunEvent.EventProcessed f -> ListenEventApplier.processed(this, f);
-      case RunEvent.EventEmitted f -> withTaskState(f.id(), new TaskState.Emitting(f.event()));
-      case RunEvent.ToolRequested f ->
+      case RunEvent.TaskStarted started -> TaskEventApplier.start(this, started, at);
+      case RunEvent.TaskExtended extended -> ExtensionEventApplier.extend(this, extended);
+      case RunEvent.ExtensionStarted started -> ExtensionEventApplier.begin(this, started);
+      case RunEvent.TaskEntered entered -> ExtensionEventApplier.enter(this, entered, at);
+      case RunEvent.TaskReturned returned -> ExtensionEventApplier.returned(this, returned);
+      case RunEvent.TaskSkipped skipped ->
+          TaskEventApplier.completeStep(
+              this, skipped.parent(), skipped.task(), Optional.empty(), skipped.then());
+      case RunEvent.TaskCompleted completed -> TaskEventApplier.complete(this, completed);
+      case RunEvent.TaskFaulted faulted -> ChildRunEventApplier.abandon(this, faulted.id());
+      case RunEvent.TaskCancelled cancelled -> ChildRunEventApplier.abandon(this, cancelled.id());
+      case RunEvent.IterationStarted started -> TaskEventApplier.iterate(this, started);
+      case RunEvent.ErrorCaught caught -> TaskEventApplier.caught(this, caught);
+      case RunEvent.RetryScheduled scheduled -> TaskEventApplier.scheduleRetry(this, scheduled);
+      case RunEvent.TaskRetried retried -> TaskEventApplier.retry(this, retried);
+      case RunEvent.WaitStarted started ->
+          withTaskState(started.id(), new TaskState.Waiting(started.until()));
+      case RunEvent.ListenStarted started -> ListenEventApplier.begin(this, started);
+      case RunEvent.EventReceived received -> ListenEventApplier.received(this, received);
+      case RunEvent.EventProcessed processed -> ListenEventApplier.processed(this, processed);
+      case RunEvent.EventEmitted emitted ->
+          withTaskState(emitted.id(), new TaskState.Emitting(emitted.event()));
+      case RunEvent.ToolRequested requested ->
           add(
               newToolCall(
-                  f.id(),
-                  f.parent(),
-                  f.task(),
+                  requested.id(),
+                  requested.parent(),
+                  requested.task(),
                   at,
                   new TaskExecution.ToolCallOrigin(
-                      f.session(), f.callId(), f.tool(), f.arguments()),
+                      requested.session(),
+                      requested.callId(),
+                      requested.tool(),
+                      requested.arguments()),
                   new TaskState.Fresh()));
       case RunEvent.CallJudged _ -> this;
-      case RunEvent.ToolRefused f ->
+      case RunEvent.ToolRefused refused ->
           add(
               newToolCall(
-                  f.id(),
-                  f.parent(),
-                  f.task(),
+                  refused.id(),
+                  refused.parent(),
+                  refused.task(),
                   at,
                   new TaskExecution.ToolCallOrigin(
-                      f.session(), f.callId(), f.tool(), f.arguments()),
-                  new TaskState.Returned(CallEventApplier.refusal(f.why(), f.task(), f.rule()))));
-      case RunEvent.CallDispatched f -> CallEventApplier.dispatched(this, f);
-      case RunEvent.CallHeld f -> CallEventApplier.held(this, f);
-      case RunEvent.CallUnknown f -> CallEventApplier.unknown(this, f);
-      case RunEvent.CallProbed f -> CallEventApplier.probed(this, f);
-      case RunEvent.CallSettled f ->
-          JobEventApplier.resetIdleTimer(CallEventApplier.settled(this, f), at);
-      case RunEvent.JobAsked f -> JobEventApplier.asked(this, f, at);
-      case RunEvent.JobRecalled f -> JobEventApplier.recalled(this, f, at);
-      case RunEvent.CallResolved f -> CallEventApplier.resolved(this, f.id());
+                      refused.session(), refused.callId(), refused.tool(), refused.arguments()),
+                  new TaskState.Returned(
+                      CallEventApplier.refusal(refused.why(), refused.task(), refused.rule()))));
+      case RunEvent.CallDispatched dispatched -> CallEventApplier.dispatched(this, dispatched);
+      case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
+      case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown);
+      case RunEvent.CallProbed probed -> CallEventApplier.probed(this, probed);
+      case RunEvent.CallSettled settled ->
+          JobEventApplier.resetIdleTimer(CallEventApplier.settled(this, settled), at);
+      case RunEvent.JobAsked requested -> JobEventApplier.asked(this, requested, at);
+      case RunEvent.JobRecalled recalled -> JobEventApplier.recalled(this, recalled, at);
+      case RunEvent.CallResolved resolved -> CallEventApplier.resolved(this, resolved.id());
       case RunEvent.CallGuarded _ -> this;
-      case RunEvent.ApprovalRequested f ->
-          withTaskState(f.id(), new TaskState.Approving(CallEventApplier.requestedApproval(f, at)));
-      case RunEvent.ApprovalEscalated f ->
+      case RunEvent.ApprovalRequested requested ->
+          withTaskState(
+              requested.id(),
+              new TaskState.Approving(CallEventApplier.requestedApproval(requested, at)));
+      case RunEvent.ApprovalEscalated escalated ->
           CallEventApplier.updateApproval(
-              this, f.id(), approval -> ApprovalEventApplier.escalated(approval, f));
-      case RunEvent.ApprovalDecided f ->
+              this,
+              escalated.id(),
+              approval -> ApprovalEventApplier.escalated(approval, escalated));
+      case RunEvent.ApprovalDecided decided ->
           CallEventApplier.updateApproval(
-              this, f.id(), approval -> ApprovalEventApplier.voted(approval, f));
-      case RunEvent.ApprovalExpired f ->
+              this, decided.id(), approval -> ApprovalEventApplier.voted(approval, decided));
+      case RunEvent.ApprovalExpired expired ->
           CallEventApplier.updateApproval(
-              this, f.id(), approval -> ApprovalEventApplier.withStatus(approval, "expired"));
-      case RunEvent.ApprovalClaimed f ->
+              this, expired.id(), approval -> ApprovalEventApplier.withStatus(approval, "expired"));
+      case RunEvent.ApprovalClaimed claimed ->
           CallEventApplier.updateApproval(
-              this, f.id(), approval -> ApprovalEventApplier.claimed(approval, f));
-      case RunEvent.ApprovalReleased f ->
-          CallEventApplier.updateApproval(this, f.id(), ApprovalEventApplier::released);
-      case RunEvent.ApprovalDelegated f ->
+              this, claimed.id(), approval -> ApprovalEventApplier.claimed(approval, claimed));
+      case RunEvent.ApprovalReleased released ->
+          CallEventApplier.updateApproval(this, released.id(), ApprovalEventApplier::released);
+      case RunEvent.ApprovalDelegated delegated ->
           CallEventApplier.updateApproval(
-              this, f.id(), approval -> ApprovalEventApplier.delegated(approval, f));
+              this,
+              delegated.id(),
+              approval -> ApprovalEventApplier.delegated(approval, delegated));
       case RunEvent.GrantUsed _ -> this;
-      case RunEvent.ItemStarted f -> MapEventApplier.start(this, f, at);
-      case RunEvent.ItemCompleted f -> MapEventApplier.complete(this, f);
-      case RunEvent.ItemFaulted f -> MapEventApplier.fail(this, f);
-      case RunEvent.RunLabelled f -> with(startInfo().withLabels(f.labels(), f.removed()));
-      case RunEvent.RunCompensating f -> SagaEventApplier.begin(this, f);
-      case RunEvent.CompensationStarted f -> SagaEventApplier.start(this, f, at);
-      case RunEvent.CompensationCompleted f -> SagaEventApplier.complete(this, f.id());
-      case RunEvent.CompensationFaulted f -> SagaEventApplier.fail(this, f);
-      case RunEvent.RunMigrated f -> with(startInfo().migrated(f.workflow(), f.digest()));
-      case RunEvent.RunForked f -> RunForkEventApplier.fork(this, f, at);
-      case RunEvent.ChildPinned f -> ChildRunEventApplier.pinned(this, f);
-      case RunEvent.ChildReleased f -> withoutOne(f.id());
+      case RunEvent.ItemStarted started -> MapEventApplier.start(this, started, at);
+      case RunEvent.ItemCompleted completed -> MapEventApplier.complete(this, completed);
+      case RunEvent.ItemFaulted faulted -> MapEventApplier.fail(this, faulted);
+      case RunEvent.RunLabelled labelled ->
+          with(startInfo().withLabels(labelled.labels(), labelled.removed()));
+      case RunEvent.RunCompensating compensating -> SagaEventApplier.begin(this, compensating);
+      case RunEvent.CompensationStarted started -> SagaEventApplier.start(this, started, at);
+      case RunEvent.CompensationCompleted completed ->
+          SagaEventApplier.complete(this, completed.id());
+      case RunEvent.CompensationFaulted faulted -> SagaEventApplier.fail(this, faulted);
+      case RunEvent.RunMigrated migrated ->
+          with(startInfo().migrated(migrated.workflow(), migrated.digest()));
+      case RunEvent.RunForked forked -> RunForkEventApplier.fork(this, forked, at);
+      case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);
+      case RunEvent.ChildReleased released -> withoutOne(released.id());
     };
   }
 
@@ -226,7 +244,7 @@ public record RunState(
   // The run as a whole
 
   RunState withPhase(RunPhase next) {
-    return new RunState(next, begun, context, live, nextSeq, usage, tools, saga, census);
+    return new RunState(next, begun, context, live, nextSeq, usage, tools, saga, index);
   }
 
   /** Ends the run. Only child runs that still have to be cancelled remain. */
@@ -254,21 +272,21 @@ public record RunState(
   }
 
   RunState with(JsonNode nextContext) {
-    return new RunState(phase, begun, nextContext, live, nextSeq, usage, tools, saga, census);
+    return new RunState(phase, begun, nextContext, live, nextSeq, usage, tools, saga, index);
   }
 
   RunState withTool(ToolDefinition tool) {
     return new RunState(
-        phase, begun, context, live, nextSeq, usage, tools.plus(tool.name(), tool), saga, census);
+        phase, begun, context, live, nextSeq, usage, tools.plus(tool.name(), tool), saga, index);
   }
 
   RunState with(RunStartInfo next) {
     return new RunState(
-        phase, Optional.of(next), context, live, nextSeq, usage, tools, saga, census);
+        phase, Optional.of(next), context, live, nextSeq, usage, tools, saga, index);
   }
 
   RunState with(SagaState next) {
-    return new RunState(phase, begun, context, live, nextSeq, usage, tools, next, census);
+    return new RunState(phase, begun, context, live, nextSeq, usage, tools, next, index);
   }
 
   public RunStartInfo startInfo() {
@@ -277,11 +295,11 @@ public record RunState(
 
   RunState plusUsage(Usage consumed) {
     return new RunState(
-        phase, begun, context, live, nextSeq, usage.plus(consumed), tools, saga, census);
+        phase, begun, context, live, nextSeq, usage.plus(consumed), tools, saga, index);
   }
 
   private RunState advanceSeq(int count) {
-    return new RunState(phase, begun, context, live, nextSeq + count, usage, tools, saga, census);
+    return new RunState(phase, begun, context, live, nextSeq + count, usage, tools, saga, index);
   }
 
   // The tree of task executions
@@ -304,7 +322,7 @@ public record RunState(
         usage,
         tools,
         saga,
-        census.updated(live.get(execution.id()), execution));
+        index.updated(live.get(execution.id()), execution));
   }
 
   RunState withTaskState(long id, TaskState work) {
@@ -351,7 +369,7 @@ public record RunState(
         usage,
         tools,
         saga,
-        census.updated(live.get(id), null));
+        index.updated(live.get(id), null));
   }
 
   /** Returns the descendants of an execution, each before its own children. */

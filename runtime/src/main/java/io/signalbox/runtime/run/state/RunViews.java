@@ -27,10 +27,10 @@ public final class RunViews {
       case RunPhase.Cancelled _ -> RunStatus.CANCELLED;
       case RunPhase.Faulted _ -> RunStatus.FAULTED;
       case RunPhase.Completed _ -> RunStatus.COMPLETED;
-      case RunPhase.Deleted p -> p.was();
-      case RunPhase.Erased p -> p.was();
+      case RunPhase.Deleted deleted -> deleted.was();
+      case RunPhase.Erased erased -> erased.was();
       case RunPhase.Running _ ->
-          state.census().hasActiveWork() ? RunStatus.RUNNING : RunStatus.WAITING;
+          state.index().hasActiveWork() ? RunStatus.RUNNING : RunStatus.WAITING;
     };
   }
 
@@ -54,7 +54,9 @@ public final class RunViews {
         startInfo.digest(),
         status(state),
         startInfo.input(),
-        state.phase() instanceof RunPhase.Completed c ? Optional.of(c.output()) : Optional.empty(),
+        state.phase() instanceof RunPhase.Completed completed
+            ? Optional.of(completed.output())
+            : Optional.empty(),
         state.phase() instanceof RunPhase.Faulted phase
             ? Optional.of(phase.error())
             : Optional.empty(),
@@ -103,11 +105,11 @@ public final class RunViews {
 
   public static Optional<Instant> endTime(RunPhase phase) {
     return switch (phase) {
-      case RunPhase.Cancelled p -> Optional.of(p.at());
-      case RunPhase.Faulted p -> Optional.of(p.at());
-      case RunPhase.Completed p -> Optional.of(p.at());
-      case RunPhase.Deleted p -> Optional.of(p.at());
-      case RunPhase.Erased p -> Optional.of(p.at());
+      case RunPhase.Cancelled cancelled -> Optional.of(cancelled.at());
+      case RunPhase.Faulted faulted -> Optional.of(faulted.at());
+      case RunPhase.Completed completed -> Optional.of(completed.at());
+      case RunPhase.Deleted deleted -> Optional.of(deleted.at());
+      case RunPhase.Erased erased -> Optional.of(erased.at());
       case RunPhase.Unstarted _, RunPhase.Running _, RunPhase.Suspended _, RunPhase.Frozen _ ->
           Optional.empty();
     };
@@ -217,7 +219,7 @@ public final class RunViews {
     boolean expectsInput =
         status(state) == RunStatus.RUNNING
             || state.phase() instanceof RunPhase.Frozen
-            || state.census().children() > 0;
+            || state.index().children() > 0;
     Instant later = now.plus(recheckInterval);
     return expectsInput
         ? nextTimer.filter(at -> at.isBefore(later)).or(() -> Optional.of(later))
@@ -243,7 +245,7 @@ public final class RunViews {
     Optional<ApprovalView> latest = Optional.empty();
     for (RunEvent event : events) {
       state = state.after(event, Instant.EPOCH);
-      if (event instanceof RunEvent.ApprovalDecided d && d.approvalId().equals(id)) {
+      if (event instanceof RunEvent.ApprovalDecided decided && decided.approvalId().equals(id)) {
         latest = approval(run, state, id);
       }
     }

@@ -77,8 +77,8 @@ public record UnsettledCall(
       RunState state, TaskExecution execution, TaskState.Calling call, Outcome outcome) {
     TaskExecution parent = state.live().get(execution.parent());
     boolean faulted =
-        outcome instanceof Outcome.Failed f
-            && f.error().isPresent()
+        outcome instanceof Outcome.Failed failed
+            && failed.error().isPresent()
             && ChildRunEventApplier.awaitedChild(call).isPresent();
     return faulted && parent != null
         ? state.put(
@@ -175,12 +175,15 @@ public record UnsettledCall(
   }
 
   /** Applies a late outcome of a call whose task was abandoned. */
-  static RunState settled(RunState state, RunEvent.CallSettled f) {
+  static RunState settled(RunState state, RunEvent.CallSettled settled) {
     return updateAll(
         state,
-        it -> !it.call().key().equals(f.key()) || f.outcome() instanceof Outcome.Succeeded,
         it ->
-            it.call().key().equals(f.key()) && f.outcome() instanceof Outcome.Succeeded ok
+            !it.call().key().equals(settled.key())
+                || settled.outcome() instanceof Outcome.Succeeded,
+        it ->
+            it.call().key().equals(settled.key())
+                    && settled.outcome() instanceof Outcome.Succeeded ok
                 ? new UnsettledCall(it.id(), it.task(), it.call(), Optional.of(ok.result()))
                 : it);
   }

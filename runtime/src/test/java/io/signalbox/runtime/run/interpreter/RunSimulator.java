@@ -284,8 +284,8 @@ public final class RunSimulator {
                 decision.events(),
                 RunViews.status(after),
                 Optional.empty()));
-        if (after.live().size() < 100 && !after.census().equals(ExecutionIndex.of(after.live()))) {
-          throw new AssertionError("census differs after " + decision.events());
+        if (after.live().size() < 100 && !after.index().equals(ExecutionIndex.of(after.live()))) {
+          throw new AssertionError("index differs after " + decision.events());
         }
         state = after;
         effects.addAll(RunEffectDeriver.of(RUN, rules, decision.events(), before, state));
