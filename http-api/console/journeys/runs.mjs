@@ -57,7 +57,7 @@ export const runJourneys = {
     const { bad } = await bills(env, name)
     await env.workflow(name, [BILL[0], 'sumUp: { set: { total: 0 } }'], '1.1.0')
     const page = await open(`/runs/${bad.id}`)
-    await user.fill(page, 'Fork from here …', [[/^Version/, '1.1.0']], 'Fork run')
+    await user.fill(page, 'Fork from here …', [[/^Workflow version/, '1.1.0']], 'Fork run')
     await page.getByText('Forked from', { exact: true }).waitFor()
     assert.deepEqual((await env.ended(page.url().split('/').at(-1))).output, { total: 0 })
   },

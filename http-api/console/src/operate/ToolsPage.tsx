@@ -34,7 +34,7 @@ export default function ToolsPage() {
         <Table label="Tools" rows={tools.rows} of={({ name }) => name} more={tools.more} empty={tools.ready ? 'No tools yet. Select “New tool” to define one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/tools/$name" params={{ name }}>{name}</Link> },
           { name: 'Description', show: ({ description }) => description },
-          { name: 'Risk', show: ({ risk }) => RISKS[risk] },
+          { name: 'Risk', show: ({ risk }) => <span className="nowrap">{RISKS[risk]}</span> },
           { name: 'Approvers', show: ({ approvers }) => (approvers.length ? joinWords(approvers.map(formatPrincipal), 'or') : <span className="quiet">Set by policies</span>) },
           { name: 'Status', show: ({ health }) => (health?.circuit === 'open' ? <StatusBadge small state="failed" word="Circuit open" /> : health ? <StatusBadge small state="done" word="Healthy" /> : <span className="quiet">Not used yet</span>) },
         ]} />

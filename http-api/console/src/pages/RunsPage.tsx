@@ -87,6 +87,6 @@ function describeProblems({ faulted, unknownOutcomes, approvals }: Summary): str
     faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
     unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
     approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,
-  ].filter(Boolean).join(', ')
+  ].filter(Boolean).join('. ')
   return said ? `${said.charAt(0).toUpperCase()}${said.slice(1)}.` : 'No runs need attention.'
 }

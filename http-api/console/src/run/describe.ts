@@ -30,7 +30,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'approval': {
       if (!approval) return { title: 'Waiting for approval', lead: `${hold.what}${until && `, open${until}`}.` }
       const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
-      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${joinWords(approval.approvers.map(formatPrincipal), 'or')}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `The request is open${until}.` : 'The request does not expire.'}` }
+      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${joinWords(approval.approvers.map(formatPrincipal), 'or')}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `Open${until}.` : 'The request does not expire.'}` }
     }
     case 'outcome': return { title: `The outcome of “${stepHeading(hold.task)}” is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
     case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
