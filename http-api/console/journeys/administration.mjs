@@ -11,7 +11,7 @@ export const administrationJourneys = {
     const { run } = await call(500)
     await until('the call is listed', async () => (await env.request('GET', '/v1/runs?hidden=true')).items.some(({ id }) => id === run), 30_000)
     const page = await open('/policies')
-    await user.fill(page, 'New policy …', [[/^Name/, name], [/^Tools/, 'echo'], [/^Condition/, 'has(arguments.amount) && arguments.amount > 100'], [/^Approvers/, 'role:boss']], 'Save')
+    await user.fill(page, 'New policy …', [[/^Name/, name], [/^Tools/, 'echo'], [/^When/, 'has(arguments.amount) && arguments.amount > 100'], [/^Approvers/, 'role:boss']], 'Save')
     await page.getByText(/would have changed 1 of/).waitFor()
     await page.getByRole('row', { name: /500.*Allowed.*Requires approval/ }).waitFor()
     await user.fill(page, 'Enforce …', [], /^Enforce$/)

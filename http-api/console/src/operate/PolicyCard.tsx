@@ -25,7 +25,7 @@ export function PolicyCard({ policy }: { policy: Policy }) {
       <Table label={`Rules of ${name}`} rows={rules} of={({ id, tools }) => id ?? tools.join()} empty="This policy has no rules." columns={[
         { name: 'Tools', show: ({ tools }) => joinWords(tools) },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{joinWords(approvers.map(formatPrincipal), 'or')}</p> : null}</> },
-        { name: 'Condition', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
+        { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
         { name: 'Actions', acts: true, show: (rule) => <>
           <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? ruleOf(filled, rule.id) : each)) })} />
