@@ -43,7 +43,7 @@ export const administrationJourneys = {
     await page.getByRole('heading', { name: 'Some calls are frozen' }).waitFor()
     await user.fill(page, 'Unfreeze …', [], /^Unfreeze$/)
     await user.fill(page, 'New budget …', [[/^Name/, name], [/^Scope/, `tool:${name}`], [/^Calls/, '7']], 'Save')
-    await page.getByText(/^7 calls per day/).waitFor()
+    await page.getByText(/^7 calls per 24 hours/).waitFor()
     assert.deepEqual((await env.request('GET', '/v1/freezes')).items, [])
   },
 

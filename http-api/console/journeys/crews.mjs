@@ -61,7 +61,7 @@ export const crewJourneys = {
     const page = await open(await paused(env, name, ['first', 'second', 'third']))
     await user.fill(page, 'Drop …', [], 'Drop message')
     await page.reload()
-    await user.fill(page, 'Edit …', [[/^Message text/, 'changed']], 'Save')
+    await user.fill(page, 'Edit message …', [[/^Message text/, 'changed']], 'Save')
     await page.reload()
     await user.press(page, 'button', 'Deliver now')
     await page.getByText('Done: changed').waitFor()

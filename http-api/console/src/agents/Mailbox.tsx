@@ -27,7 +27,7 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
           {why && <p className={css.fault}>{why}</p>}
           {state !== 'working' && <div className={css.acts}>
             <Button onPress={() => act.mutate({ action: 'step', key })}>{why ? 'Resend' : 'Deliver now'}</Button>
-            <FormDialog button="Edit …" title="Edit message" act="Save" fields={[{ name: 'message', label: 'Message text', needed: true, lines: 5, prose: true, ...(cut ? { hint: 'The message is too long to display. Your text replaces the whole message.' } : { value: message }) }]} send={(filled) => send({ action: 'edit', key, ...filled })} />
+            <FormDialog button="Edit message …" title="Edit message" act="Save" fields={[{ name: 'message', label: 'Message text', needed: true, lines: 5, prose: true, ...(cut ? { hint: 'The message is too long to display. Your text replaces the whole message.' } : { value: message }) }]} send={(filled) => send({ action: 'edit', key, ...filled })} />
             <FormDialog button="Drop …" title="Drop this message?" act="Drop message" stop fields={[]} send={() => send({ action: 'drop', key })}><p>The agent will not receive the message. The run records that you dropped it.</p></FormDialog>
           </div>}
         </article>
