@@ -4,6 +4,8 @@
  *
  * <p>To add a kind of tenant resource, register it in {@link
  * io.signalbox.http.rest.ResourceKindRegistry}. See docs/contributing/extending.md.
+ *
+ * <p>In comments, "decision N" refers to the record with that number in docs/decisions.
  */
 @NullMarked
 package io.signalbox.http;

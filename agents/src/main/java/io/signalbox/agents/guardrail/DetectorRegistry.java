@@ -13,7 +13,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The guardrail detectors that a check can name. Instances are immutable. */
+/**
+ * The guardrail detectors that a check can name. Instances are immutable.
+ *
+ * <p>To add a detector:
+ *
+ * <ol>
+ *   <li>Implement {@link DetectorDescriptor} and add it to {@link #builtIn}.
+ *   <li>Add its name and options to {@code GuardrailCheck} in openapi.yaml. {@code
+ *       DetectorRegistryTest} fails if the name is missing there.
+ *   <li>Describe it in docs/administration/guardrails.md.
+ * </ol>
+ *
+ * <p>docs/contributing/extending.md has an example.
+ */
 public final class DetectorRegistry implements DetectorCatalog {
   private final Map<String, DetectorDescriptor> descriptors;
 

@@ -55,22 +55,22 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return asked > modelReplies().count();
   }
 
-  MessageContext brief() {
+  MessageContext messageContext() {
     return received.brief().orElse(MessageContext.NONE);
   }
 
   /** Returns whether the sender does not wait for an answer. */
   boolean oneWay() {
-    return brief().hop().filter(it -> it.kind().equals("tell")).isPresent();
+    return messageContext().hop().filter(it -> it.kind().equals("tell")).isPresent();
   }
 
   Optional<String> sender() {
-    return brief().hop().map(it -> it.from().session().agent());
+    return messageContext().hop().map(it -> it.from().session().agent());
   }
 
   /** Returns whether this is a turn in a conversation, which stores it instead of the session. */
   boolean inConversation() {
-    return brief().floor().isPresent() && brief().hop().isEmpty();
+    return messageContext().conversationAccess().isPresent() && messageContext().hop().isEmpty();
   }
 
   /** Returns the latest step if it has this type. */

@@ -41,12 +41,13 @@ record ConversationContextLoader(
   private static final int MAX_HANDOFFS = 8;
 
   static boolean isNeeded(AgentExchange exchange) {
-    return exchange.brief().floor().isPresent() || handoffSource(exchange).isPresent();
+    return exchange.messageContext().conversationAccess().isPresent()
+        || handoffSource(exchange).isPresent();
   }
 
   private static Optional<MessageContext.MessageRef> handoffSource(AgentExchange exchange) {
     return exchange
-        .brief()
+        .messageContext()
         .hop()
         .filter(it -> it.kind().equals("handoff"))
         .map(MessageContext.Hop::from);
@@ -56,8 +57,8 @@ record ConversationContextLoader(
     List<ConversationStore.Entry> entries = new ArrayList<>();
     long leftOut =
         exchange
-            .brief()
-            .floor()
+            .messageContext()
+            .conversationAccess()
             .map(
                 it ->
                     readConversation(
@@ -67,7 +68,10 @@ record ConversationContextLoader(
             .orElse(0L);
     boolean sensitive = entries.stream().anyMatch(it -> it.remark().sensitive());
     Optional<List<Long>> visiblePositions =
-        exchange.brief().floor().flatMap(MessageContext.ConversationAccess::hears);
+        exchange
+            .messageContext()
+            .conversationAccess()
+            .flatMap(MessageContext.ConversationAccess::hears);
     entries.removeIf(
         it ->
             it.remark().privateExchange()

@@ -31,12 +31,12 @@ final class MailboxOperations {
             .toList());
   }
 
-  private static Mailbox.Letter toEntry(AgentExchange it, int maxLength) {
+  private static Mailbox.PendingMessage toEntry(AgentExchange it, int maxLength) {
     var received = it.received();
-    return new Mailbox.Letter(
+    return new Mailbox.PendingMessage(
         it.key(),
         received.run().id(),
-        it.brief().hop().map(MessageContext.Hop::kind).orElse("message"),
+        it.messageContext().hop().map(MessageContext.Hop::kind).orElse("message"),
         it.sender(),
         it.undelivered() ? "undelivered" : it.working() ? "working" : "waiting",
         SessionText.truncate(received.message(), maxLength),

@@ -44,10 +44,13 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       return withheld.get();
     }
     try {
-      exchange.brief().keepIn().ifPresent(scope -> addToMemory(session, scope, exchange, result));
       exchange
-          .brief()
-          .floor()
+          .messageContext()
+          .keepIn()
+          .ifPresent(scope -> addToMemory(session, scope, exchange, result));
+      exchange
+          .messageContext()
+          .conversationAccess()
           .ifPresent(floor -> appendToConversation(session, floor, exchange, result));
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.TooBusy) {
@@ -64,7 +67,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
    * guardrails have not seen it.
    */
   private Optional<Outcome> checkToolReply(AgentExchange exchange, ObjectNode result) {
-    if (SessionGuardrails.isHeld(result) && exchange.brief().floor().isPresent()) {
+    if (SessionGuardrails.isHeld(result)
+        && exchange.messageContext().conversationAccess().isPresent()) {
       return Optional.of(
           GuardrailRefusals.toOutcome(
               Optional.empty(),
@@ -97,7 +101,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       ObjectNode result) {
     var id = new ConversationId(exchange.received().run(), floor.conversation());
     exchange
-        .brief()
+        .messageContext()
         .hop()
         .ifPresent(
             hop ->

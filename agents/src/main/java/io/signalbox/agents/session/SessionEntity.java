@@ -68,7 +68,7 @@ public final class SessionEntity
   private final TimerScheduler<SessionCommand> timers;
   private final SessionId id;
   private final SessionSettings settings;
-  private final SessionDecider loop;
+  private final SessionDecider decider;
   private final SessionModelService modelService;
   private final RunCommandSender runs;
   private final SessionGuardrails sessionGuardrails;
@@ -91,24 +91,27 @@ public final class SessionEntity
     }
   }
 
-  private record Said(String key, int call, int tries, ModelAnswer answer)
+  /** One attempt of a model call has ended. */
+  private record Said(String key, int call, int attempt, ModelAnswer answer)
       implements SessionCommand {}
 
-  private record AskAgain(String key, int call, int tries) implements SessionCommand {}
+  /** The delay before the next attempt of a model call has passed. */
+  private record AskAgain(String key, int call, int attempt) implements SessionCommand {}
 
-  /** The input guardrails have checked a message. {@code heard} is empty if the check failed. */
+  /** The input guardrails have checked a message. {@code checked} is empty if the check failed. */
   private record Looked(
-      SessionCommand.Converse asked, Optional<SessionGuardrails.CheckedMessage> heard)
+      SessionCommand.Converse request, Optional<SessionGuardrails.CheckedMessage> checked)
       implements SessionCommand {}
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
   private record Kept(String key, Optional<Outcome> outcome) implements SessionCommand {}
 
   /** The checkpoint from which a session in a forked run starts has been looked up. */
-  private record Seeded(SessionCommand.Converse message, Optional<JsonNode> past)
+  private record Seeded(SessionCommand.Converse message, Optional<JsonNode> checkpoint)
       implements SessionCommand {}
 
-  private record Replayed(SessionCommand.Continue order, Optional<JsonNode> past)
+  /** The checkpoint for a fork or rewind has been looked up. */
+  private record Replayed(SessionCommand.Continue command, Optional<JsonNode> checkpoint)
       implements SessionCommand {}
 
   private enum Idle implements SessionCommand {
@@ -138,7 +141,7 @@ public final class SessionEntity
     this.id = id;
     this.dependencies = dependencies;
     this.settings = dependencies.settings();
-    this.loop = new SessionDecider(settings.maxQueue());
+    this.decider = new SessionDecider(settings.maxQueue());
     this.modelService =
         new SessionModelService(dependencies.model(), dependencies.accounts(), settings);
     this.runs = dependencies.runs();
@@ -195,12 +198,14 @@ public final class SessionEntity
       case Kept it -> onReplyStored(state, it, now);
       case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
       case Looked it -> onInputChecked(state, it, now);
-      case SessionCommand.Converse it -> persistDecision(state, loop.converse(state, it, now), now);
+      case SessionCommand.Converse it ->
+          persistDecision(state, decider.converse(state, it, now), now);
       case SessionCommand.ModelReplied it ->
-          persistDecision(state, loop.modelReplied(state, it, now), now);
+          persistDecision(state, decider.modelReplied(state, it, now), now);
       case SessionCommand.ToolSettled it ->
-          persistDecision(state, loop.toolSettled(state, it, now), now);
-      case SessionCommand.Abandon it -> persistDecision(state, loop.abandon(state, it, now), now);
+          persistDecision(state, decider.toolSettled(state, it, now), now);
+      case SessionCommand.Abandon it ->
+          persistDecision(state, decider.abandon(state, it, now), now);
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
@@ -236,7 +241,7 @@ public final class SessionEntity
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
       SessionState state, Looked inputChecked, Instant now) {
-    if (inputChecked.heard().isEmpty()) {
+    if (inputChecked.checked().isEmpty()) {
       var failure =
           new Outcome.Failed(
               "runtime",
@@ -244,21 +249,21 @@ public final class SessionEntity
               "The guardrails could not check the message. See the gateway's log for the cause.",
               Optional.empty());
       runs.tell(
-          inputChecked.asked().run(),
+          inputChecked.request().run(),
           new RunCommand.Performed(
-              inputChecked.asked().key(), inputChecked.asked().attempt(), failure));
+              inputChecked.request().key(), inputChecked.request().attempt(), failure));
       return Effect().noReply();
     }
     inputChecked
-        .heard()
+        .checked()
         .get()
         .runCommand()
-        .ifPresent(runCommand -> runs.tell(inputChecked.asked().run(), runCommand));
+        .ifPresent(runCommand -> runs.tell(inputChecked.request().run(), runCommand));
     return inputChecked
-        .heard()
+        .checked()
         .get()
         .message()
-        .map(message -> persistDecision(state, loop.converse(state, message, now), now))
+        .map(message -> persistDecision(state, decider.converse(state, message, now), now))
         .orElseGet(() -> Effect().noReply());
   }
 
@@ -330,7 +335,7 @@ public final class SessionEntity
             from.session(),
             from.key(),
             "run:" + it.message().run().id(),
-            it.past().orElseGet(Json::object));
+            it.checkpoint().orElseGet(Json::object));
     return decisionEffect(
             state,
             state.earlier().isPresent()
@@ -342,10 +347,10 @@ public final class SessionEntity
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
       SessionState state, Replayed it, Instant now) {
-    MessageContext.MessageRef from = it.order().from();
+    MessageContext.MessageRef from = it.command().from();
     return applyOperatorCommand(
         state,
-        it.past().isEmpty()
+        it.checkpoint().isEmpty()
             ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
             : MailboxOperations.findRefusal(state, from.session()),
         () ->
@@ -353,8 +358,8 @@ public final class SessionEntity
                 state,
                 now,
                 new SessionEvent.Continued(
-                    from.session(), from.key(), it.order().by(), it.past().orElseThrow())),
-        it.order().replyTo(),
+                    from.session(), from.key(), it.command().by(), it.checkpoint().orElseThrow())),
+        it.command().replyTo(),
         now);
   }
 
@@ -400,9 +405,12 @@ public final class SessionEntity
 
   private void executeEffect(SessionState state, SessionEffect effect) {
     switch (effect) {
-      case SessionEffect.CallModel ask
-          when pendingCall.filter(it -> it.matches(ask.key(), ask.call())).isPresent() -> {}
-      case SessionEffect.CallModel ask -> startModelCall(state, ask.key(), ask.call(), 1);
+      case SessionEffect.CallModel modelCall
+          when pendingCall
+              .filter(it -> it.matches(modelCall.key(), modelCall.call()))
+              .isPresent() -> {}
+      case SessionEffect.CallModel modelCall ->
+          startModelCall(state, modelCall.key(), modelCall.call(), 1);
       case SessionEffect.RequestTool it -> requestTool(state, it);
       case SessionEffect.StoreReply(String key) ->
           context.pipeToSelf(
@@ -496,7 +504,8 @@ public final class SessionEntity
     if (pendingCall
         .filter(
             it ->
-                it.matches(completed.key(), completed.call()) && it.attempt() == completed.tries())
+                it.matches(completed.key(), completed.call())
+                    && it.attempt() == completed.attempt())
         .isEmpty()) {
       return Effect().noReply();
     }
@@ -506,11 +515,11 @@ public final class SessionEntity
       limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
       timers.startSingleTimer(
           completed.key(),
-          new AskAgain(completed.key(), completed.call(), completed.tries()),
+          new AskAgain(completed.key(), completed.call(), completed.attempt()),
           limitDelay.get());
       return Effect().noReply();
     }
-    if (modelService.shouldRetry(completed.answer(), completed.tries())) {
+    if (modelService.shouldRetry(completed.answer(), completed.attempt())) {
       context
           .getLog()
           .info(
@@ -520,8 +529,8 @@ public final class SessionEntity
               completed.answer());
       timers.startSingleTimer(
           completed.key(),
-          new AskAgain(completed.key(), completed.call(), completed.tries() + 1),
-          modelService.retryDelay(completed.answer(), completed.tries()));
+          new AskAgain(completed.key(), completed.call(), completed.attempt() + 1),
+          modelService.retryDelay(completed.answer(), completed.attempt()));
       return Effect().noReply();
     }
     pendingCall = Optional.empty();
@@ -533,13 +542,13 @@ public final class SessionEntity
                     .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
     var reply =
         new SessionCommand.ModelReplied(completed.key(), completed.call(), completed.answer());
-    return persistDecision(state, loop.modelReplied(state, reply, now), now);
+    return persistDecision(state, decider.modelReplied(state, reply, now), now);
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> retryModelCall(
       SessionState state, AskAgain retry) {
     if (pendingCall.filter(it -> it.matches(retry.key(), retry.call())).isPresent()) {
-      startModelCall(state, retry.key(), retry.call(), retry.tries());
+      startModelCall(state, retry.key(), retry.call(), retry.attempt());
     }
     return Effect().noReply();
   }

@@ -428,7 +428,9 @@ record SessionState(
 
   /** Returns empty for direct HTTP callers, whose access was already checked by the HTTP API. */
   private static Optional<List<String>> namespaces(Optional<MessageOrigin> origin) {
-    return origin.map(MessageOrigin::namespaces).filter(it -> !it.contains(MessageOrigin.DIRECT));
+    return origin
+        .map(MessageOrigin::namespaces)
+        .filter(it -> !it.contains(MessageOrigin.SYSTEM_NAMESPACE));
   }
 
   private SessionState plusUsage(Usage additional) {

@@ -224,7 +224,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   }
 
   private SessionEvent reply(JsonNode result) {
-    return exchange.brief().floor().isPresent() || exchange.brief().keepIn().isPresent()
+    return exchange.messageContext().conversationAccess().isPresent()
+            || exchange.messageContext().keepIn().isPresent()
         ? new SessionEvent.Concluded(exchange.key(), result)
         : new SessionEvent.Replied(exchange.key(), new Outcome.Succeeded(result, exchange.usage()));
   }

@@ -167,9 +167,9 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
           }
         };
     switch (permits.acquire(call.run().tenant(), task)) {
-      case FREE -> threads.execute(task);
-      case IN_LINE -> {} // The call starts when another call releases its permit.
-      case NONE -> reportOutcome(call, overloaded());
+      case GRANTED -> threads.execute(task);
+      case QUEUED -> {} // The call starts when another call releases its permit.
+      case REJECTED -> reportOutcome(call, overloaded());
     }
     return this;
   }

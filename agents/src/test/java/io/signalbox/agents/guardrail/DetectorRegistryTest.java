@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.protocol.Json;
@@ -12,6 +14,8 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +94,24 @@ class DetectorRegistryTest {
     assertThat(matchedRules(extended, "ticket", "See OPS-12.")).containsExactly("ticket-id");
     assertThat(matchedRules(extended, "ticket", "See DEV-12.")).isEmpty();
     assertThat(extended.specs()).containsKey("ticket");
+  }
+
+  @Test
+  void theOpenApiDocumentListsExactlyTheRegisteredDetectors() throws IOException {
+    Path document = Path.of("..", "http-api/src/main/resources/io/signalbox/http/openapi.yaml");
+    List<String> documented =
+        new YAMLMapper()
+            .readTree(document.toFile())
+            .at("/components/schemas/GuardrailCheck/properties/detector/enum")
+            .valueStream()
+            .map(JsonNode::asText)
+            .toList();
+
+    assertThat(documented)
+        .as(
+            "The enum of GuardrailCheck.detector in %s must list the detectors of DetectorRegistry.builtIn",
+            document)
+        .containsExactlyInAnyOrderElementsOf(BUILT_IN.specs().keySet());
   }
 
   @Test

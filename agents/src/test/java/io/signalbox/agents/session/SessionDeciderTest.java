@@ -33,7 +33,7 @@ class SessionDeciderTest {
 
   @Test
   void whatWasSaidInOneNamespaceIsNotHeardInAnother() {
-    play.converse(converse("k0", MessageOrigin.DIRECT)).model("k0", 1, text("fine"));
+    play.converse(converse("k0", MessageOrigin.SYSTEM_NAMESPACE)).model("k0", 1, text("fine"));
     play.converse(converse("k1", "support")).model("k1", 1, text("fine"));
     play.converse(converse("k2", "sales"));
     assertThat(play.facts()).isEmpty();
@@ -47,7 +47,7 @@ class SessionDeciderTest {
     var theirs = new SessionId("acme", "helper", SessionId.privateName("notes", "user:carol"));
     SessionState state = SessionState.empty(theirs);
     assertThat(state.isOpenTo(converse("k1", "support").origin())).isFalse();
-    assertThat(state.isOpenTo(converse("k1", MessageOrigin.DIRECT).origin())).isTrue();
+    assertThat(state.isOpenTo(converse("k1", MessageOrigin.SYSTEM_NAMESPACE).origin())).isTrue();
   }
 
   @Test

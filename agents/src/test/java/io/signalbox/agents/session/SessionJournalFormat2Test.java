@@ -41,7 +41,7 @@ class SessionJournalFormat2Test {
             new Mailbox(
                 true,
                 List.of(
-                    new Mailbox.Letter(
+                    new Mailbox.PendingMessage(
                         "r-5",
                         "r",
                         "tell",

@@ -115,7 +115,7 @@ class ErrorAfterSideEffectTest {
     try (var server = StubHttpService.of(_ -> Reply.json(404, "{}"))) {
       var order = ToolExecutionHarness.httpOrder(call("delete", server.url()));
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Failed.class);
-      assertThat(bench.toolbox().execute(order.doubted(true)))
+      assertThat(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)))
           .isInstanceOfSatisfying(
               Outcome.Succeeded.class,
               it -> assertThat(it.note().orElseThrow()).contains("earlier attempt"));
@@ -128,7 +128,8 @@ class ErrorAfterSideEffectTest {
         StubHttpService.of(_ -> Reply.json(409, "{\"message\": \"already exists\"}"))) {
       var order = ToolExecutionHarness.httpOrder(call("post", server.url()));
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Failed.class);
-      assertThat(bench.toolbox().execute(order.doubted(true))).isInstanceOf(Outcome.Unknown.class);
+      assertThat(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)))
+          .isInstanceOf(Outcome.Unknown.class);
     }
   }
 
@@ -144,8 +145,9 @@ class ErrorAfterSideEffectTest {
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Unknown.class);
       assertThat(status.get()).isEqualTo("Doing");
       // another node does not know where it was to go
-      assertThat(other.toolbox().execute(order.doubted(true))).isInstanceOf(Outcome.Unknown.class);
-      var moved = result(bench.toolbox().execute(order.doubted(true)));
+      assertThat(other.toolbox().execute(order.withUnknownEarlierOutcome(true)))
+          .isInstanceOf(Outcome.Unknown.class);
+      var moved = result(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)));
       assertThat(moved.path("status").asText()).isEqualTo("Doing");
       assertThat(status.get()).isEqualTo("Doing");
     }

@@ -47,7 +47,7 @@ final class ActiveRuns {
     this.size = size;
   }
 
-  /** Starts them, and returns once each has called. */
+  /** Starts the runs, and returns once each has called the service. */
   static ActiveRuns start(GatewayProcess server, StepRecorder recorder, int size, Duration rest)
       throws IOException, InterruptedException {
     recorder.mark(System.nanoTime());
@@ -100,7 +100,10 @@ final class ActiveRuns {
     return "beat-" + number;
   }
 
-  /** Waits until every run has called since the mark; whether they did in time. */
+  /**
+   * Waits until every run has called the service since the recorder's last mark. Returns false if
+   * the timeout passes first.
+   */
   boolean awaitAllResumed(Duration timeout) throws IOException {
     return within(timeout, () -> recorder.resumedRuns() >= size);
   }
@@ -123,7 +126,8 @@ final class ActiveRuns {
       for (int i = 0; i < size; i++) {
         BenchHttpConnection.Response answer = wire.get("/v1/runs/" + id(i));
         for (int tries = 0; answer.status() == 503 && tries < 100; tries++) {
-          RetryPause.of(Duration.ofMillis(100)); // it moves to the node that has just come back
+          // The run is moving to the node that has just restarted.
+          RetryPause.of(Duration.ofMillis(100));
           answer = wire.get("/v1/runs/" + id(i));
         }
         String status = JSON.readTree(answer.body()).path("status").asText();
@@ -144,7 +148,7 @@ final class ActiveRuns {
               ? wire.put(path, body)
               : wire.post(
                   path, body, body.startsWith("{") ? "application/json" : "application/yaml");
-      // 409: it was started by a request whose answer did not come in time
+      // Status 409 means that an earlier request started the run, but its response timed out.
       if (answer.status() < 300 || answer.status() == 409) {
         return;
       }

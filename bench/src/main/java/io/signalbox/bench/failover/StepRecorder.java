@@ -59,12 +59,12 @@ final class StepRecorder implements AutoCloseable {
     mark = moment;
   }
 
-  /** How many runs have called since the mark. */
+  /** Returns the number of runs that have called since the mark. */
   long resumedRuns() {
     return last.values().stream().filter(step -> step.since() != 0).count();
   }
 
-  /** When the last of them first called after the mark. */
+  /** Returns the time at which the last of those runs made its first call after the mark. */
   long lastResumeTime() {
     return last.values().stream().mapToLong(RecordedStep::since).max().orElse(0);
   }

@@ -83,7 +83,7 @@ record A2aSkill(CatalogResource resource) {
   private boolean isVisibleTo(ApiCall call) {
     return isAgent()
         ? call.caller().rights().allowsInAnyNamespace("agent:" + resource.name() + ":message")
-        : !resource.namespace().equals(MessageOrigin.DIRECT)
+        : !resource.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             && call.caller().rights().allowsIn(resource.namespace(), "run:start");
   }
 
@@ -148,7 +148,7 @@ record A2aSkill(CatalogResource resource) {
                   resource.name(),
                   "a2a-" + RunIds.derive(call.caller().id() + "|" + context)));
       return new RunStarter.StartRequest(
-          MessageOrigin.DIRECT,
+          MessageOrigin.SYSTEM_NAMESPACE,
           "ask-agent",
           Optional.empty(),
           input,

@@ -82,7 +82,7 @@ public record JobService(ModuleClients modules, RunStarter starter) {
           starter.start(
               call,
               new RunStarter.StartRequest(
-                  MessageOrigin.DIRECT,
+                  MessageOrigin.SYSTEM_NAMESPACE,
                   JobRequest.JOB,
                   Optional.empty(),
                   Json.object().put("idle", idle.toString()).put("owner", call.caller().id()),
@@ -108,7 +108,7 @@ public record JobService(ModuleClients modules, RunStarter starter) {
    */
   public RunView requireOwned(ApiCall call) {
     RunView job = Blocking.await(modules.runs().get(runId(call)));
-    if (!job.workflow().namespace().equals(MessageOrigin.DIRECT)
+    if (!job.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
         || !job.input().path("owner").asText().equals(call.caller().id())) {
       throw ProblemException.conflict("Another caller owns a job with this name.")
           .withCode(ErrorCode.JOB_IN_USE);

@@ -162,7 +162,7 @@ record JobToolEndpoint(
                     catalog, call, JobService.runId(call).id(), name, arguments))
             .startRequest();
     boolean isDirectToolCall =
-        startRequest.namespace().equals(MessageOrigin.DIRECT)
+        startRequest.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             && startRequest.name().equals("call-tool");
     JobRequest request =
         new JobRequest.Tool(

@@ -495,7 +495,13 @@ final class McpCallHandler {
   private static RunStarter.StartRequest builtin(
       String workflow, String run, JsonNode input, Map<String, String> labels) {
     return new RunStarter.StartRequest(
-        MessageOrigin.DIRECT, workflow, Optional.empty(), input, labels, Optional.of(run), true);
+        MessageOrigin.SYSTEM_NAMESPACE,
+        workflow,
+        Optional.empty(),
+        input,
+        labels,
+        Optional.of(run),
+        true);
   }
 
   private static JsonNode toResponse(

@@ -31,7 +31,7 @@ final class McpCatalog {
   static final String AGENT_PREFIX = "agent.";
   static final String WORKFLOW_PREFIX = "workflow.";
 
-  private static final String INTERNAL_NAMESPACE = MessageOrigin.DIRECT;
+  private static final String INTERNAL_NAMESPACE = MessageOrigin.SYSTEM_NAMESPACE;
 
   private final ModuleClients modules;
 

@@ -62,15 +62,17 @@ public final class McpSessionActor {
       Optional<JsonNode> progress,
       Optional<JsonNode> identifyingParams) {}
 
-  /** The messages that the session sends to itself. */
+  /** The timer and lifecycle messages of this actor, which never leave the node. */
   private sealed interface Own extends McpSessionCommand {
     record Idle() implements Own {}
 
     /** A stream has been quiet for the polling interval. */
     record Quiet(String channel) implements Own {}
 
+    /** The reader of a stream has stopped. */
     record Lost(String channel, ActorRef<Frame> reader) implements Own {}
 
+    /** A request to the client has timed out. */
     record Unanswered(String id) implements Own {}
 
     /**
@@ -340,8 +342,8 @@ public final class McpSessionActor {
     }
     rounds.add(key, it.method(), it.params(), it.replyTo());
     timers.startSingleTimer(new Own.Unanswered(key), new Own.Unanswered(key), it.patience());
-    Own.Gathered gathered = new Own.Gathered(it.run().orElseThrow());
-    timers.startSingleTimer(gathered, gathered, COLLECTION_DELAY);
+    Own.Gathered collected = new Own.Gathered(it.run().orElseThrow());
+    timers.startSingleTimer(collected, collected, COLLECTION_DELAY);
     return resetIdleTimer();
   }
 

@@ -63,7 +63,13 @@ public final class RunStarter {
     /** Creates a request for one of the built-in single-task workflows. */
     public static StartRequest builtin(String name, JsonNode input) {
       return new StartRequest(
-          MessageOrigin.DIRECT, name, Optional.empty(), input, Map.of(), Optional.empty(), true);
+          MessageOrigin.SYSTEM_NAMESPACE,
+          name,
+          Optional.empty(),
+          input,
+          Map.of(),
+          Optional.empty(),
+          true);
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The unanswered messages of a session, oldest first. */
-public record Mailbox(boolean paused, List<Letter> messages) implements Sent {
+public record Mailbox(boolean paused, List<PendingMessage> messages) implements Sent {
   public Mailbox {
     messages = List.copyOf(messages);
   }
@@ -14,10 +14,11 @@ public record Mailbox(boolean paused, List<Letter> messages) implements Sent {
    * One unanswered message.
    *
    * @param state {@code waiting}, {@code working} or {@code undelivered}
-   * @param cut whether the message text was truncated
-   * @param why the reason that the message could not be handled
+   * @param from the sending agent, if an agent sent the message
+   * @param cut whether {@code message} was truncated for this listing
+   * @param why for an undelivered message, the reason that it could not be handled
    */
-  public record Letter(
+  public record PendingMessage(
       String key,
       String run,
       String kind,

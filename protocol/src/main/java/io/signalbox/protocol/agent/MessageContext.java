@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.signalbox.protocol.SessionId;
 import java.util.List;
 import java.util.Optional;
@@ -7,12 +8,14 @@ import java.util.Optional;
 /**
  * The context that a run sends to a session along with the text of a message.
  *
- * @param keepIn the memory scope that stores the message and its reply
+ * @param conversationAccess the shared conversation that the agent takes part in, if any
+ * @param hop present if another agent sent the message
+ * @param keepIn the memory scope in which the session stores the message and its reply
  * @param seed the message from which a session in a forked run continues
  * @param whenBusy overrides the agent's own setting
  */
 public record MessageContext(
-    Optional<ConversationAccess> floor,
+    @JsonProperty("floor") Optional<ConversationAccess> conversationAccess,
     Optional<Hop> hop,
     Optional<String> keepIn,
     Optional<MessageRef> seed,
@@ -24,7 +27,8 @@ public record MessageContext(
   /**
    * The conversation that the agent reads and replies to.
    *
-   * @param hears the positions of the members' remarks that it sees; all if absent
+   * @param hears the visible remarks: the positions of the members' remarks that the agent may
+   *     read; all if absent
    * @param mentions words whose presence in the reply is reported to the run
    */
   public record ConversationAccess(

@@ -15,8 +15,11 @@ import java.util.Optional;
  */
 public record MessageOrigin(
     List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
-  /** The namespace of requests that arrive over HTTP and not from a workflow. */
-  public static final String DIRECT = "signalbox";
+  /**
+   * The namespace of the built-in workflows. They run the requests that arrive directly over HTTP,
+   * such as model calls, tool calls and jobs.
+   */
+  public static final String SYSTEM_NAMESPACE = "signalbox";
 
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);

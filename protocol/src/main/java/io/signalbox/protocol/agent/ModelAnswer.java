@@ -33,7 +33,8 @@ public sealed interface ModelAnswer extends Sent {
    *
    * @param metadata contains at least {@code provider} and {@code model}; {@code scripted: true} if
    *     no model was called, and {@code declined: true} if the text explains why the model declined
-   * @param attached provider-specific data that must be sent back with this text
+   * @param attached for an agent, provider-specific data that must be sent back with this text; for
+   *     a request in OpenAI's format, the whole response in that format
    */
   record Text(
       @ErasableContent String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached)
@@ -92,7 +93,8 @@ public sealed interface ModelAnswer extends Sent {
    *
    * @param retryAfter the delay that the provider requested, if any
    * @param limited the limit or freeze that prevented the call, if any
-   * @param drew the usage of an unusable response; absent if there was no response
+   * @param drew the billed usage of a response that arrived but is unusable; absent if there was no
+   *     response
    */
   record Failed(
       int status,

@@ -43,6 +43,7 @@ public interface SessionCommand extends Sent {
    * @param vouched the part of the message that has a trusted author; absent if all of it does
    * @param guards the guardrails that check the message and the reply, if any
    * @param origin on whose behalf the message is sent
+   * @param brief the message context, such as the conversation and the sending agent
    */
   record Converse(
       RunId run,
@@ -132,7 +133,7 @@ public interface SessionCommand extends Sent {
 
   record GetMailbox(ActorRef<Mailbox> replyTo) implements SessionCommand {}
 
-  /** An operator's action on the mailbox. */
+  /** Asks the session to apply an operator's action to its mailbox. */
   record Steer(SessionEvent.Steered act, ActorRef<Heeded> replyTo) implements SessionCommand {}
 
   /**
@@ -142,7 +143,10 @@ public interface SessionCommand extends Sent {
   record Continue(MessageContext.MessageRef from, String by, ActorRef<Heeded> replyTo)
       implements SessionCommand {}
 
-  /** Confirms that the command was journalled, or holds the refusal. */
+  /**
+   * The reply to {@link Steer} and {@link Continue}. It confirms that the command was journalled,
+   * or holds the refusal.
+   */
   record Heeded(Optional<Refusal> refused) implements Sent {}
 
   /** Requests the part of the current response that the model has streamed so far. */

@@ -157,8 +157,8 @@ public sealed interface SessionEvent {
   record Undelivered(String key, @ErasableContent String why) implements SessionEvent {}
 
   /**
-   * An operator acted on the mailbox. {@code key} is empty if the action concerns no single
-   * message.
+   * An operator paused, resumed or stepped the session's mailbox, or edited or dropped a message in
+   * it. {@code key} is empty if the action concerns no single message.
    */
   record Steered(
       String key, Mailbox.Act act, String by, @ErasableContent.Elements Optional<String> message)

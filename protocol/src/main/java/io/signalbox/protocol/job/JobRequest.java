@@ -34,10 +34,12 @@ public sealed interface JobRequest {
   /**
    * Requests a model response.
    *
-   * @param print a digest that is equal for identical requests
+   * @param print the request's fingerprint: a digest that is equal for identical requests, and the
+   *     name of the call in the job
    * @param with the arguments of {@code call: model}, or of {@code run: workflow} if an agent is to
    *     answer
-   * @param shown the last tool calls of the transcript
+   * @param shown the last tool calls in the request's transcript, which tell the job which results
+   *     the model has seen
    */
   record Model(String model, String print, JsonNode with, List<TranscriptCall> shown)
       implements JobRequest {
@@ -49,7 +51,9 @@ public sealed interface JobRequest {
   /**
    * Requests a tool result.
    *
-   * @param called the client's name for the tool
+   * @param tool the tool's name in the catalog
+   * @param called the name by which the client called the tool; it is matched against the tool
+   *     calls in model responses
    * @param child the arguments of {@code run: workflow} if the tool is an agent or a workflow
    * @param key the caller's key, which distinguishes otherwise identical calls
    */
@@ -64,14 +68,22 @@ public sealed interface JobRequest {
   /** Ends the job. */
   record End() implements JobRequest {}
 
-  /** A tool call in a transcript. {@code print} is the digest of its {@link ModelToolCall}. */
+  /**
+   * A tool call in a transcript.
+   *
+   * @param id the id that the transcript gives the call
+   * @param print the call's fingerprint, which is {@link ModelToolCall#digest}
+   * @param shows the kind of result that the transcript holds for the call
+   */
   record TranscriptCall(String id, String print, TranscriptResult shows) {}
 
   /** The kind of content that a transcript holds as a call's result. */
   enum TranscriptResult {
+    /** A result of the tool. */
     RESULT,
     /** An error message. The client may have written it after it stopped waiting. */
     FAILURE,
+    /** No result, or only the {@link JobRequest#NOT_YET} response. */
     NOTHING
   }
 }

@@ -13,7 +13,9 @@ import java.util.stream.Stream;
  *
  * @param key the call's key; it is the same for every attempt, so that the call is counted once
  * @param path the call's position in the tenant's budget tree, as values by dimension
- * @param above further charged paths, because a run also pays for the runs that it starts
+ * @param most the maximum amounts that the call can consume, which are reserved before it is made
+ * @param above the paths of the ancestor runs, which are also charged because a run pays for the
+ *     runs that it starts
  */
 public record Bill(
     String tenant,

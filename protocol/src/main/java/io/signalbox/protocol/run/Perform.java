@@ -12,8 +12,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Asks an executor to make a call, or to probe whether it already took effect. The executor answers
- * the run's entity with {@link RunCommand.Performed}, using the same key and attempt.
+ * The call request that a run sends to an executor. It asks the executor to make a call, or to
+ * probe whether it already took effect. The executor answers the run's entity with {@link
+ * RunCommand.Performed}, using the same key and attempt.
  *
  * @param key the same for every attempt of a call whose outcome is unknown; markers carry it
  * @param attempt counted from 1; an answer to an earlier attempt may still settle the call
@@ -23,7 +24,8 @@ import java.util.Optional;
  * @param leaseUntil the time after which nothing may be sent
  * @param bill the call's maximum consumption, if a budget counts it
  * @param guards the guardrails that check the arguments and the result, if any
- * @param doubted whether an earlier attempt of the same call may have taken effect
+ * @param doubted whether an earlier attempt of the same call has an unknown outcome, so that it may
+ *     have taken effect
  * @param sentUntil for a probe, the latest time at which the last attempt may have been in transit
  * @param trace the parent span of the call
  */
@@ -105,7 +107,7 @@ public record Perform(
   }
 
   /** Returns a copy that states whether an earlier attempt may have taken effect. */
-  public Perform doubted(boolean newDoubted) {
+  public Perform withUnknownEarlierOutcome(boolean mayHaveTakenEffect) {
     return new Perform(
         run,
         key,
@@ -117,7 +119,7 @@ public record Perform(
         leaseUntil,
         bill,
         guards,
-        newDoubted,
+        mayHaveTakenEffect,
         sentUntil,
         trace);
   }

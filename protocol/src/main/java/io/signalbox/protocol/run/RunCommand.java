@@ -132,7 +132,10 @@ public interface RunCommand extends Sent {
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** An approver claims or releases an approval, or delegates it to the principal {@code to}. */
+  /**
+   * Changes the assignee of an approval without deciding it. An approver claims it, releases it, or
+   * delegates it to the principal {@code to}.
+   */
   record Handle(
       String approvalId,
       Handling how,
@@ -225,10 +228,13 @@ public interface RunCommand extends Sent {
   record Wake(long seenAt) implements RunCommand {}
 
   /**
-   * A request to a job. It is answered with {@code IsCall} once it is journalled, or with the run's
-   * view if it ends the job.
+   * Submits a request of an external agent to its job. The run replies with the call's status
+   * ({@link RunReply.IsCall}) once the request is journalled, or with the run's view if the request
+   * ends the job.
    *
+   * @param wish the request: a model call, a tool call or the end of the job
    * @param by the principal, which must be the one that opened the job
+   * @param process the requesting process or MCP session, if known
    * @param ticket a unique id of the request
    */
   record Drive(
@@ -252,8 +258,11 @@ public interface RunCommand extends Sent {
       implements RunCommand {}
 
   /**
-   * Streamed model output that starts at character {@code at} of the response. It is not
-   * journalled.
+   * A chunk of streamed model output, which the executor sends to the run for the clients that
+   * follow the call. It is not journalled.
+   *
+   * @param at the offset of the chunk in the response, in characters
+   * @param words the text of the chunk
    */
   record Said(String key, int at, String words) implements RunCommand {}
 }

@@ -862,14 +862,14 @@ public sealed interface RunEvent {
   }
 
   /**
-   * A job received a new request. For a tool, the previous event started the task execution;
-   * otherwise this event starts it.
+   * A job received a request for a model call or tool call that it has not made before. For a tool,
+   * the previous event started the task execution; otherwise this event starts it.
    *
    * @param ticket identifies the request, so that it can find its response
    * @param process the requesting process, if known
    * @param call the identity by which a repeated request is recognised
-   * @param about for a model, the response that its transcript continues from; for a tool, the
-   *     earlier call with different arguments
+   * @param about the call's details: for a model, the response that its transcript continues from;
+   *     for a tool, the earlier calls with different arguments and the child run to start, if any
    */
   record JobAsked(
       long id,
@@ -882,7 +882,10 @@ public sealed interface RunEvent {
       JsonNode about)
       implements RunEvent {}
 
-  /** A job received a repeated request. It joins the earlier call, and nothing is sent. */
+  /**
+   * A job received a request that repeats its call {@code id}. The request gets that call's result,
+   * and nothing is sent again.
+   */
   record JobRecalled(long id, String task, String ticket, Optional<String> process, String target)
       implements RunEvent {}
 }

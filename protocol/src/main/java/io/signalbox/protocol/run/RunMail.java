@@ -5,8 +5,9 @@ import io.signalbox.protocol.Sent;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * A command that a leaving node, which hosts no shards any more, sends to a run through another
- * node. The actor registered under the service key forwards it.
+ * An envelope that holds a command and the id of its run. A node that is leaving the cluster hosts
+ * no shards any more, so it sends its commands through another node. The actor registered under the
+ * service key forwards it.
  */
 public record RunMail(RunId run, RunCommand command) implements Sent {
   public static final ServiceKey<RunMail> KEY = ServiceKey.create(RunMail.class, "run-mail");

@@ -25,9 +25,11 @@ public sealed interface RunReply extends Sent {
   record Refused(Refusal refusal) implements RunReply {}
 
   /**
-   * The status of a call.
+   * The status of a model call or tool call. It is the reply to {@link RunCommand.Drive} and {@link
+   * RunCommand.Follow}.
    *
-   * @param recalled whether the job already had the call before this request
+   * @param call the id of the call's task execution
+   * @param recalled whether the request repeated a call that the job already had
    * @param words the model output that the caller has not received yet
    */
   record IsCall(

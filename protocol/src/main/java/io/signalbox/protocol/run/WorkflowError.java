@@ -76,7 +76,15 @@ public record WorkflowError(
         ErrorCode.forRule(refusingRule).asField());
   }
 
-  /** One of the DSL's standard error types: communication, timeout, expression and so on. */
+  /**
+   * Creates an error of one of the standard types of the Serverless Workflow DSL, with the general
+   * error code for that type and status.
+   *
+   * @param kind the last segment of the type URI, such as {@code communication}, {@code timeout} or
+   *     {@code expression}
+   * @param title a short, stable summary, which workflows may filter on
+   * @param instance the JSON pointer of the task that failed
+   */
   public static WorkflowError standard(
       String kind, int status, String title, String detail, String instance) {
     return new WorkflowError(TYPE_PREFIX + kind, status, title, Optional.of(detail), instance)

@@ -2,6 +2,7 @@ package io.signalbox.protocol.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -9,6 +10,7 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
@@ -100,6 +102,18 @@ class SentTest {
             "ada",
             replyTo));
     arrives(new RunCommand.Wake(7));
+  }
+
+  @Test
+  void aMessageContextKeepsItsStoredFieldNamesAndOrder() throws JsonProcessingException {
+    String stored =
+        "{'floor':{'conversation':'main','hears':[1],'mentions':[]},'keepIn':'team','whenBusy':'queue'}"
+            .replace('\'', '"');
+
+    MessageContext context = Json.MAPPER.readValue(stored, MessageContext.class);
+
+    assertThat(context.conversationAccess().orElseThrow().conversation()).isEqualTo("main");
+    assertThat(Json.MAPPER.writeValueAsString(context)).isEqualTo(stored);
   }
 
   @Test

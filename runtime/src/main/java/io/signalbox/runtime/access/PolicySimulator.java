@@ -91,7 +91,7 @@ final class PolicySimulator {
   private static PolicyRequest question(TenantRules rules, PolicySimulation call, Instant now) {
     Optional<Caller.Behalf> behalf =
         call.onBehalfOf()
-            .map(it -> new Caller.Behalf(it, rules.authority().roles().rolesOf(it, Set.of())));
+            .map(it -> new Caller.Behalf(it, rules.accessRules().roles().rolesOf(it, Set.of())));
     return new PolicyRequest(
         rules,
         call.agent()
@@ -112,7 +112,7 @@ final class PolicySimulator {
   /** Returns the rules with the candidate policies added, each in enforce mode. */
   private static TenantRules withCandidates(
       TenantRules rules, List<Policy> candidates, List<ValidationError> errors) {
-    PolicySet policies = rules.authority().policies();
+    PolicySet policies = rules.accessRules().policies();
     for (int i = 0; i < candidates.size(); i++) {
       Policy it = candidates.get(i);
       CompiledPolicy.CompileResult compiled =
@@ -125,6 +125,6 @@ final class PolicySimulator {
         policies = policies.with(compiled.policy().get());
       }
     }
-    return rules.with(new AccessRules(rules.authority().roles(), policies));
+    return rules.with(new AccessRules(rules.accessRules().roles(), policies));
   }
 }

@@ -17,7 +17,7 @@ final class PrincipalResolver {
    * key.
    */
   static Principal resolve(Principal authenticated, TenantRules rules) {
-    TenantRoles tenantRoles = rules.authority().roles();
+    TenantRoles tenantRoles = rules.accessRules().roles();
     Set<String> roles = tenantRoles.rolesOf(authenticated.id(), authenticated.roles());
     Permissions permissions =
         authenticated.localAdmin() ? Permissions.ALL : tenantRoles.rights(roles);
@@ -36,7 +36,7 @@ final class PrincipalResolver {
    */
   static Principal onBehalfOf(
       Principal by, String other, Set<String> credentialRoles, TenantRules rules) {
-    TenantRoles tenantRoles = rules.authority().roles();
+    TenantRoles tenantRoles = rules.accessRules().roles();
     Set<String> roles = tenantRoles.rolesOf(other, credentialRoles);
     return new Principal(
         by.tenant(),

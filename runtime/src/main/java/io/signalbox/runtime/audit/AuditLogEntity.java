@@ -57,6 +57,7 @@ public final class AuditLogEntity
 
   private record PendingNote(AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
 
+  /** The timer and lifecycle messages of this actor, which never leave the node. */
   private enum Own implements GateCommand {
     /** Arrives after all messages that were already in the mailbox, so that they form one row. */
     WRITE,

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** The workflows that every tenant has without deploying them. They have their own namespace. */
 record BuiltInWorkflows(List<Entry> entries) {
-  static final String NAMESPACE = MessageOrigin.DIRECT;
+  static final String NAMESPACE = MessageOrigin.SYSTEM_NAMESPACE;
   private static final List<String> FILES =
       List.of("ask-agent.json", "ask-model.json", "call-tool.json", "job.json");
 

@@ -49,9 +49,9 @@ final class DryRunQueue {
     CompletableFuture<CatalogReply> reply = new CompletableFuture<>();
     Runnable start = () -> Thread.ofPlatform().daemon().name("trial").start(() -> run(work, reply));
     switch (limiter.acquire(tenant, start)) {
-      case FREE -> start.run();
-      case IN_LINE -> {} // The previous task starts this one.
-      case NONE ->
+      case GRANTED -> start.run();
+      case QUEUED -> {} // The previous task starts this one.
+      case REJECTED ->
           reply.complete(
               new CatalogReply.Refused(
                   new Refusal.TooBusy("Too many dry runs are queued. Retry later.", RETRY_AFTER)

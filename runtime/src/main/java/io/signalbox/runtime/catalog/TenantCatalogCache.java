@@ -206,7 +206,7 @@ final class TenantCatalogCache {
       }
     }
     tools.putAll(builtins);
-    AccessRules authority = new AccessRules(new TenantRoles(roles), new PolicySet(policies));
+    AccessRules accessRules = new AccessRules(new TenantRoles(roles), new PolicySet(policies));
     return new Snapshot(
         new TenantRules(
             version,
@@ -215,7 +215,7 @@ final class TenantCatalogCache {
             grants,
             new TaintPolicy(taint),
             new TenantLimits(budgets, freezes),
-            authority,
+            accessRules,
             guardrails,
             routes),
         scheduled);

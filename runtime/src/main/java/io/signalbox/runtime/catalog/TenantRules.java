@@ -25,8 +25,8 @@ public record TenantRules(
     Map<String, AgentDefinition> agents,
     Map<String, StandingGrant> grants,
     TaintPolicy taint,
-    TenantLimits curbs,
-    AccessRules authority,
+    TenantLimits limits,
+    AccessRules accessRules,
     Map<String, Guardrail> guardrails,
     Map<String, ModelRoute> modelRoutes) {
   public TenantRules {
@@ -40,12 +40,12 @@ public record TenantRules(
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
     return new TenantRules(
-        version, tools, agents, grants, taint, curbs, other, guardrails, modelRoutes);
+        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes);
   }
 
   /** Returns the rules that apply to model calls. */
   public ModelCallRules forModelCalls() {
-    return new ModelCallRules(curbs, modelRoutes);
+    return new ModelCallRules(limits, modelRoutes);
   }
 
   /** Creates rules without guardrails and model routes. */

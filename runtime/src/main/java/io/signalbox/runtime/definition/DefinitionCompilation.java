@@ -46,7 +46,8 @@ final class DefinitionCompilation {
       Optional<DslSchemaValidator> schema,
       DefinitionPermissions permissions) {
     this.limits = limits;
-    this.builtIn = root.at("document").at("namespace").text().equals(MessageOrigin.DIRECT);
+    this.builtIn =
+        root.at("document").at("namespace").text().equals(MessageOrigin.SYSTEM_NAMESPACE);
     this.schema = schema;
     this.permissions = permissions;
     this.functions = new FunctionCallReader(this, permissions.catalogs());

@@ -18,7 +18,7 @@ final class CallerPermissionCheck implements PolicyCheck {
   public PolicyCheckResult evaluate(PolicyRequest request) {
     Caller caller = request.run().startedBy();
     Optional<Set<String>> roles = caller.roles();
-    boolean direct = request.run().workflow().namespace().equals(MessageOrigin.DIRECT);
+    boolean direct = request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
     if (roles.isEmpty()
         || (request.requester() instanceof PolicyRequest.Requester.Workflow && !direct)) {
       return PolicyCheckResult.NONE;
@@ -27,16 +27,16 @@ final class CallerPermissionCheck implements PolicyCheck {
       return PolicyCheckResult
           .NONE; // The receiver's own calls are checked against the same caller.
     }
-    TenantRoles roleBook = request.rules().authority().roles();
+    TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";
-    Permissions rights = roleBook.rights(roleBook.rolesOf(caller.id(), roles.get()));
+    Permissions rights = tenantRoles.rights(tenantRoles.rolesOf(caller.id(), roles.get()));
     if (!isPermitted(rights, request, permission, direct)) {
       return refuse(caller.id(), permission);
     }
     Optional<Caller.Behalf> behalf = caller.behalf();
     if (behalf.isPresent()
         && !isPermitted(
-            roleBook.rights(roleBook.rolesOf(behalf.get().id(), behalf.get().roles())),
+            tenantRoles.rights(tenantRoles.rolesOf(behalf.get().id(), behalf.get().roles())),
             request,
             permission,
             direct)) {

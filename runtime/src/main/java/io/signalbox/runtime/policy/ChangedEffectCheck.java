@@ -69,7 +69,7 @@ public final class ChangedEffectCheck implements PolicyCheck {
                 abbreviate(request.arguments()));
     List<String> approvers =
         tool.approvers().isEmpty()
-            ? request.rules().taint().resolve(tool, MessageOrigin.DIRECT, "").approvers()
+            ? request.rules().taint().resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, "").approvers()
             : tool.approvers();
     return new PolicyCheckResult.RequireApproval(
         RULE,

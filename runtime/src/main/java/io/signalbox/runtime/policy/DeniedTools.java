@@ -30,7 +30,11 @@ public final class DeniedTools {
       TenantRules rules, Caller caller, PolicyRequest.Requester asker, List<String> tools) {
     PolicyRequest.Run run =
         new PolicyRequest.Run(
-            "", new WorkflowRef(MessageOrigin.DIRECT, "", ""), caller, Map.of(), Usage.NONE);
+            "",
+            new WorkflowRef(MessageOrigin.SYSTEM_NAMESPACE, "", ""),
+            caller,
+            Map.of(),
+            Usage.NONE);
     return tools.stream()
         .filter(
             it ->
@@ -42,7 +46,7 @@ public final class DeniedTools {
 
   /** Returns whether the tool is denied regardless of arguments, time and other variables. */
   static boolean isAlwaysDenied(PolicyRequest request) {
-    PolicySet policies = request.rules().authority().policies();
+    PolicySet policies = request.rules().accessRules().policies();
     List<RuleEvaluation> enforced =
         policies
             .evaluate(

@@ -39,7 +39,7 @@ public final class PolicyEngine {
   public static List<RuleEvaluation> findings(PolicyRequest request) {
     return request
         .rules()
-        .authority()
+        .accessRules()
         .policies()
         .evaluate(request.tool(), () -> PolicyVariables.of(request));
   }

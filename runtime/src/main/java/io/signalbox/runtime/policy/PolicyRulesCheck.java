@@ -16,7 +16,7 @@ final class PolicyRulesCheck implements PolicyCheck {
 
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
-    PolicySet policies = request.rules().authority().policies();
+    PolicySet policies = request.rules().accessRules().policies();
     List<RuleEvaluation> findings = PolicyEngine.findings(request);
     List<PolicyCheckResult> results = new ArrayList<>();
     results.addAll(evaluateRules(request, policies, findings, true));

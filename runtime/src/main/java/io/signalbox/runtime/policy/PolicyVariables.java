@@ -44,7 +44,7 @@ final class PolicyVariables {
   private static Map<String, Object> principal(PolicyRequest request) {
     Caller caller = request.run().startedBy();
     Set<String> credentialRoles = caller.roles().orElse(Set.of());
-    Set<String> roles = request.rules().authority().roles().rolesOf(caller.id(), credentialRoles);
+    Set<String> roles = request.rules().accessRules().roles().rolesOf(caller.id(), credentialRoles);
     String id = caller.id();
     int colon = id.indexOf(':');
     return Map.of(

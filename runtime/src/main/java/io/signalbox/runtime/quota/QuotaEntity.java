@@ -45,8 +45,9 @@ public final class QuotaEntity
 
   private record Ready() implements QuotaCommand {}
 
-  private record NotReady(Throwable why) implements QuotaCommand {}
+  private record NotReady(Throwable cause) implements QuotaCommand {}
 
+  /** The timer and lifecycle messages of this actor, which never leave the node. */
   private enum Own implements QuotaCommand {
     FLUSH,
     IDLE,
@@ -194,7 +195,8 @@ public final class QuotaEntity
     flushing = false;
     Instant now = clock.instant();
     TenantRules rules = rulebooks.current(tenant);
-    var decider = new QuotaDecider(rules.curbs().budgets(), settings.bounds(), stored.state(), now);
+    var decider =
+        new QuotaDecider(rules.limits().budgets(), settings.bounds(), stored.state(), now);
     List<PendingReply> replies = new ArrayList<>(queue.size());
     for (QuotaCommand command : queue) {
       decide(decider, command).ifPresent(replies::add);
@@ -235,7 +237,7 @@ public final class QuotaEntity
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> onLoadFailed(NotReady it) {
     loading = false;
     flushing = false;
-    context.getLog().warn("The quota entity could not load its tenant's budgets.", it.why());
+    context.getLog().warn("The quota entity could not load its tenant's budgets.", it.cause());
     QuotaReply busy = new QuotaReply.Busy(Duration.ofSeconds(2));
     for (QuotaCommand command : queue) {
       switch (command) {

@@ -127,7 +127,7 @@ final class PastCallReader {
       RunEvent.CallJudged it, PolicyRequest.Run runInfo, RunStartInfo startInfo, Instant at) {
     decidingRules.putIfAbsent(it.id(), it.rule());
     boolean direct =
-        startInfo.workflow().namespace().equals(MessageOrigin.DIRECT)
+        startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             && startInfo.workflow().name().equals("call-tool");
     Optional<JsonNode> arguments =
         it.arguments()

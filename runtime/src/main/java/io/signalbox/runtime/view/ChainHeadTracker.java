@@ -78,7 +78,11 @@ final class ChainHeadTracker {
         throw new ViewConsistencyException(
             "journal rows are missing: %s goes from row %d to row %d (ordering %d, xid %s)"
                 .formatted(
-                    row.persistenceId(), head, row.sequenceNumber(), row.ordering(), row.xid()));
+                    row.persistenceId(),
+                    head,
+                    row.sequenceNumber(),
+                    row.ordering(),
+                    row.transactionId()));
       }
       if (row.sequenceNumber() == head + 1) {
         heads.put(row.persistenceId(), row.sequenceNumber());

@@ -6,17 +6,21 @@ import io.signalbox.protocol.journal.JournalRow;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/** One journal row as it is stored. The array must not be modified. */
+/**
+ * One journal row as it is stored. The array must not be modified.
+ *
+ * @param transactionId the id of the PostgreSQL transaction that wrote the row (column {@code xid})
+ */
 @SuppressWarnings("ArrayRecordComponent")
 record StoredJournalRow(
-    String xid,
+    String transactionId,
     long ordering,
     String persistenceId,
     long sequenceNumber,
     String manifest,
     byte[] payload) {
   ViewOffsetTable.Position position() {
-    return new ViewOffsetTable.Position(xid, ordering);
+    return new ViewOffsetTable.Position(transactionId, ordering);
   }
 
   /** Returns the entity id, which is part of the persistence id. */

@@ -129,9 +129,10 @@ public final class ViewActor {
       Database.Work<Reply> work) {
     Runnable read = () -> execute(replyTo, work, () -> limiter.release().ifPresent(Runnable::run));
     switch (limiter.acquire(tenant, read)) {
-      case FREE -> read.run();
-      case IN_LINE -> {} // A query that finishes starts this one.
-      case NONE -> replyTo.tell(busy("Too many lists and histories are being read. Retry later."));
+      case GRANTED -> read.run();
+      case QUEUED -> {} // A query that finishes starts this one.
+      case REJECTED ->
+          replyTo.tell(busy("Too many lists and histories are being read. Retry later."));
     }
   }
 

@@ -126,7 +126,11 @@ final class ViewBatchProcessor {
     }
     Position last = rows.getLast().position();
     signer.createCheckpoint(
-        connection, heads.store(connection), heads.entities(), last.xid(), last.ordering());
+        connection,
+        heads.store(connection),
+        heads.entities(),
+        last.transactionId(),
+        last.ordering());
     ViewWorkPhase.STORE.recordSince(startedAt);
     entries.finish();
     return heads;

@@ -82,7 +82,7 @@ final class ViewOffsetTable {
   }
 
   /** The position of a row in reading order. */
-  record Position(String xid, long ordering) {}
+  record Position(String transactionId, long ordering) {}
 
   /** The last row that was read, and the number of entities known up to that row. */
   record Offset(Position position, long entities) {}
@@ -122,7 +122,8 @@ final class ViewOffsetTable {
   List<StoredJournalRow> readAfter(Position position) throws SQLException {
     long startedAt = System.nanoTime();
     try (PreparedStatement statement = connection.prepareStatement(NEXT)) {
-      Sql.bind(statement, position.xid(), position.ordering(), settings.batch(), MAX_BYTES);
+      Sql.bind(
+          statement, position.transactionId(), position.ordering(), settings.batch(), MAX_BYTES);
       List<StoredJournalRow> rows = new ArrayList<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
@@ -152,7 +153,7 @@ final class ViewOffsetTable {
         connection.prepareStatement(
             "update view_offset set xid = cast(? as xid8), ordering = ?, entities = ?, fault ="
                 + " null, fault_at = null where name = 'views'")) {
-      statement.setString(1, last.xid());
+      statement.setString(1, last.transactionId());
       statement.setLong(2, last.ordering());
       statement.setLong(3, entities);
       statement.executeUpdate();

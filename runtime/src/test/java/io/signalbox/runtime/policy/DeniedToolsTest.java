@@ -32,7 +32,7 @@ class DeniedToolsTest {
         CompiledPolicy.compile(new Policy("p", "", mode, List.of(rule))).policy().orElseThrow();
     TenantRules rules = new TenantRules(1, Map.of(), Map.of());
     TenantRules with =
-        rules.with(new AccessRules(rules.authority().roles(), new PolicySet(List.of(policy))));
+        rules.with(new AccessRules(rules.accessRules().roles(), new PolicySet(List.of(policy))));
     return !DeniedTools.among(
             with,
             Caller.named("user:ada"),

@@ -29,6 +29,12 @@ record BedrockFormat() implements ProviderFormat {
     return false;
   }
 
+  /** Returns an assembler that never receives a chunk, because no request is streamed. */
+  @Override
+  public StreamAssembler newStreamAssembler() {
+    return new OpenAiStreamAssembler();
+  }
+
   @Override
   public ObjectNode requestBody(ObjectNode chat) {
     ObjectNode anthropic = new AnthropicFormat().requestBody(chat);

@@ -77,14 +77,14 @@ final class HttpModelProvider implements ModelClient {
    * Executes a request in OpenAI's format and returns a text answer with the complete response
    * attached in that format. It modifies the request.
    */
-  ModelAnswer complete(
+  ModelAnswer executeOpenAiRequest(
       ObjectNode request, Optional<StreamedOutput> stream, ModelTimeouts timeouts) {
     // Streams of these requests cannot be assembled here, so they are not streamed.
-    boolean complete =
+    boolean unstreamable =
         ChatFormat.isEmbeddingRequest(request)
             || request.path("n").asInt(1) > 1
             || request.path("logprobs").asBoolean();
-    Optional<StreamedOutput> live = outputStream(stream, timeouts).filter(_ -> !complete);
+    Optional<StreamedOutput> live = outputStream(stream, timeouts).filter(_ -> !unstreamable);
     PendingRequest pending =
         new PendingRequest(
             request,
@@ -164,8 +164,8 @@ final class HttpModelProvider implements ModelClient {
           it.chat().toString());
     }
     URI target = config.settings().resolve(format.path(model));
-    ObjectNode complete = format.requestBody(it.chat());
-    ObjectNode body = it.outputStream().isPresent() ? format.enableStreaming(complete) : complete;
+    ObjectNode plainBody = format.requestBody(it.chat());
+    ObjectNode body = it.outputStream().isPresent() ? format.enableStreaming(plainBody) : plainBody;
     HttpResponse<String> first = sendAuthenticated(it, target, body.toString());
     Optional<ObjectNode> adjusted =
         first.statusCode() == 400 || first.statusCode() == 422

@@ -9,6 +9,7 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -75,13 +76,14 @@ public final class ModelDispatcher implements ModelClient {
         || !(providers.get(parts[0]) instanceof HttpModelProvider provider)) {
       return new ModelAnswer.Failed(
           404,
-          "There is no provider "
-              + parts[0]
-              + " with such a model. Name a model as provider/model.");
+          "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
+              .formatted(name, httpProviderNames()));
     }
     long startedAt = System.nanoTime();
     ModelAnswer answer =
-        withPermit(tenant, () -> provider.complete(request.put("model", parts[1]), live, timeouts));
+        withPermit(
+            tenant,
+            () -> provider.executeOpenAiRequest(request.put("model", parts[1]), live, timeouts));
     Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
     // Callers can send any model name, and each name would create a new time series.
     ModelCallMetrics.recordCall(
@@ -94,6 +96,13 @@ public final class ModelDispatcher implements ModelClient {
             answer)
         .finish();
     return answer.withUsage(prices.of(name).applyTo(answer.usage()));
+  }
+
+  private List<String> httpProviderNames() {
+    return providers.keySet().stream()
+        .filter(it -> providers.get(it) instanceof HttpModelProvider)
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -143,9 +152,9 @@ public final class ModelDispatcher implements ModelClient {
           }
         };
     return switch (permits.acquire(tenant, grant)) {
-      case FREE -> true;
-      case NONE -> false;
-      case IN_LINE -> awaitPermit(granted);
+      case GRANTED -> true;
+      case REJECTED -> false;
+      case QUEUED -> awaitPermit(granted);
     };
   }
 

@@ -51,12 +51,13 @@ public record ModelsSettings(
   }
 
   public static ModelsSettings from(Config config) {
-    return from(config, ProviderRegistry.BUILT_IN);
+    return from(config, ProviderRegistry.BUILT_IN, System.getenv());
   }
 
-  static ModelsSettings from(Config config, ProviderRegistry registry) {
+  static ModelsSettings from(
+      Config config, ProviderRegistry registry, Map<String, String> environment) {
     Set<String> publicHosts = new TreeSet<>();
-    Map<String, ProviderConfig> providers = providers(config, registry, publicHosts);
+    Map<String, ProviderConfig> providers = providers(config, registry, environment, publicHosts);
     return new ModelsSettings(
         config.getInt("max-in-flight"),
         config.getBytes("max-answer-bytes"),
@@ -65,8 +66,12 @@ public record ModelsSettings(
         new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices"))));
   }
 
-  private static Config settingsOf(ProviderDescriptor descriptor, Config config) {
+  private static Config settingsOf(
+      ProviderDescriptor descriptor, Config config, Map<String, String> environment) {
     return config
+        .withFallback(
+            ProviderDefaults.fromEnvironment(descriptor.kind(), environment)
+                .atKey(descriptor.kind()))
         .withFallback(descriptor.defaults().atKey(descriptor.kind()))
         .getConfig(descriptor.kind());
   }
@@ -78,10 +83,13 @@ public record ModelsSettings(
 
   /** Builds every configured provider and adds its public hosts to {@code publicHosts}. */
   private static Map<String, ProviderConfig> providers(
-      Config config, ProviderRegistry registry, Set<String> publicHosts) {
+      Config config,
+      ProviderRegistry registry,
+      Map<String, String> environment,
+      Set<String> publicHosts) {
     Map<String, ProviderConfig> all = new TreeMap<>();
     for (ProviderDescriptor descriptor : registry.descriptors()) {
-      Config settings = settingsOf(descriptor, config);
+      Config settings = settingsOf(descriptor, config, environment);
       descriptor.configure(settings).ifPresent(it -> all.put(descriptor.kind(), it));
       publicHosts.addAll(descriptor.publicHosts(settings));
     }
@@ -104,7 +112,7 @@ public record ModelsSettings(
                   () ->
                       new IllegalArgumentException(
                           "providers." + name + ".kind must be one of " + registry.kinds()));
-      Config defaults = settingsOf(descriptor, config);
+      Config defaults = settingsOf(descriptor, config, environment);
       for (var setting : providerConfig.withoutPath("kind").entrySet()) {
         if (!defaults.hasPath(setting.getKey())) {
           throw new IllegalArgumentException(

@@ -56,6 +56,11 @@ record OpenAiFormat(Dialect dialect) implements ProviderFormat {
   }
 
   @Override
+  public StreamAssembler newStreamAssembler() {
+    return new OpenAiStreamAssembler();
+  }
+
+  @Override
   public String path(String model) {
     return deployment(model) + "/chat/completions";
   }

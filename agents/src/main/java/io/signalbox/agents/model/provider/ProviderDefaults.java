@@ -3,8 +3,14 @@ package io.signalbox.agents.model.provider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
-/** Reads the provider settings that ship in {@code reference.conf}, ignoring every override. */
+/**
+ * Supplies a provider's default settings: its block in {@code reference.conf} without any override,
+ * or generic settings if it has no block.
+ */
 final class ProviderDefaults {
   private static final String PATH = "signalbox.agents.models";
   private static final Config SHIPPED =
@@ -15,7 +21,28 @@ final class ProviderDefaults {
 
   private ProviderDefaults() {}
 
-  static Config of(String kind) {
-    return SHIPPED.getConfig(kind);
+  /** Returns the provider's block, or else generic settings with the given address. */
+  static Config of(String kind, Optional<String> baseUrl) {
+    if (SHIPPED.hasPath(kind)) {
+      return SHIPPED.getConfig(kind);
+    }
+    String address =
+        baseUrl.orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "The provider \"%s\" has no address. Override defaultBaseUrl() in its descriptor, or add the block %s.%s to reference.conf."
+                        .formatted(kind, PATH, kind)));
+    return ConfigFactory.parseMap(Map.of("base-url", address, "api-key", "", "timeout", "2m"));
+  }
+
+  /**
+   * Returns the API key in the variable {@code KIND_API_KEY} as a setting, if the provider has no
+   * block. A block names its own variables.
+   */
+  static Config fromEnvironment(String kind, Map<String, String> environment) {
+    String key = environment.get(kind.toUpperCase(Locale.ROOT).replace('-', '_') + "_API_KEY");
+    return key == null || SHIPPED.hasPath(kind)
+        ? ConfigFactory.empty()
+        : ConfigFactory.parseMap(Map.of("api-key", key));
   }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Describes one kind of model provider: its wire format, stream parsing, authentication and default
- * host. To add a provider, implement this interface and list the class in {@link ProviderRegistry}.
+ * host. {@link ProviderRegistry} lists the steps to add a provider.
  */
 interface ProviderDescriptor {
   /** Returns the provider's name in settings and in model names such as {@code openai/MODEL}. */
@@ -21,10 +21,19 @@ interface ProviderDescriptor {
 
   /**
    * Returns the settings that apply when the operator sets nothing. By default they are the
-   * provider's block in {@code reference.conf}, without environment variables.
+   * provider's block in {@code reference.conf}, without environment variables. A provider without a
+   * block gets {@link #defaultBaseUrl}, a timeout of two minutes and no key.
    */
   default Config defaults() {
-    return ProviderDefaults.of(kind());
+    return ProviderDefaults.of(kind(), defaultBaseUrl());
+  }
+
+  /**
+   * Returns the provider's address. It is required unless {@code reference.conf} has a block for
+   * the provider.
+   */
+  default Optional<String> defaultBaseUrl() {
+    return Optional.empty();
   }
 
   /** Returns the secret settings, which additional providers of this kind never inherit. */

@@ -39,10 +39,11 @@ interface ProviderFormat {
     return true;
   }
 
-  /** Creates the assembler for one streamed response. The default reads OpenAI's chunks. */
-  default StreamAssembler newStreamAssembler() {
-    return new OpenAiStreamAssembler();
-  }
+  /**
+   * Creates the assembler for one streamed response. It receives no chunks unless the request is
+   * streamed.
+   */
+  StreamAssembler newStreamAssembler();
 
   /** Parses the JSON body of a response with status 200. */
   ProviderResponse parseResponse(JsonNode body);

@@ -4,7 +4,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The kinds of model provider that the configuration can use. Instances are immutable. */
+/**
+ * The kinds of model provider that the configuration can use. Instances are immutable.
+ *
+ * <p>To add a provider:
+ *
+ * <ol>
+ *   <li>Implement {@link ProviderDescriptor} with its {@code defaultBaseUrl}. Implement {@link
+ *       ProviderFormat} and {@link StreamAssembler} too if no existing format fits.
+ *   <li>Add it to {@link #BUILT_IN}. It now reads its key from the variable {@code KIND_API_KEY}.
+ *   <li>Optionally add a block to {@code reference.conf} and regenerate
+ *       docs/reference/configuration.md. Without a block, operators change its address or timeout
+ *       by configuring an instance under {@code providers.NAME}.
+ * </ol>
+ *
+ * <p>docs/contributing/extending.md has an example.
+ */
 final class ProviderRegistry {
   /** The providers that ship with Signalbox. */
   static final ProviderRegistry BUILT_IN =

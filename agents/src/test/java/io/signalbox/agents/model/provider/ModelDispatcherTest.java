@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,21 @@ class ModelDispatcherTest {
   void namesThatNameNoModelAreRefusedWithTheOnesThatDo(String name) {
     assertThat(refused(name).status()).isEqualTo(422);
     assertThat(refused(name).detail())
-        .contains("[a2a, anthropic, bedrock, gemini, mistral, ollama, openai, scripted]");
+        .contains("the provider is one of [", "a2a", "anthropic", "openai", "scripted");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gpt-5", "openai/", "grok/4", "scripted/x"})
+  void aRequestForAnUnknownModelListsTheProvidersThatCanServeIt(String name) {
+    ModelTimeouts none = new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.empty());
+
+    var failed =
+        (ModelAnswer.Failed) MODELS.complete("tenant", name, Json.object(), Optional.empty(), none);
+
+    assertThat(failed.status()).isEqualTo(404);
+    assertThat(failed.detail())
+        .contains("\"" + name + "\" was not found", "anthropic")
+        .doesNotContain("scripted]", "a2a");
   }
 
   @Test

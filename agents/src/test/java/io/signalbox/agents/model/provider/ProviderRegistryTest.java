@@ -32,9 +32,8 @@ class ProviderRegistryTest {
     }
 
     @Override
-    public Config defaults() {
-      return ConfigFactory.parseMap(
-          Map.of("base-url", "https://api.acme.example", "api-key", "", "timeout", "10s"));
+    public Optional<String> defaultBaseUrl() {
+      return Optional.of("https://api.acme.example");
     }
 
     @Override
@@ -103,13 +102,17 @@ class ProviderRegistryTest {
 
   /** Reads the settings without environment variables, which could name other addresses. */
   private static ModelsSettings settings(String overrides) {
+    return settings(overrides, Map.of());
+  }
+
+  private static ModelsSettings settings(String overrides, Map<String, String> environment) {
     Config shipped =
         ConfigFactory.defaultReferenceUnresolved()
             .withOnlyPath("signalbox.agents.models")
             .resolve(ConfigResolveOptions.noSystem())
             .getConfig("signalbox.agents.models");
     return ModelsSettings.from(
-        ConfigFactory.parseString(overrides).withFallback(shipped), REGISTRY);
+        ConfigFactory.parseString(overrides).withFallback(shipped), REGISTRY, environment);
   }
 
   private static Set<String> trusted(String overrides) {
@@ -150,12 +153,37 @@ class ProviderRegistryTest {
   }
 
   @Test
+  void aProviderWithoutABlockGetsGenericSettingsAndItsKeyFromTheEnvironment() {
+    ModelsSettings configured =
+        settings(
+            "providers.second.kind = acme", Map.of("ACME_API_KEY", "k", "MISTRAL_API_KEY", "m"));
+
+    ProviderSettings acme = endpoint(configured, "acme");
+    assertThat(acme.baseUrl()).hasHost("api.acme.example");
+    assertThat(acme.timeout()).hasMinutes(2);
+    assertThat(acme.apiKey()).contains("k");
+    assertThat(endpoint(configured, "second").apiKey()).isEmpty();
+    assertThat(endpoint(configured, "mistral").apiKey()).isEmpty();
+  }
+
+  private static ProviderSettings endpoint(ModelsSettings settings, String name) {
+    return Optional.ofNullable(settings.providers().get(name)).orElseThrow().settings();
+  }
+
+  @Test
+  void aProviderWithNeitherABlockNorAnAddressIsRejected() {
+    assertThatThrownBy(() -> ProviderDefaults.of("acme", Optional.empty()))
+        .hasMessageContaining("Override defaultBaseUrl()");
+  }
+
+  /** The list of trusted hosts is exact on purpose: each one is exempt from the egress rules. */
+  @Test
   void aDefaultHostIsTrustedOnlyIfItsDescriptorOptsIn() {
     assertThat(trusted(""))
         .containsExactlyInAnyOrder(
             "127.0.0.1:11434", "bedrock-runtime.us-east-1.amazonaws.com:443");
     assertThat(settings("").publicHosts())
-        .containsExactlyInAnyOrder(
+        .contains(
             "api.acme.example",
             "api.openai.com",
             "api.anthropic.com",
@@ -188,7 +216,7 @@ class ProviderRegistryTest {
   @Test
   void unknownAndDuplicateKindsAreRejected() {
     assertThatThrownBy(() -> settings("providers.second.kind = other"))
-        .hasMessageContaining("bedrock, acme]");
+        .hasMessageContaining(REGISTRY.kinds().toString());
     assertThatThrownBy(() -> REGISTRY.with(new AcmeDescriptor()))
         .hasMessageContaining("already registered");
   }

@@ -182,13 +182,11 @@ record ModelExchangeService(
       if (!(callState.outcome().orElse(null) instanceof Outcome.Succeeded ok)) {
         throw missing;
       }
+      // The instructions of the earlier request are its first message. They do not carry over.
+      int instructionMessages = input.path("instructed").asBoolean() ? 1 : 0;
       return new PastExchange(
           parts.group(1),
-          input
-              .at("/request/messages")
-              .valueStream()
-              .skip(input.path("instructed").asInt())
-              .toList(),
+          input.at("/request/messages").valueStream().skip(instructionMessages).toList(),
           ModelExchange.toChatCompletion(parts.group(1), input.path("model").asText(), ok.result())
               .at(ChatFormat.MESSAGE_POINTER));
     } catch (ProblemException e) {

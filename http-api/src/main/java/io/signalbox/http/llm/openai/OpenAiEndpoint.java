@@ -61,6 +61,10 @@ public final class OpenAiEndpoint {
         .toList();
   }
 
+  /**
+   * Creates a POST route. {@code mcp:write} is the permission for all agent protocols: MCP, jobs,
+   * A2A and these endpoints. The permission for the requested model is checked separately.
+   */
   private HttpEndpoint post(String path, BiFunction<ApiCall, ObjectNode, ApiResponse> handler) {
     return HttpEndpoint.post(
             path,

@@ -14,8 +14,21 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A kind of tenant resource that is stored by name. A registered kind gets PUT, GET, list and
- * DELETE routes with versioned storage, authorization, idempotency and audit. Register it in {@code
- * ResourceKindRegistry}; see docs/contributing/extending.md. No method may block.
+ * DELETE routes with versioned storage, authorization, idempotency and audit. No method may block.
+ *
+ * <p>To add a kind:
+ *
+ * <ol>
+ *   <li>Implement this interface and register the class in {@code ResourceKindRegistry}.
+ *   <li>Describe its four routes in openapi.yaml, and regenerate the API reference with {@code
+ *       ApiReferencePageTest}. {@code AuthorizationMatrixJourney} calls every route, so give it
+ *       test data for the new ones.
+ *   <li>If runs must read the kind, add a component to {@code TenantRules} and fill it in {@code
+ *       TenantCatalogCache.read}, both in the runtime module. A run does not query resources; each
+ *       decision receives the tenant's cached {@code TenantRules}.
+ * </ol>
+ *
+ * <p>docs/contributing/extending.md has an example.
  *
  * @param <T> the parsed resource, whose JSON form is stored
  */

@@ -87,7 +87,7 @@ public final class CpuScheduler implements Extension {
 
   private void execute(Lane lane, String tenant, Runnable work) {
     Runnable begin = () -> lane.threads().execute(() -> runAndPause(lane, work));
-    if (lane.permits().acquire(tenant, begin) == FairConcurrencyLimiter.Admission.FREE) {
+    if (lane.permits().acquire(tenant, begin) == FairConcurrencyLimiter.Admission.GRANTED) {
       begin.run();
     }
   }

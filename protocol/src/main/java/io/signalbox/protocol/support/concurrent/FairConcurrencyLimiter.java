@@ -25,11 +25,11 @@ public final class FairConcurrencyLimiter {
   /** The result of asking for a permit. */
   public enum Admission {
     /** The call has a permit and may start. */
-    FREE,
+    GRANTED,
     /** The call is queued. A later {@link #release} returns it. */
-    IN_LINE,
+    QUEUED,
     /** The call is rejected because the tenant's queue is full. */
-    NONE
+    REJECTED
   }
 
   /** Creates a limiter whose queue per tenant is as long as the number of permits. */
@@ -53,12 +53,12 @@ public final class FairConcurrencyLimiter {
       if (inUse++ == 0) {
         idle = new CompletableFuture<>();
       }
-      return Admission.FREE;
+      return Admission.GRANTED;
     }
     Queue<Runnable> queue = queues.computeIfAbsent(tenant, _ -> new ArrayDeque<>());
     return queue.size() < maxQueuedPerTenant && queue.add(call)
-        ? Admission.IN_LINE
-        : Admission.NONE;
+        ? Admission.QUEUED
+        : Admission.REJECTED;
   }
 
   /**

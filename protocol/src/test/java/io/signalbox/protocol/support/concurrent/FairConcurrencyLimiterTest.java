@@ -15,12 +15,12 @@ class FairConcurrencyLimiterTest {
 
   @Test
   void soManyBeginAsManyWaitAndOneMoreIsRefused() {
-    assertThat(take("a", "1")).isEqualTo(Admission.FREE);
-    assertThat(take("a", "2")).isEqualTo(Admission.FREE);
-    assertThat(take("a", "3")).isEqualTo(Admission.IN_LINE);
-    assertThat(take("a", "4")).isEqualTo(Admission.IN_LINE);
-    assertThat(take("a", "5")).isEqualTo(Admission.NONE);
-    assertThat(take("b", "1")).isEqualTo(Admission.IN_LINE);
+    assertThat(take("a", "1")).isEqualTo(Admission.GRANTED);
+    assertThat(take("a", "2")).isEqualTo(Admission.GRANTED);
+    assertThat(take("a", "3")).isEqualTo(Admission.QUEUED);
+    assertThat(take("a", "4")).isEqualTo(Admission.QUEUED);
+    assertThat(take("a", "5")).isEqualTo(Admission.REJECTED);
+    assertThat(take("b", "1")).isEqualTo(Admission.QUEUED);
   }
 
   @Test
@@ -42,7 +42,7 @@ class FairConcurrencyLimiterTest {
     take("a", "1");
     take("a", "2");
     assertThat(places.release()).isEqualTo(Optional.empty());
-    assertThat(take("b", "1")).isEqualTo(Admission.FREE);
+    assertThat(take("b", "1")).isEqualTo(Admission.GRANTED);
   }
 
   @Test

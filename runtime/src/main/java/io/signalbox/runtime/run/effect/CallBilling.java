@@ -25,7 +25,7 @@ final class CallBilling {
   static Optional<Bill> billFor(
       RunId run, TenantRules rules, RunState state, RunEvent.CallDispatched call) {
     // Only the executor knows which model answers, and therefore what the call may cost.
-    if (rules.curbs().budgets().isEmpty() || call.kind() == CallKind.MODEL) {
+    if (rules.limits().budgets().isEmpty() || call.kind() == CallKind.MODEL) {
       return Optional.empty();
     }
     Map<String, String> path = path(run, state);
@@ -46,7 +46,7 @@ final class CallBilling {
             .withAncestors(
                 FreezeRules.namespaces(state.startInfo()),
                 state.startInfo().parent().flatMap(it -> it.root()));
-    return Optional.of(bill).filter(rules.curbs()::hasBudgetFor);
+    return Optional.of(bill).filter(rules.limits()::hasBudgetFor);
   }
 
   /**

@@ -114,7 +114,7 @@ public final class RunEffectDeriver {
                               : Optional.empty(),
                           dispatched.leaseUntil())
                       .withParentSpan(callerSpan(run, after, dispatched.id()))
-                      .doubted(mayHaveTakenEffect(after, dispatched.id()))
+                      .withUnknownEarlierOutcome(mayHaveTakenEffect(after, dispatched.id()))
                       .withBill(CallBilling.billFor(run, rules, after, dispatched))
                       .withGuards(
                           GuardrailSelector.forCall(

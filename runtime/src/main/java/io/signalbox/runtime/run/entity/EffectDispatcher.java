@@ -58,7 +58,7 @@ final class EffectDispatcher {
       if (effect instanceof RunEffect.SendCall(Perform request)
           && request.mode() == Perform.Mode.SEND
           && request.attempt() == 1
-          && request.bill().filter(rules.curbs()::fullyRefundable).isPresent()) {
+          && request.bill().filter(rules.limits()::fullyRefundable).isPresent()) {
         prefetched.add(request);
         dependencies.quotaPrefetcher().prefetch(request);
       }

@@ -602,7 +602,7 @@ public final class RunEntity
     return state
         .begun()
         .map(RunStartInfo::digest)
-        .or(() -> queue.find(RunInput.Start.class).map(start -> start.order().digest()));
+        .or(() -> queue.find(RunInput.Start.class).map(start -> start.command().digest()));
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> load(

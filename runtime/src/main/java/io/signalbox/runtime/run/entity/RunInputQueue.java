@@ -109,7 +109,7 @@ final class RunInputQueue {
   /** Returns the catalog version that a queued start requires, or 0 if there is none. */
   long requiredCatalogVersion() {
     return all(RunInput.Start.class)
-        .flatMap(start -> start.order().catalog().stream())
+        .flatMap(start -> start.command().catalog().stream())
         .findFirst()
         .orElse(0L);
   }

@@ -84,7 +84,7 @@ final class AbandonedCallResumer {
         UnsettledCall.findByKey(context.state(), answer.key()).map(UnsettledCall::call);
     if (unsettled.isEmpty()
         || unsettled.get().kind() == CallKind.WORKFLOW
-        || answer.guarded().isPresent()) {
+        || answer.guardrailReport().isPresent()) {
       return;
     }
     TaskState.Calling call = unsettled.get();

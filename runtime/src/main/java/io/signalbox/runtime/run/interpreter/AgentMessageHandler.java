@@ -69,7 +69,9 @@ final class AgentMessageHandler {
             .orElse(DEFAULT_HOPS);
     if (depth(call) >= max) {
       return refuse(
-          "message-hops", max + " messages have led to this one, which is the limit (limits.hops)");
+          "message-hops",
+          "agent %s cannot send another message, because the chain of messages between agents has reached its limit of %d (limits.hops)"
+              .formatted(call.target(), max));
     }
     if (AgentMessageTree.callsInTask(context.state(), sender).size() >= MAX_CALLS) {
       return refuse(
@@ -78,7 +80,10 @@ final class AgentMessageHandler {
     boolean waits =
         tool.name().equals(InternalTools.ASK) || (handoff && !call.arguments().has("handoffs"));
     return waits && AgentMessageTree.wouldDeadlock(context.state(), call.target(), to)
-        ? refuse("message-circle", to + " waits for " + call.target() + ", and so cannot answer")
+        ? refuse(
+            "message-circle",
+            "agent %s is waiting for an answer from agent %s, so waiting for it in turn would deadlock"
+                .formatted(to, call.target()))
         : Optional.empty();
   }
 
@@ -106,7 +111,7 @@ final class AgentMessageHandler {
                 () ->
                     context
                         .rules
-                        .curbs()
+                        .limits()
                         .findFreeze(Freeze.TOOL, tool.name())
                         .flatMap(
                             it -> refuse(it.rule(), it.scope() + " is frozen: " + it.reason())));

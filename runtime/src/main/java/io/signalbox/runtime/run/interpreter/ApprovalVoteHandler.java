@@ -199,7 +199,7 @@ final class ApprovalVoteHandler {
     ApprovalView approval = open.approval();
     Optional<ApprovalView.Claimed> claim = ApprovalRules.activeClaim(approval, context.now);
     boolean claimedByOther = claim.map(it -> !it.by().equals(action.by().id())).orElse(false);
-    switch (action.how()) {
+    switch (action.action()) {
       case CLAIM -> {
         if (claimedByOther) {
           return conflict(

@@ -396,7 +396,7 @@ final class CallHandler {
     } else if (execution.work() instanceof TaskState.Held held) {
       if (held.doubts() > 0
           && answer.outcome() instanceof Outcome.Succeeded
-          && answer.guarded().isEmpty()) {
+          && answer.guardrailReport().isEmpty()) {
         settle(execution, held.key(), answer.outcome(), "answer");
       }
     } else if (execution.work() instanceof TaskState.Calling call
@@ -404,10 +404,11 @@ final class CallHandler {
       context.children.onOutcome(execution, call, answer.outcome());
     } else if (execution.work() instanceof TaskState.Calling call) {
       boolean held =
-          answer.guarded().isPresent()
+          answer.guardrailReport().isPresent()
               && (answer.outcome() instanceof Outcome.Succeeded
                   || (answer.attempt() == call.attempt() && call.stage() == Stage.SENT))
-              && context.guards.hold(execution, call, answer.guarded().get(), answer.outcome());
+              && context.guards.hold(
+                  execution, call, answer.guardrailReport().get(), answer.outcome());
       if (!held) {
         applyOutcome(execution, call, answer);
       }

@@ -142,7 +142,7 @@ public final class ChildRunHandler {
     if (found.isPresent() && found.get().work() instanceof TaskState.Leaving leaving) {
       context.record(
           new RunEvent.ChildReleased(
-              found.get().id(), found.get().task(), input.key(), leaving.run(), input.how()));
+              found.get().id(), found.get().task(), input.key(), leaving.run(), input.status()));
     }
     return context.runScheduled();
   }

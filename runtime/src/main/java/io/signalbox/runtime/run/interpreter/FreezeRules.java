@@ -36,11 +36,11 @@ public final class FreezeRules {
 
   /** Returns the freeze on the run's namespace or on the namespace of an ancestor run. */
   static Optional<Freeze> findFreeze(TenantRules rules, RunStartInfo startInfo) {
-    if (rules.curbs().freezes().isEmpty()) {
+    if (rules.limits().freezes().isEmpty()) {
       return Optional.empty();
     }
     return namespaces(startInfo).stream()
-        .flatMap(it -> rules.curbs().findFreeze(Freeze.NAMESPACE, it).stream())
+        .flatMap(it -> rules.limits().findFreeze(Freeze.NAMESPACE, it).stream())
         .findFirst();
   }
 
@@ -59,17 +59,17 @@ public final class FreezeRules {
    */
   static Optional<Freeze> findFreeze(
       TenantRules rules, CallKind kind, String target, String agent) {
-    if (rules.curbs().freezes().isEmpty()) {
+    if (rules.limits().freezes().isEmpty()) {
       return Optional.empty();
     }
     Optional<Freeze> targetFreeze =
         switch (kind) {
-          case TOOL -> rules.curbs().findFreeze(Freeze.TOOL, target);
-          case AGENT -> rules.curbs().findFreeze(Freeze.AGENT, target);
+          case TOOL -> rules.limits().findFreeze(Freeze.TOOL, target);
+          case AGENT -> rules.limits().findFreeze(Freeze.AGENT, target);
           case HTTP, OPENAPI, PROCESS, APPROVAL, WORKFLOW, MODEL, A2A, JOB -> Optional.empty();
         };
     return targetFreeze.or(
-        () -> agent.isEmpty() ? Optional.empty() : rules.curbs().findFreeze(Freeze.AGENT, agent));
+        () -> agent.isEmpty() ? Optional.empty() : rules.limits().findFreeze(Freeze.AGENT, agent));
   }
 
   /** Returns the agent that requested this tool call; empty for a workflow's own call. */
@@ -87,7 +87,7 @@ public final class FreezeRules {
   /** Returns whether some part of the run waits for a freeze to end. */
   public static boolean waitsForThaw(TenantRules rules, RunState state) {
     return state.phase() instanceof RunPhase.Frozen
-        || (!rules.curbs().freezes().isEmpty()
+        || (!rules.limits().freezes().isEmpty()
             && state.live().values().stream()
                 .anyMatch(execution -> waitsForThaw(rules, state, execution)));
   }

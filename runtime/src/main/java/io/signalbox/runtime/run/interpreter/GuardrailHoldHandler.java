@@ -58,7 +58,7 @@ public final class GuardrailHoldHandler {
             execution ->
                 context.record(
                     new RunEvent.CallGuarded(
-                        execution.id(), execution.task(), input.key(), input.guarded())));
+                        execution.id(), execution.task(), input.key(), input.guardrailReport())));
     return context.runScheduled();
   }
 

@@ -80,7 +80,12 @@ final class HeldCallHandler {
    */
   boolean holdIfLimited(TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
     if (failed.limited().filter(LimitExceeded::waits).isEmpty()
-        || context.state().startInfo().workflow().namespace().equals(MessageOrigin.DIRECT)) {
+        || context
+            .state()
+            .startInfo()
+            .workflow()
+            .namespace()
+            .equals(MessageOrigin.SYSTEM_NAMESPACE)) {
       return false;
     }
     Duration delay = failed.retryAfter().orElse(DEFAULT_DELAY);

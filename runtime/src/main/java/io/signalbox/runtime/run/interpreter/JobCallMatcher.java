@@ -26,9 +26,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Matches a request to one of a job's calls (decision 28). A tool call is identified by its
- * arguments and by how often the preceding model responses have seen its result. All methods are
- * pure.
+ * Matches a request to one of a job's calls (decision 28). Each call has a name. A request that
+ * resolves to an existing name gets the journalled result, and any other request starts a new call.
+ * All methods are pure.
+ *
+ * <p>A model call is named by the digest of its request. A tool call is named {@code DIGEST.N.M}:
+ *
+ * <ul>
+ *   <li>{@code DIGEST} is the digest of the tool and its arguments.
+ *   <li>{@code N} counts the results of identical calls in the transcript that led the model to
+ *       request this one, plus the identical calls earlier in the same response.
+ *   <li>{@code M} is the attempt, counted from 0. It increases when the model requests the call
+ *       again after it saw a failure.
+ * </ul>
+ *
+ * <p>For example, a model requests {@code refund(order=7)}, which becomes the call {@code d.0.0}.
+ * If the agent restarts and repeats its requests, the transcript still holds no result, so the name
+ * is {@code d.0.0} again and no second refund is made. If the refund failed and the model requests
+ * it again, the name is {@code d.0.1}. If the model saw a successful result and still requests the
+ * same refund, the name is {@code d.1.0}, which is a new call.
+ *
+ * <p>A call with a key from the caller is named {@code DIGEST.KEY_DIGEST}. If no model response
+ * requested a call, it is named {@code DIGEST.0.0}, or {@code DIGEST.rID} for a read-only tool,
+ * where {@code ID} is the latest model call.
+ *
+ * <p>Longer than 300 lines because all matching rules read the same transcript positions.
  *
  * @param calls the job's calls, oldest first
  */
@@ -51,15 +73,15 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
     return execution.work() instanceof TaskState.Returned(Outcome.Failed _);
   }
 
-  private static JobCallRequests delivery(TaskExecution execution) {
+  private static JobCallRequests requestsOf(TaskExecution execution) {
     return JobEventApplier.delivery(execution).orElseThrow();
   }
 
   /** Returns the model calls, most recently requested first. */
   private Stream<TaskExecution> modelCalls() {
     return calls.stream()
-        .filter(it -> delivery(it).about().has(AFTER))
-        .sorted(Comparator.comparingLong(it -> -delivery(it).lastSeq()));
+        .filter(it -> requestsOf(it).about().has(AFTER))
+        .sorted(Comparator.comparingLong(it -> -requestsOf(it).lastSeq()));
   }
 
   private static List<ModelToolCall> toolCallsOf(TaskExecution reply) {
@@ -72,12 +94,12 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
    * Returns the response that a transcript continues from (0 for none), and what the transcript
    * shows for each of that response's tool calls.
    */
-  JsonNode transcriptPosition(List<JobRequest.TranscriptCall> shown) {
+  JsonNode transcriptPosition(List<JobRequest.TranscriptCall> transcript) {
     ObjectNode position = Json.object().put(AFTER, 0);
-    if (shown.isEmpty()) {
+    if (transcript.isEmpty()) {
       return position;
     }
-    JobRequest.TranscriptCall last = shown.getLast();
+    JobRequest.TranscriptCall last = transcript.getLast();
     // Some clients rewrite the arguments, and some rewrite the ids.
     findReplyRequesting(it -> it.id().equals(last.id()) && it.digest().equals(last.print()))
         .or(() -> findReplyRequesting(it -> it.id().equals(last.id())))
@@ -90,7 +112,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
                         SHOWN,
                         Json.tree(
                             toolCallsOf(reply).stream()
-                                .map(it -> shownResult(shown.reversed(), it))
+                                .map(it -> shownResult(transcript.reversed(), it))
                                 .toList())));
     return position;
   }
@@ -111,12 +133,12 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
   }
 
   /** A tool call of an earlier response, and the kind of result that the model saw. */
-  private record TranscriptStep(ModelToolCall toolCall, JobRequest.TranscriptResult shows) {}
+  private record TranscriptStep(ModelToolCall toolCall, JobRequest.TranscriptResult result) {}
 
   /** Returns the steps that led to a response, oldest first. */
   private List<TranscriptStep> stepsBefore(TaskExecution reply) {
     List<TranscriptStep> steps = new ArrayList<>();
-    JsonNode position = delivery(reply).about();
+    JsonNode position = requestsOf(reply).about();
     while (position.path(AFTER).asLong() > 0) {
       TaskExecution earlier = state.get(position.get(AFTER).asLong());
       List<ModelToolCall> toolCalls = toolCallsOf(earlier);
@@ -126,7 +148,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
                 toolCalls.get(i),
                 JobRequest.TranscriptResult.valueOf(position.path(SHOWN).path(i).asText())));
       }
-      position = delivery(earlier).about();
+      position = requestsOf(earlier).about();
     }
     return steps.reversed();
   }
@@ -142,8 +164,8 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
     return findReplyRequesting(it -> it.matches(request.called(), request.arguments()))
         .map(reply -> nameForReply(prefix, reply, request, readOnly))
         .or(() -> openCallNames(prefix).findFirst())
-        // The model requested the tool in plain text. Reading again after each response is
-        // harmless.
+        // No model response contains this tool call, for example because the model requested it in
+        // plain text. A read-only tool then runs again after each response; any other runs once.
         .orElseGet(
             () ->
                 prefix
@@ -178,7 +200,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
     for (TranscriptStep step : stepsBefore(reply)) {
       if (step.toolCall().name().equals(closest.name())
           && step.toolCall().digest().equals(digest)) {
-        switch (step.shows()) {
+        switch (step.result()) {
           case RESULT -> {
             results++;
             failures = 0;
@@ -194,10 +216,11 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
         names.add(attemptName(prefix + (results + names.size()), failures, readOnly));
       }
     }
-    long since = delivery(reply).lastSeq();
+    long since = requestsOf(reply).lastSeq();
     Optional<String> unrequested =
         names.stream()
-            .filter(it -> findByName(it).filter(call -> delivery(call).lastSeq() > since).isEmpty())
+            .filter(
+                it -> findByName(it).filter(call -> requestsOf(call).lastSeq() > since).isEmpty())
             .findFirst();
     // Whatever the transcript says, the client cannot have seen the result of a call that is still
     // open.
@@ -214,18 +237,22 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
   }
 
   /**
-   * A failure that the agent saw only leads to a new attempt if the journal has it too, or if the
-   * tool is read-only.
+   * Appends the attempt number to a call name. A failure in the transcript counts only if the
+   * journal also records that attempt as failed, because a client may report a timeout for a call
+   * that succeeded. For a read-only tool, any attempt that has ended counts, because repeating it
+   * is harmless.
+   *
+   * @param failures the number of failures that the transcript shows since the last result
    */
   private String attemptName(String name, int failures, boolean readOnly) {
-    int tries = 0;
-    while (tries < failures
-        && findByName(name + "." + tries)
+    int attempt = 0;
+    while (attempt < failures
+        && findByName(name + "." + attempt)
             .filter(it -> hasFailed(it) || (readOnly && !AgentMessageTree.isOpen(it)))
             .isPresent()) {
-      tries++;
+      attempt++;
     }
-    return name + "." + tries;
+    return name + "." + attempt;
   }
 
   /**
@@ -239,7 +266,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
                 it ->
                     it.asked().orElseThrow().tool().equals(request.tool())
                         && !hasFailed(it)
-                        && !delivery(it).includes(process))
+                        && !requestsOf(it).includes(process))
             .toList();
     if (others.isEmpty()
         || request.key().isPresent()
@@ -280,7 +307,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
     }
     Map<String, LongSummaryStatistics> requestRanges =
         calls.stream()
-            .flatMap(it -> delivery(it).requests().stream())
+            .flatMap(it -> requestsOf(it).requests().stream())
             .collect(
                 Collectors.groupingBy(
                     JobCallRequests.Request::process,
@@ -298,7 +325,7 @@ record JobCallMatcher(RunState state, List<TaskExecution> calls) {
                         || calls.stream()
                             .anyMatch(
                                 it ->
-                                    delivery(it).includes(other)
-                                        && delivery(it).includes(process)));
+                                    requestsOf(it).includes(other)
+                                        && requestsOf(it).includes(process)));
   }
 }

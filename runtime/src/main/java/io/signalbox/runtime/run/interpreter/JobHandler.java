@@ -31,6 +31,8 @@ import java.util.Set;
 /**
  * Handles a run that an external agent drives. Repeated requests are replayed from the journal, and
  * new ones are checked and sent like any other call (decision 28).
+ *
+ * <p>Longer than 300 lines because it covers the whole life of a job, from opening to ending it.
  */
 public final class JobHandler {
   private static final String EARLIER = "earlier";
@@ -130,7 +132,7 @@ public final class JobHandler {
           new Refusal.Conflict("This job has ended. A new job needs a new name.")
               .withCode(ErrorCode.JOB_ENDED));
     }
-    if (!context.definition.ref().namespace().equals(MessageOrigin.DIRECT)
+    if (!context.definition.ref().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
         || !context.definition.ref().name().equals(JobRequest.JOB)) {
       return Optional.of(new Refusal.Conflict("Run " + context.run.id() + " is not a job."));
     }
@@ -173,7 +175,7 @@ public final class JobHandler {
   }
 
   private void startModelCall(
-      RunInput.JobRequested it, TaskExecution job, JobRequest.Model request, JsonNode about) {
+      RunInput.JobRequested it, TaskExecution job, JobRequest.Model request, JsonNode callDetails) {
     long id = context.nextSeq();
     context.record(
         new RunEvent.JobAsked(
@@ -184,7 +186,7 @@ public final class JobHandler {
             it.process(),
             request.print(),
             request.model(),
-            about));
+            callDetails));
     if (request.with().has("input")) {
       context.children.begin(context.state().get(id), request.with());
     } else {
@@ -198,12 +200,12 @@ public final class JobHandler {
       JobRequest.Tool request,
       String name,
       List<TaskExecution> unseen) {
-    ObjectNode about = Json.object();
+    ObjectNode callDetails = Json.object();
     unseen.reversed().stream()
         .limit(MAX_EARLIER_CALLS)
-        .forEach(execution -> about.withArrayProperty(EARLIER).add(execution.id()));
-    request.child().ifPresent(child -> about.set(CHILD, child));
-    PolicyDecision decision = decide(request.tool(), request.arguments(), about, Set.of());
+        .forEach(execution -> callDetails.withArrayProperty(EARLIER).add(execution.id()));
+    request.child().ifPresent(child -> callDetails.set(CHILD, child));
+    PolicyDecision decision = decide(request.tool(), request.arguments(), callDetails, Set.of());
     long id = context.nextSeq();
     context.record(
         decision instanceof PolicyDecision.Refused refusal
@@ -228,7 +230,14 @@ public final class JobHandler {
                 decision.rule()));
     context.record(
         new RunEvent.JobAsked(
-            id, job.id(), job.task(), it.ticket(), it.process(), name, request.tool(), about));
+            id,
+            job.id(),
+            job.task(),
+            it.ticket(),
+            it.process(),
+            name,
+            request.tool(),
+            callDetails));
     if (!decision.notes().isEmpty()) {
       context.policy.recordDecision(
           context.state().get(id), "", request.tool(), request.arguments(), decision);
@@ -239,21 +248,25 @@ public final class JobHandler {
   }
 
   /**
-   * Decides on a job's tool call. The calls of an agent or workflow are checked in their own run,
-   * so here only a second start needs approval.
+   * Decides on a job's tool call. If the tool is an agent or a workflow, its own run checks the
+   * calls that it makes. Starting it then needs approval only if the job, before a restart, already
+   * started it with different arguments.
+   *
+   * @param callDetails the ids of such earlier calls, and the child run to start, if any
    */
-  PolicyDecision decide(String tool, JsonNode arguments, JsonNode about, Set<String> granted) {
+  PolicyDecision decide(
+      String tool, JsonNode arguments, JsonNode callDetails, Set<String> granted) {
     PolicyRequest request =
         context
             .policy
             .policyRequest("", tool, arguments, Optional.empty(), granted)
             .withEarlierCalls(
-                about
+                callDetails
                     .path(EARLIER)
                     .valueStream()
                     .map(id -> context.state().get(id.asLong()).asked().orElseThrow().arguments())
                     .toList());
-    return about.has(CHILD)
+    return callDetails.has(CHILD)
         ? ChangedEffectCheck.decideChildRun(request)
         : PolicyEngine.decide(request);
   }

@@ -83,11 +83,11 @@ final class MemoryScopeResolver {
   private static boolean isPermitted(DecisionContext context, MemoryScope scope, String action) {
     RunStartInfo startInfo = context.state().startInfo();
     String namespace = startInfo.workflow().namespace();
-    if (!namespace.equals(MessageOrigin.DIRECT)
+    if (!namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
         && scope.namespace().equals(Optional.of(namespace))) {
       return true;
     }
-    TenantRoles roleBook = context.rules.authority().roles();
+    TenantRoles tenantRoles = context.rules.accessRules().roles();
     return startInfo
         .caller()
         .flatMap(
@@ -96,13 +96,15 @@ final class MemoryScopeResolver {
                     .roles()
                     .map(
                         roles -> {
-                          Permissions own = roleBook.rights(roleBook.rolesOf(caller.id(), roles));
+                          Permissions own =
+                              tenantRoles.rights(tenantRoles.rolesOf(caller.id(), roles));
                           return caller
                               .behalf()
                               .map(
                                   it ->
                                       own.intersect(
-                                          roleBook.rights(roleBook.rolesOf(it.id(), it.roles()))))
+                                          tenantRoles.rights(
+                                              tenantRoles.rolesOf(it.id(), it.roles()))))
                               .orElse(own);
                         }))
         .filter(rights -> scope.missingPermission(person(startInfo), rights, action).isEmpty())

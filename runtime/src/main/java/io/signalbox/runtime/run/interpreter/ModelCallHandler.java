@@ -27,16 +27,16 @@ public final class ModelCallHandler {
   static void begin(DecisionContext context, TaskExecution execution, JsonNode with) {
     RunStartInfo startInfo = context.state().startInfo();
     String model = with.path("model").asText();
-    TenantRoles roleBook = context.rules.authority().roles();
+    TenantRoles tenantRoles = context.rules.accessRules().roles();
     boolean denied =
-        startInfo.workflow().namespace().equals(MessageOrigin.DIRECT)
+        startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             && startInfo
                 .caller()
                 .flatMap(Caller::roles)
                 .filter(
                     roles ->
-                        !roleBook
-                            .rights(roleBook.rolesOf(startInfo.startedBy(), roles))
+                        !tenantRoles
+                            .rights(tenantRoles.rolesOf(startInfo.startedBy(), roles))
                             .allowsInAnyNamespace(ChatFormat.permission(model)))
                 .isPresent();
     if (denied) {
@@ -44,7 +44,8 @@ public final class ModelCallHandler {
           execution,
           new PolicyDecision.Refused(
               "permission:" + ChatFormat.permission(model),
-              startInfo.startedBy() + " may not ask " + model,
+              "%s lacks the permission %s, which is required to call %s"
+                  .formatted(startInfo.startedBy(), ChatFormat.permission(model), model),
               List.of()));
     } else {
       context.calls.dispatch(

@@ -46,22 +46,22 @@ final class RunForkHandler {
     }
     Optional<JsonNode> value = Optional.empty();
     try {
-      value = input.order().input().filter(_ -> isAtFirstTask()).map(this::transformInput);
+      value = input.command().input().filter(_ -> isAtFirstTask()).map(this::transformInput);
     } catch (ExpressionException e) {
       return Decision.refused(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
     }
     context.record(
         new RunEvent.RunForked(
-            input.order().from(),
-            input.order().atSeq(),
-            input.order().by(),
+            input.command().from(),
+            input.command().atSeq(),
+            input.command().by(),
             context.definition.ref(),
             context.definition.digest(),
-            input.order().input(),
+            input.command().input(),
             value,
-            input.order().context(),
+            input.command().context(),
             Optional.of(input.since()),
-            input.order().caller()));
+            input.command().caller()));
     if (value.isPresent()) {
       context.cancelBelow(RunState.ROOT, "the run was forked with another input");
     } else {

@@ -26,7 +26,7 @@ public sealed interface RunInput {
    *
    * @param tag the random tag of the run's secret markers
    */
-  record Start(StartRun order, String tag) implements RunInput {
+  record Start(StartRun command, String tag) implements RunInput {
     /** Starts a run without a tag. If its definition had secrets, none would be sent. */
     public Start(StartRun request) {
       this(request, "");
@@ -36,7 +36,8 @@ public sealed interface RunInput {
   record Control(Verb verb, String by, Optional<String> reason, Optional<String> task)
       implements RunInput {}
 
-  record Performed(String key, int attempt, Outcome outcome, Optional<GuardrailReport> guarded)
+  record Performed(
+      String key, int attempt, Outcome outcome, Optional<GuardrailReport> guardrailReport)
       implements RunInput {
     /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
@@ -45,7 +46,7 @@ public sealed interface RunInput {
   }
 
   /** Guardrails reported findings in a message that was allowed to continue. */
-  record GuardrailFindings(String key, GuardrailReport guarded) implements RunInput {}
+  record GuardrailFindings(String key, GuardrailReport guardrailReport) implements RunInput {}
 
   record Delivered(String subscription, CloudEvent event) implements RunInput {}
 
@@ -73,7 +74,11 @@ public sealed interface RunInput {
 
   /** An approver claims, releases or delegates an approval. */
   record Handled(
-      String approvalId, Handling how, Principal by, Optional<String> to, Optional<String> reason)
+      String approvalId,
+      Handling action,
+      Principal by,
+      Optional<String> to,
+      Optional<String> reason)
       implements RunInput {}
 
   /**
@@ -116,7 +121,7 @@ public sealed interface RunInput {
    * @param emitted its most recently emitted events, which may not have reached its own listeners
    *     yet
    */
-  record Forked(ForkRun order, Instant since, List<RunEvent.EventEmitted> emitted)
+  record Forked(ForkRun command, Instant since, List<RunEvent.EventEmitted> emitted)
       implements RunInput {
     public Forked {
       emitted = List.copyOf(emitted);
@@ -131,8 +136,8 @@ public sealed interface RunInput {
   record ChildFound(String key, Optional<WorkflowRef> workflow, String digest)
       implements RunInput {}
 
-  /** The child run of an abandoned task has stopped. {@code how} is its status. */
-  record ChildStopped(String key, String how) implements RunInput {}
+  /** The child run of an abandoned task has stopped. {@code status} is its status. */
+  record ChildStopped(String key, String status) implements RunInput {}
 
   /**
    * The run's data takes {@code bytes} of memory, which exceeds the given bound and its maximum.

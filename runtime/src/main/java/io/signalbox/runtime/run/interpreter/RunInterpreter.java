@@ -155,7 +155,7 @@ public final class RunInterpreter {
         new DecisionContext(run, definition, rules, bounds, secretExists, state, now, shouldYield);
     FreezeRules.applyFreezes(context);
     return switch (input) {
-      case RunInput.Start start -> start(context, start.order(), start.tag());
+      case RunInput.Start start -> start(context, start.command(), start.tag());
       case RunInput.Control control -> RunControlHandler.decide(context, control);
       case RunInput.Performed performed -> context.calls.onOutcome(performed);
       case RunInput.GuardrailFindings findings -> context.guards.onFindings(findings);

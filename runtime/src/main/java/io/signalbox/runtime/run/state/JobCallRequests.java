@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The requests that a job received for one call.
  *
- * @param about as in {@code Fact.JobAsked}
+ * @param about the call's details, as in {@code RunEvent.JobAsked}
  * @param requests the first request and the latest of each of a few processes, oldest first
  */
 public record JobCallRequests(JsonNode about, List<Request> requests) {
