@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class FileLengthTest {
   private static final int LONGEST = 300;
   private static final String REASON = "longer than " + LONGEST + " lines because";
+
+ /** Imports and comments do not count, so that a clear explanation never forces a split. */
+ private static final Pattern NOT_CODE = Pattern.compile("\\s*(import |/\\*|\\*|//).*");
 
   @Test
   void noFileIsLongWithoutAReason() throws IOException {
@@ -24,7 +28,7 @@ final class FileLengthTest {
   @Test
   void aLongFileIsFound(@TempDir Path folder) throws IOException {
     String code = "class A {}\n";
-    Files.writeString(folder.resolve("Short.java"), code.repeat(LONGEST));
+    Files.writeString(folder.resolve("Short.java"), "import a.B;\n// A comment.\n" + code.repeat(LONGEST));
     Files.writeString(folder.resolve("Long.java"), code.repeat(LONGEST + 1));
     Files.writeString(
         folder.resolve("Late.java"),
@@ -32,7 +36,7 @@ final class FileLengthTest {
     Files.writeString(
         folder.resolve("Explained.java"),
         "/** One table.\n * Longer than 300 lines\n * because it is one. */\n"
-            + code.repeat(LONGEST));
+            + code.repeat(LONGEST + 1));
     assertThat(tooLong(folder))
         .extracting(line -> line.replaceFirst(": .*", ""))
         .containsExactly("Late.java", "Long.java");
@@ -43,8 +47,9 @@ final class FileLengthTest {
     for (Path file :
         SourceFiles.files(root, "java", "sql", "conf", "sh", "js", "ts", "tsx", "css")) {
       List<String> lines = Files.readAllLines(file);
-      if (lines.size() > LONGEST && !firstComment(lines).contains(REASON)) {
-        found.add(root.relativize(file) + ": " + lines.size() + " lines");
+      long length = lines.stream().filter(line -> !NOT_CODE.matcher(line).matches()).count();
+ if (length > LONGEST && !firstComment(lines).contains(REASON)) {
+        found.add(root.relativize(file) + ": " + length + " lines");
       }
     }
     return found;

@@ -44,13 +44,13 @@ record SessionDecider(int maxQueue) {
     }
     if (!state.isOpenTo(message.origin())) {
       String reason =
-          ("Session %s belongs to %s; use a session with another name."
+          "Session %s belongs to %s; use a session with another name."
               .formatted(
                   state.id().session(),
                   state
                       .home()
                       .map(it -> "the namespace " + it.getFirst())
-                      .orElse("another owner")));
+                      .orElse("another owner"));
       Outcome forbidden =
           new Outcome.Failed("authorization", 403, reason, Optional.empty())
               .withCode(ErrorCode.NOT_ALLOWED);

@@ -38,14 +38,14 @@ final class ArgumentTemplate {
       }
     }
     var filled = new StringBuilder();
-    int end = 0;
+    int copiedTo = 0;
     for (var placeholder : PLACEHOLDER.matcher(template).results().toList()) {
       filled
-          .append(template, end, placeholder.start())
+          .append(template, copiedTo, placeholder.start())
           .append(PathSegments.encode(value(placeholder).asText()));
-      end = placeholder.end();
+      copiedTo = placeholder.end();
     }
-    return filled.append(template.substring(end)).toString();
+    return filled.append(template.substring(copiedTo)).toString();
   }
 
   /**

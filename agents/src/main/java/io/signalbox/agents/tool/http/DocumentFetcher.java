@@ -33,12 +33,12 @@ public final class DocumentFetcher {
       throw CallException.failed(
           HttpCallRunner.errorKind(response.status()),
           response.status(),
-          ("Could not fetch %s at %s: the server answered %d: %s"
+          "Could not fetch %s at %s: the server answered %d: %s"
               .formatted(
                   description,
                   address.getHost() + address.getRawPath(),
                   response.status(),
-                  response.excerpt())),
+                  response.excerpt()),
           RetryAfterHeader.of(response, http.now()));
     }
     return response.body();

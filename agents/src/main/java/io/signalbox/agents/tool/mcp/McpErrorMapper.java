@@ -46,11 +46,11 @@ final class McpErrorMapper {
     return CallException.failed(
             "communication",
             503,
-            ("MCP server '%s' cannot be reached: %s%s"
+            "MCP server '%s' cannot be reached: %s%s"
                 .formatted(
                     connectionKey.server(),
                     reason,
-                    processOutput.isEmpty() ? "" : "; its output was: " + processOutput)))
+                    processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
         .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 

@@ -21,8 +21,8 @@ record OpenApiDocument(URI address, JsonNode root, String version) {
     throw unusable(
         swagger.isEmpty() && openapi.isEmpty()
             ? "it is not an OpenAPI document: it has neither 'swagger' nor 'openapi'"
-            : ("its version '%s' is not supported; use 2.0, 3.0 or 3.1"
-                .formatted(swagger + openapi)));
+            : "its version '%s' is not supported; use 2.0, 3.0 or 3.1"
+                .formatted(swagger + openapi));
   }
 
   /**

@@ -69,11 +69,11 @@ final class OperationFinder implements OpenApiSource.Visitor {
     return CallException.failed(
         "validation",
         404,
-        ("The OpenAPI document has no operation '%s'; it has %s%s."
+        "The OpenAPI document has no operation '%s'; it has %s%s."
             .formatted(
                 wanted,
                 String.join(", ", operationNames.stream().limit(MAX_LISTED).toList()),
-                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "")));
+                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : ""));
   }
 
   @Override
