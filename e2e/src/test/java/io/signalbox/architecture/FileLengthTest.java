@@ -17,8 +17,8 @@ final class FileLengthTest {
   private static final int LONGEST = 300;
   private static final String REASON = "longer than " + LONGEST + " lines because";
 
- /** Imports and comments do not count, so that a clear explanation never forces a split. */
- private static final Pattern NOT_CODE = Pattern.compile("\\s*(import |/\\*|\\*|//).*");
+  /** Imports and comments do not count, so that a clear explanation never forces a split. */
+  private static final Pattern NOT_CODE = Pattern.compile("\\s*(import |/\\*|\\*|//).*");
 
   @Test
   void noFileIsLongWithoutAReason() throws IOException {
@@ -28,7 +28,8 @@ final class FileLengthTest {
   @Test
   void aLongFileIsFound(@TempDir Path folder) throws IOException {
     String code = "class A {}\n";
-    Files.writeString(folder.resolve("Short.java"), "import a.B;\n// A comment.\n" + code.repeat(LONGEST));
+    Files.writeString(
+        folder.resolve("Short.java"), "import a.B;\n// A comment.\n" + code.repeat(LONGEST));
     Files.writeString(folder.resolve("Long.java"), code.repeat(LONGEST + 1));
     Files.writeString(
         folder.resolve("Late.java"),
@@ -48,7 +49,7 @@ final class FileLengthTest {
         SourceFiles.files(root, "java", "sql", "conf", "sh", "js", "ts", "tsx", "css")) {
       List<String> lines = Files.readAllLines(file);
       long length = lines.stream().filter(line -> !NOT_CODE.matcher(line).matches()).count();
- if (length > LONGEST && !firstComment(lines).contains(REASON)) {
+      if (length > LONGEST && !firstComment(lines).contains(REASON)) {
         found.add(root.relativize(file) + ": " + length + " lines");
       }
     }

@@ -47,10 +47,7 @@ record SessionDecider(int maxQueue) {
           "Session %s belongs to %s; use a session with another name."
               .formatted(
                   state.id().session(),
-                  state
-                      .home()
-                      .map(it -> "the namespace " + it.getFirst())
-                      .orElse("another owner"));
+                  state.home().map(it -> "the namespace " + it.getFirst()).orElse("another owner"));
       Outcome forbidden =
           new Outcome.Failed("authorization", 403, reason, Optional.empty())
               .withCode(ErrorCode.NOT_ALLOWED);

@@ -52,8 +52,7 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * The event-sourced entity of one agent session. It journals the decisions of {@link
- * SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
+ * The event-sourced entity of one agent session. It journals the decisions of {@link SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
  * Work that was in flight when it stopped is repeated when it starts.
  *
  * <p>Longer than 300 lines because every command of a session is handled here.
@@ -92,26 +91,26 @@ public final class SessionEntity
   }
 
   /** One attempt of a model call has ended. */
-  private record Said(String key, int call, int attempt, ModelAnswer answer)
+  private record ModelCallCompleted(String key, int call, int attempt, ModelAnswer answer)
       implements SessionCommand {}
 
   /** The delay before the next attempt of a model call has passed. */
-  private record AskAgain(String key, int call, int attempt) implements SessionCommand {}
+  private record RetryModelCall(String key, int call, int attempt) implements SessionCommand {}
 
   /** The input guardrails have checked a message. {@code checked} is empty if the check failed. */
-  private record Looked(
+  private record InputChecked(
       SessionCommand.Converse request, Optional<SessionGuardrails.CheckedMessage> checked)
       implements SessionCommand {}
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
-  private record Kept(String key, Optional<Outcome> outcome) implements SessionCommand {}
+  private record ReplyStored(String key, Optional<Outcome> outcome) implements SessionCommand {}
 
   /** The checkpoint from which a session in a forked run starts has been looked up. */
-  private record Seeded(SessionCommand.Converse message, Optional<JsonNode> checkpoint)
+  private record SeedLoaded(SessionCommand.Converse message, Optional<JsonNode> checkpoint)
       implements SessionCommand {}
 
   /** The checkpoint for a fork or rewind has been looked up. */
-  private record Replayed(SessionCommand.Continue command, Optional<JsonNode> checkpoint)
+  private record CheckpointLoaded(SessionCommand.Continue command, Optional<JsonNode> checkpoint)
       implements SessionCommand {}
 
   private enum Idle implements SessionCommand {
@@ -173,11 +172,11 @@ public final class SessionEntity
               && it.brief().flatMap(MessageContext::seed).isPresent() ->
           loadCheckpoint(
               it.brief().flatMap(MessageContext::seed).orElseThrow(),
-              checkpoint -> new Seeded(it, checkpoint));
-      case Seeded it -> onSeedLoaded(state, it, now);
+              checkpoint -> new SeedLoaded(it, checkpoint));
+      case SeedLoaded it -> onSeedLoaded(state, it, now);
       case SessionCommand.Continue it ->
-          loadCheckpoint(it.from(), checkpoint -> new Replayed(it, checkpoint));
-      case Replayed it -> onCheckpointLoaded(state, it, now);
+          loadCheckpoint(it.from(), checkpoint -> new CheckpointLoaded(it, checkpoint));
+      case CheckpointLoaded it -> onCheckpointLoaded(state, it, now);
       case SessionCommand.GetMailbox it ->
           Effect().reply(it.replyTo(), MailboxOperations.of(state));
       case SessionCommand.Steer it ->
@@ -195,9 +194,9 @@ public final class SessionEntity
                       lastSequenceNumber(context),
                       pendingCall.map(_ -> streamedOutput.text()).orElse(""),
                       pendingCall.map(_ -> streamedOutput.reasoning()).orElse("")));
-      case Kept it -> onReplyStored(state, it, now);
+      case ReplyStored it -> onReplyStored(state, it, now);
       case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
-      case Looked it -> onInputChecked(state, it, now);
+      case InputChecked it -> onInputChecked(state, it, now);
       case SessionCommand.Converse it ->
           persistDecision(state, decider.converse(state, it, now), now);
       case SessionCommand.ModelReplied it ->
@@ -209,8 +208,8 @@ public final class SessionEntity
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
-      case Said it -> onModelCallCompleted(state, it, now);
-      case AskAgain it -> retryModelCall(state, it);
+      case ModelCallCompleted it -> onModelCallCompleted(state, it, now);
+      case RetryModelCall it -> retryModelCall(state, it);
       case Idle _ -> onIdle();
       default -> Effect().unhandled().thenNoReply();
     };
@@ -234,13 +233,13 @@ public final class SessionEntity
                 .log()
                 .error("The guardrails failed while checking message {}.", it.key(), failure);
           }
-          return new Looked(it, Optional.ofNullable(checked));
+          return new InputChecked(it, Optional.ofNullable(checked));
         });
     return Effect().noReply();
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
-      SessionState state, Looked inputChecked, Instant now) {
+      SessionState state, InputChecked inputChecked, Instant now) {
     if (inputChecked.checked().isEmpty()) {
       var failure =
           new Outcome.Failed(
@@ -327,7 +326,7 @@ public final class SessionEntity
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onSeedLoaded(
-      SessionState state, Seeded it, Instant now) {
+      SessionState state, SeedLoaded it, Instant now) {
     MessageContext.MessageRef from =
         it.message().brief().flatMap(MessageContext::seed).orElseThrow();
     var event =
@@ -346,7 +345,7 @@ public final class SessionEntity
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
-      SessionState state, Replayed it, Instant now) {
+      SessionState state, CheckpointLoaded it, Instant now) {
     MessageContext.MessageRef from = it.command().from();
     return applyOperatorCommand(
         state,
@@ -365,7 +364,7 @@ public final class SessionEntity
 
   /** A reply that could not be stored is retried at the next wake-up, until its run abandons it. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onReplyStored(
-      SessionState state, Kept it, Instant now) {
+      SessionState state, ReplyStored it, Instant now) {
     return persistDecision(
         state,
         it.outcome()
@@ -423,7 +422,7 @@ public final class SessionEntity
                       .log()
                       .warn("Could not store the reply to {}. It will be retried.", key, failure);
                 }
-                return new Kept(key, Optional.ofNullable(outcome));
+                return new ReplyStored(key, Optional.ofNullable(outcome));
               });
       case SessionEffect.SendReply it -> runs.tell(it.run(), SessionGuardrails.toPerformed(it));
       case SessionEffect.CancelModelCall ended -> cancelModelCall(ended.key());
@@ -440,7 +439,7 @@ public final class SessionEntity
               context.pipeToSelf(
                   answer,
                   (completed, failure) ->
-                      new Said(
+                      new ModelCallCompleted(
                           key,
                           call,
                           attempt,
@@ -500,7 +499,7 @@ public final class SessionEntity
 
   /** Ignores the answers of calls that were cancelled or that an earlier incarnation made. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onModelCallCompleted(
-      SessionState state, Said completed, Instant now) {
+      SessionState state, ModelCallCompleted completed, Instant now) {
     if (pendingCall
         .filter(
             it ->
@@ -515,7 +514,7 @@ public final class SessionEntity
       limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
       timers.startSingleTimer(
           completed.key(),
-          new AskAgain(completed.key(), completed.call(), completed.attempt()),
+          new RetryModelCall(completed.key(), completed.call(), completed.attempt()),
           limitDelay.get());
       return Effect().noReply();
     }
@@ -529,7 +528,7 @@ public final class SessionEntity
               completed.answer());
       timers.startSingleTimer(
           completed.key(),
-          new AskAgain(completed.key(), completed.call(), completed.attempt() + 1),
+          new RetryModelCall(completed.key(), completed.call(), completed.attempt() + 1),
           modelService.retryDelay(completed.answer(), completed.attempt()));
       return Effect().noReply();
     }
@@ -546,7 +545,7 @@ public final class SessionEntity
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> retryModelCall(
-      SessionState state, AskAgain retry) {
+      SessionState state, RetryModelCall retry) {
     if (pendingCall.filter(it -> it.matches(retry.key(), retry.call())).isPresent()) {
       startModelCall(state, retry.key(), retry.call(), retry.attempt());
     }

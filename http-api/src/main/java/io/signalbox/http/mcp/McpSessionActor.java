@@ -63,23 +63,23 @@ public final class McpSessionActor {
       Optional<JsonNode> identifyingParams) {}
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
-  private sealed interface Own extends McpSessionCommand {
-    record Idle() implements Own {}
+  private sealed interface InternalCommand extends McpSessionCommand {
+    record Idle() implements InternalCommand {}
 
     /** A stream has been quiet for the polling interval. */
-    record Quiet(String channel) implements Own {}
+    record StreamQuiet(String channel) implements InternalCommand {}
 
     /** The reader of a stream has stopped. */
-    record Lost(String channel, ActorRef<Frame> reader) implements Own {}
+    record ReaderLost(String channel, ActorRef<Frame> reader) implements InternalCommand {}
 
     /** A request to the client has timed out. */
-    record Unanswered(String id) implements Own {}
+    record ClientRequestTimedOut(String id) implements InternalCommand {}
 
     /**
      * Ends the short delay in which a server's concurrent requests are collected, so that they
      * reach the client together.
      */
-    record Gathered(String run) implements Own {}
+    record InputRequestsCollected(String run) implements InternalCommand {}
   }
 
   private McpSessionActor(
@@ -137,11 +137,11 @@ public final class McpSessionActor {
                 return statusReply();
               });
       case McpSessionCommand.Close it -> close(it);
-      case Own.Idle _ -> onIdle();
-      case Own.Quiet it -> onStreamQuiet(it);
-      case Own.Lost it -> onReaderLost(it);
-      case Own.Unanswered it -> onClientRequestTimedOut(it);
-      case Own.Gathered it -> onInputRequestsCollected(it);
+      case InternalCommand.Idle _ -> onIdle();
+      case InternalCommand.StreamQuiet it -> onStreamQuiet(it);
+      case InternalCommand.ReaderLost it -> onReaderLost(it);
+      case InternalCommand.ClientRequestTimedOut it -> onClientRequestTimedOut(it);
+      case InternalCommand.InputRequestsCollected it -> onInputRequestsCollected(it);
       default -> Behaviors.unhandled();
     };
   }
@@ -265,7 +265,7 @@ public final class McpSessionActor {
   private Reply onClientResponse(JsonNode response) {
     ActorRef<ClientReply> requester = clientRequests.remove(response.path("id").asText());
     if (requester != null) {
-      timers.cancel(new Own.Unanswered(response.path("id").asText()));
+      timers.cancel(new InternalCommand.ClientRequestTimedOut(response.path("id").asText()));
       requester.tell(
           new ClientReply(
               Optional.ofNullable(response.get("result")),
@@ -318,7 +318,7 @@ public final class McpSessionActor {
       return askInNextRound(it, call.get(), target.get(), id);
     }
     clientRequests.put(id, it.replyTo());
-    timers.startSingleTimer(new Own.Unanswered(id), new Own.Unanswered(id), it.patience());
+    timers.startSingleTimer(new InternalCommand.ClientRequestTimedOut(id), new InternalCommand.ClientRequestTimedOut(id), it.patience());
     target.get().send(McpJsonRpc.request(id, it.method(), it.params()));
     return resetIdleTimer();
   }
@@ -341,13 +341,13 @@ public final class McpSessionActor {
       return resetIdleTimer();
     }
     rounds.add(key, it.method(), it.params(), it.replyTo());
-    timers.startSingleTimer(new Own.Unanswered(key), new Own.Unanswered(key), it.patience());
-    Own.Gathered collected = new Own.Gathered(it.run().orElseThrow());
+    timers.startSingleTimer(new InternalCommand.ClientRequestTimedOut(key), new InternalCommand.ClientRequestTimedOut(key), it.patience());
+    InternalCommand.InputRequestsCollected collected = new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
     timers.startSingleTimer(collected, collected, COLLECTION_DELAY);
     return resetIdleTimer();
   }
 
-  private Behavior<McpSessionCommand> onInputRequestsCollected(Own.Gathered it) {
+  private Behavior<McpSessionCommand> onInputRequestsCollected(InternalCommand.InputRequestsCollected it) {
     ActiveCall call = activeCalls.get(it.run());
     McpEventChannel channel = call == null ? null : channels.get(call.createChannel());
     if (call != null && channel != null && channel.hasReader() && rounds.hasOpenRequests()) {
@@ -356,7 +356,7 @@ public final class McpSessionActor {
     return resetIdleTimer();
   }
 
-  private Behavior<McpSessionCommand> onClientRequestTimedOut(Own.Unanswered it) {
+  private Behavior<McpSessionCommand> onClientRequestTimedOut(InternalCommand.ClientRequestTimedOut it) {
     rounds.remove(it.id());
     ActorRef<ClientReply> requester = clientRequests.remove(it.id());
     if (requester != null) {
@@ -399,7 +399,7 @@ public final class McpSessionActor {
 
   private void attach(McpEventChannel channel, ActorRef<Frame> reader) {
     channel.attach(reader);
-    context.watchWith(reader, new Own.Lost(channel.id(), reader));
+    context.watchWith(reader, new InternalCommand.ReaderLost(channel.id(), reader));
   }
 
   /** Older clients do not expect an event without data. */
@@ -412,7 +412,7 @@ public final class McpSessionActor {
   private void scheduleQuietTimer(McpEventChannel channel) {
     if (client.filter(it -> McpJsonRpc.supportsPolling(it.version())).isPresent()
         && !channel.isFinished()) {
-      Own.Quiet quiet = new Own.Quiet(channel.id());
+      InternalCommand.StreamQuiet quiet = new InternalCommand.StreamQuiet(channel.id());
       timers.startSingleTimer(quiet, quiet, settings.polling());
     }
   }
@@ -420,7 +420,7 @@ public final class McpSessionActor {
   /**
    * Releases the connection of a long call. The client reconnects to receive the remaining events.
    */
-  private Behavior<McpSessionCommand> onStreamQuiet(Own.Quiet it) {
+  private Behavior<McpSessionCommand> onStreamQuiet(InternalCommand.StreamQuiet it) {
     McpEventChannel channel = channels.get(it.channel());
     if (channel != null
         && !channel.isFinished()
@@ -433,7 +433,7 @@ public final class McpSessionActor {
     return Behaviors.same();
   }
 
-  private Behavior<McpSessionCommand> onReaderLost(Own.Lost it) {
+  private Behavior<McpSessionCommand> onReaderLost(InternalCommand.ReaderLost it) {
     McpEventChannel channel = channels.get(it.channel());
     if (channel != null && channel.isReader(it.reader())) {
       channel.onReaderLost();
@@ -509,7 +509,7 @@ public final class McpSessionActor {
   private Behavior<McpSessionCommand> resetIdleTimer() {
     boolean finished = client.isEmpty() || (isStateless() && activeCalls.isEmpty());
     Duration idleTimeout = finished ? Duration.ofSeconds(5) : settings.idleTimeout();
-    timers.startSingleTimer(new Own.Idle(), new Own.Idle(), idleTimeout);
+    timers.startSingleTimer(new InternalCommand.Idle(), new InternalCommand.Idle(), idleTimeout);
     return Behaviors.same();
   }
 }

@@ -58,7 +58,7 @@ public final class AuditLogEntity
   private record PendingNote(AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
-  private enum Own implements GateCommand {
+  private enum InternalCommand implements GateCommand {
     /** Arrives after all messages that were already in the mailbox, so that they form one row. */
     WRITE,
     COUNT,
@@ -100,7 +100,7 @@ public final class AuditLogEntity
 
   /** Returns the message that stops the entity once everything is written. */
   public static GateCommand stop() {
-    return Own.STOP;
+    return InternalCommand.STOP;
   }
 
   @Override
@@ -118,10 +118,10 @@ public final class AuditLogEntity
       AuditLogState state, GateCommand command) {
     return switch (command) {
       case GateCommand.Enter it -> onEnter(it);
-      case Own.WRITE -> write(state);
-      case Own.COUNT -> flushRepeats(false);
-      case Own.IDLE -> passivate();
-      case Own.STOP -> flushAndStop();
+      case InternalCommand.WRITE -> write(state);
+      case InternalCommand.COUNT -> flushRepeats(false);
+      case InternalCommand.IDLE -> passivate();
+      case InternalCommand.STOP -> flushAndStop();
       default -> Effect().unhandled().thenNoReply();
     };
   }
@@ -138,8 +138,8 @@ public final class AuditLogEntity
                 it.note());
       }
       it.replyTo().ifPresent(to -> to.tell(new GateReply.Counted()));
-      if (!timers.isTimerActive(Own.COUNT)) {
-        timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.aggregationWindow());
+      if (!timers.isTimerActive(InternalCommand.COUNT)) {
+        timers.startSingleTimer(InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
       }
       return Effect().noReply();
     }
@@ -151,7 +151,7 @@ public final class AuditLogEntity
 
   private void enqueue(PendingNote note) {
     if (pending.isEmpty()) {
-      context.getSelf().tell(Own.WRITE);
+      context.getSelf().tell(InternalCommand.WRITE);
     }
     pending.add(note);
   }
@@ -177,7 +177,7 @@ public final class AuditLogEntity
         .forEach(note -> note.replyTo().ifPresent(to -> to.tell(new GateReply.Written())));
     writing.clear();
     if (!pending.isEmpty() || stopping) {
-      context.getSelf().tell(Own.WRITE);
+      context.getSelf().tell(InternalCommand.WRITE);
     }
   }
 
@@ -194,7 +194,7 @@ public final class AuditLogEntity
               Optional.empty()));
     }
     if (!repeats.isEmpty()) {
-      timers.startSingleTimer(Own.COUNT, Own.COUNT, settings.aggregationWindow());
+      timers.startSingleTimer(InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
     }
     return Effect().noReply();
   }
@@ -208,7 +208,7 @@ public final class AuditLogEntity
   private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> flushAndStop() {
     stopping = true;
     flushRepeats(true);
-    context.getSelf().tell(Own.WRITE);
+    context.getSelf().tell(InternalCommand.WRITE);
     return Effect().noReply();
   }
 
@@ -226,7 +226,7 @@ public final class AuditLogEntity
 
   /** After a failed write, queues again the entries that are not in the last stored row. */
   private void onRecovered(AuditLogState state) {
-    context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE);
+    context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
     pending =
         new ArrayList<>(
             Stream.concat(
@@ -239,7 +239,7 @@ public final class AuditLogEntity
         .forEach(note -> note.replyTo().ifPresent(to -> to.tell(new GateReply.Written())));
     writing.clear();
     if (!pending.isEmpty()) {
-      context.getSelf().tell(Own.WRITE);
+      context.getSelf().tell(InternalCommand.WRITE);
     }
   }
 

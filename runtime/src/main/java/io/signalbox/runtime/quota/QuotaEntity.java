@@ -48,7 +48,7 @@ public final class QuotaEntity
   private record NotReady(Throwable cause) implements QuotaCommand {}
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
-  private enum Own implements QuotaCommand {
+  private enum InternalCommand implements QuotaCommand {
     FLUSH,
     IDLE,
     STOP
@@ -79,7 +79,7 @@ public final class QuotaEntity
 
   /** Returns the message with which the shard stops the entity. */
   public static QuotaCommand stop() {
-    return Own.STOP;
+    return InternalCommand.STOP;
   }
 
   private QuotaEntity(
@@ -121,7 +121,7 @@ public final class QuotaEntity
     return newSignalHandlerBuilder()
         .onSignal(
             RecoveryCompleted.instance(),
-            _ -> context.setReceiveTimeout(settings.idleTimeout(), Own.IDLE))
+            _ -> context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE))
         .build();
   }
 
@@ -142,12 +142,12 @@ public final class QuotaEntity
         yield flush(stored);
       }
       case NotReady it -> onLoadFailed(it);
-      case Own.FLUSH -> flush(stored);
-      case Own.IDLE -> {
+      case InternalCommand.FLUSH -> flush(stored);
+      case InternalCommand.IDLE -> {
         shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
         yield Effect().noReply();
       }
-      case Own.STOP -> Effect().stop().thenNoReply();
+      case InternalCommand.STOP -> Effect().stop().thenNoReply();
       default -> throw new IllegalArgumentException("Unknown quota command: " + command.getClass());
     };
   }
@@ -164,7 +164,7 @@ public final class QuotaEntity
     queue.add(command);
     if (!flushing) {
       flushing = true;
-      context.getSelf().tell(Own.FLUSH);
+      context.getSelf().tell(InternalCommand.FLUSH);
     }
     return Effect().noReply();
   }
@@ -176,7 +176,7 @@ public final class QuotaEntity
       return Effect().reply(command.replyTo(), new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
     if (queue.isEmpty() && !flushing) {
-      context.scheduleOnce(SETTLE_DELAY, context.getSelf(), Own.FLUSH);
+      context.scheduleOnce(SETTLE_DELAY, context.getSelf(), InternalCommand.FLUSH);
     }
     queue.add(command);
     return Effect().noReply();

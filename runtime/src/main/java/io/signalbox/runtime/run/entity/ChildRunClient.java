@@ -130,7 +130,7 @@ final class ChildRunClient {
     }
     return ChildRunEventApplier.outcome(child)
         .map(outcome -> performed(childEffect, outcome))
-        .orElseGet(InternalRunCommand.Noted::new);
+        .orElseGet(InternalRunCommand.IgnoredReply::new);
   }
 
   private static RunCommand performed(RunEffect.StartChild childEffect, Outcome outcome) {
@@ -152,16 +152,16 @@ final class ChildRunClient {
         (reply, failure) ->
             switch (reply) {
               case RunReply.Is(RunView view) ->
-                  new InternalRunCommand.ChildGone(childEffect.key(), view.status().text());
+                  new InternalRunCommand.ChildStopped(childEffect.key(), view.status().text());
               case RunReply.Refused(Refusal.Conflict _) ->
-                  new InternalRunCommand.ChildGone(childEffect.key(), "ended");
+                  new InternalRunCommand.ChildStopped(childEffect.key(), "ended");
               case RunReply.Refused(Refusal.NotFound _) ->
-                  new InternalRunCommand.ChildGone(childEffect.key(), "unknown");
+                  new InternalRunCommand.ChildStopped(childEffect.key(), "unknown");
               case null, default -> retryLater(childEffect.key(), childEffect);
             });
   }
 
   private static RunCommand retryLater(String key, RunEffect effect) {
-    return new InternalRunCommand.AgainLater(key, effect, RETRY_DELAY);
+    return new InternalRunCommand.ScheduleEffectRetry(key, effect, RETRY_DELAY);
   }
 }

@@ -89,13 +89,13 @@ final class EffectDispatcher {
           dependencies.blobs().resolve(run.tenant(), effect),
           (resolved, failure) ->
               failure == null
-                  ? new InternalRunCommand.Act(resolved, effect)
-                  : new InternalRunCommand.ActLater(effect));
+                  ? new InternalRunCommand.ExecuteEffect(resolved, effect)
+                  : new InternalRunCommand.EffectBlobsUnavailable(effect));
     }
   }
 
   void executeLater(RunEffect effect) {
-    timers.startSingleTimer(effect, new InternalRunCommand.Act(effect, effect), RETRY_DELAY);
+    timers.startSingleTimer(effect, new InternalRunCommand.ExecuteEffect(effect, effect), RETRY_DELAY);
   }
 
   /**
@@ -178,13 +178,13 @@ final class EffectDispatcher {
     } else {
       timers.startSingleTimer(
           result.effect().subscription(),
-          new InternalRunCommand.Again(result.effect()),
+          new InternalRunCommand.RetryEffect(result.effect()),
           RETRY_DELAY);
     }
   }
 
   private RunCommand retryLater(String key, RunEffect effect) {
-    return new InternalRunCommand.AgainLater(key, effect, RETRY_DELAY);
+    return new InternalRunCommand.ScheduleEffectRetry(key, effect, RETRY_DELAY);
   }
 
   /**

@@ -26,9 +26,9 @@ sealed interface InternalRunCommand extends RunCommand {
   record Flush() implements InternalRunCommand {}
 
   /** The definition and the tenant's rules are loaded. */
-  record Ready(WorkflowDefinition definition, TenantRules rules) implements InternalRunCommand {}
+  record DependenciesLoaded(WorkflowDefinition definition, TenantRules rules) implements InternalRunCommand {}
 
-  record NotReady(Throwable cause) implements InternalRunCommand {}
+  record LoadFailed(Throwable cause) implements InternalRunCommand {}
 
   /**
    * The run's journal was replayed against the target definition of a migration.
@@ -36,14 +36,14 @@ sealed interface InternalRunCommand extends RunCommand {
    * @param rows the number of rows read
    * @param rounds the number of times that reading continued
    */
-  record Checked(Migrate command, MigrationChecker replay, long rows, int rounds)
+  record MigrationChecked(Migrate command, MigrationChecker replay, long rows, int rounds)
       implements InternalRunCommand {}
 
   /** The migration check could not be made. */
-  record Unchecked(Migrate command, Throwable cause) implements InternalRunCommand {}
+  record MigrationCheckFailed(Migrate command, Throwable cause) implements InternalRunCommand {}
 
   /** The event batches of a fork's source run, or the reason that it cannot be forked. */
-  record Copied(
+  record ForkSourceRead(
       Fork command,
       List<RunEventBatch> prefix,
       Optional<WorkflowDefinition> definition,
@@ -51,11 +51,11 @@ sealed interface InternalRunCommand extends RunCommand {
       implements InternalRunCommand {}
 
   /** The blobs that the copied batches refer to. */
-  record CopiedWhole(Copied copied, Map<BlobReference, JsonNode> values)
+  record ForkBlobsFetched(ForkSourceRead copied, Map<BlobReference, JsonNode> values)
       implements InternalRunCommand {}
 
   /** All rows of a fork. The blobs of its first own row are stored. */
-  record Copy(
+  record WriteFork(
       Fork command,
       WorkflowDefinition definition,
       List<JournalRow<RunEventBatch>> rows,
@@ -65,25 +65,25 @@ sealed interface InternalRunCommand extends RunCommand {
       implements InternalRunCommand {}
 
   /** The source run could not be read. */
-  record Uncopied(Fork command, Throwable cause) implements InternalRunCommand {}
+  record ForkSourceFailed(Fork command, Throwable cause) implements InternalRunCommand {}
 
   /** An event batch was decided on another thread. */
-  record Reached(BatchProcessor.DecidedBatch decided) implements InternalRunCommand {}
+  record BatchDecided(BatchProcessor.DecidedBatch decided) implements InternalRunCommand {}
 
   /** A decision on another thread failed. */
-  record Broken(Throwable cause) implements InternalRunCommand {}
+  record DecisionFailed(Throwable cause) implements InternalRunCommand {}
 
   /** The blobs that the run needs in order to decide. */
-  record Fetched(Map<BlobReference, JsonNode> values) implements InternalRunCommand {}
+  record BlobsFetched(Map<BlobReference, JsonNode> values) implements InternalRunCommand {}
 
   /** The result of storing the blobs of the decided batch. */
-  record Stored(Optional<Throwable> failure) implements InternalRunCommand {}
+  record BlobsStored(Optional<Throwable> failure) implements InternalRunCommand {}
 
   /** Retries storing the blobs. */
-  record StoreAgain() implements InternalRunCommand {}
+  record RetryBlobStore() implements InternalRunCommand {}
 
   /** One of the run's timers is due. */
-  record Due() implements InternalRunCommand {}
+  record TimerDue() implements InternalRunCommand {}
 
   /** The runs of this node hold too much memory, and this one is the largest. */
   record Evicted(RunInput.MemoryExceeded cause) implements InternalRunCommand {}
@@ -92,16 +92,16 @@ sealed interface InternalRunCommand extends RunCommand {
   record Idle() implements InternalRunCommand {}
 
   /** Retries an effect that failed. */
-  record Again(RunEffect effect) implements InternalRunCommand {}
+  record RetryEffect(RunEffect effect) implements InternalRunCommand {}
 
   /** Executes an effect, given both with its blobs resolved and as it was journalled. */
-  record Act(RunEffect resolved, RunEffect effect) implements InternalRunCommand {}
+  record ExecuteEffect(RunEffect resolved, RunEffect effect) implements InternalRunCommand {}
 
   /** The blobs of an effect could not be fetched. */
-  record ActLater(RunEffect effect) implements InternalRunCommand {}
+  record EffectBlobsUnavailable(RunEffect effect) implements InternalRunCommand {}
 
   /** Schedules the retry of an effect after a delay. */
-  record AgainLater(String key, RunEffect effect, Duration delay) implements InternalRunCommand {}
+  record ScheduleEffectRetry(String key, RunEffect effect, Duration delay) implements InternalRunCommand {}
 
   /** A subscription was stored or refused. */
   record Subscribed(RunEffect.Subscribe effect, boolean accepted) implements InternalRunCommand {}
@@ -111,10 +111,10 @@ sealed interface InternalRunCommand extends RunCommand {
       implements InternalRunCommand {}
 
   /** A child run was cancelled or had already ended. */
-  record ChildGone(String key, String how) implements InternalRunCommand {}
+  record ChildStopped(String key, String how) implements InternalRunCommand {}
 
   /** A reply that requires no action. */
-  record Noted() implements InternalRunCommand {}
+  record IgnoredReply() implements InternalRunCommand {}
 
   /** The shard asks the entity to stop. */
   record Stop() implements InternalRunCommand {}

@@ -53,7 +53,7 @@ final class PendingEffectRepeater {
   void pollForThaw(TenantRules rules, RunState state) {
     if (FreezeRules.waitsForThaw(rules, state)) {
       armed.add(Trigger.THAW);
-      timers.startSingleTimer(THAW_TIMER, new InternalRunCommand.Due(), THAW_POLL_INTERVAL);
+      timers.startSingleTimer(THAW_TIMER, new InternalRunCommand.TimerDue(), THAW_POLL_INTERVAL);
     } else if (armed.remove(Trigger.THAW)) {
       repeatAll(rules, state);
     }

@@ -66,12 +66,11 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>One batch is in progress at a time, and it goes through these steps (see {@link BatchPhase}):
  *
  * <ol>
- *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
- *       InternalRunCommand.Flush}) closes the batch.
- *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.Ready}),
- *       and any blobs ({@link InternalRunCommand.Fetched}).
+ *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link InternalRunCommand.Flush}) closes the batch.
+ *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.DependenciesLoaded}),
+ *       and any blobs ({@link InternalRunCommand.BlobsFetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events.
- *   <li>Large values are stored as blobs ({@link InternalRunCommand.Stored}), and then the row that
+ *   <li>Large values are stored as blobs ({@link InternalRunCommand.BlobsStored}), and then the row that
  *       refers to them.
  *   <li>Only now does anything become visible. {@link EffectDispatcher} executes the effects that
  *       {@link RunEffectDeriver} derives, and {@link RunResponder} replies to the callers.
@@ -408,38 +407,38 @@ public final class RunEntity
       case RunCommand.GoOn handover -> onHandover(handover);
       case RunCommand.Migrate request ->
           migrate(persisted, request, migrator.begin(persisted.state(), request));
-      case InternalRunCommand.Checked checked ->
+      case InternalRunCommand.MigrationChecked checked ->
           migrate(
               persisted,
               checked.command(),
               migrator.onChecked(persisted.state(), checked, phase.isBatchInProgress()));
-      case InternalRunCommand.Unchecked failed ->
+      case InternalRunCommand.MigrationCheckFailed failed ->
           onReadFailed(failed.command().replyTo(), failed.cause());
       case RunCommand.Fork request -> fork(persisted, request, () -> forker.begin(request));
-      case InternalRunCommand.Copied source -> onForkSourceRead(persisted, source);
-      case InternalRunCommand.CopiedWhole fetched -> {
+      case InternalRunCommand.ForkSourceRead source -> onForkSourceRead(persisted, source);
+      case InternalRunCommand.ForkBlobsFetched fetched -> {
         blobCache.cache(fetched.values());
         yield onForkSourceRead(persisted, fetched.copied());
       }
-      case InternalRunCommand.Copy copy ->
+      case InternalRunCommand.WriteFork copy ->
           fork(persisted, copy.command(), () -> new RunForker.Step.Write(copy));
-      case InternalRunCommand.Uncopied failed ->
+      case InternalRunCommand.ForkSourceFailed failed ->
           onReadFailed(failed.command().replyTo(), failed.cause());
-      case InternalRunCommand.Due _ -> onTimer(persisted);
+      case InternalRunCommand.TimerDue _ -> onTimer(persisted);
       case InternalRunCommand.Flush _ -> flush(persisted);
-      case InternalRunCommand.Ready ready -> onLoaded(persisted, ready);
-      case InternalRunCommand.NotReady failed -> onLoadFailed(failed.cause());
-      case InternalRunCommand.Fetched fetched -> onBlobsFetched(persisted, fetched);
-      case InternalRunCommand.Reached reached -> onDecided(persisted, reached.decided());
-      case InternalRunCommand.Broken failed -> onDecisionFailed(failed.cause());
-      case InternalRunCommand.Stored stored -> onBlobsStored(persisted, stored.failure());
-      case InternalRunCommand.StoreAgain _ -> storeBlobs();
-      case InternalRunCommand.Act act -> execute(act);
-      case InternalRunCommand.ActLater act -> executeLater(act);
-      case InternalRunCommand.Again retry -> retryEffect(persisted.state(), retry.effect());
-      case InternalRunCommand.AgainLater retry -> {
+      case InternalRunCommand.DependenciesLoaded ready -> onLoaded(persisted, ready);
+      case InternalRunCommand.LoadFailed failed -> onLoadFailed(failed.cause());
+      case InternalRunCommand.BlobsFetched fetched -> onBlobsFetched(persisted, fetched);
+      case InternalRunCommand.BatchDecided reached -> onDecided(persisted, reached.decided());
+      case InternalRunCommand.DecisionFailed failed -> onDecisionFailed(failed.cause());
+      case InternalRunCommand.BlobsStored stored -> onBlobsStored(persisted, stored.failure());
+      case InternalRunCommand.RetryBlobStore _ -> storeBlobs();
+      case InternalRunCommand.ExecuteEffect act -> execute(act);
+      case InternalRunCommand.EffectBlobsUnavailable act -> executeLater(act);
+      case InternalRunCommand.RetryEffect retry -> retryEffect(persisted.state(), retry.effect());
+      case InternalRunCommand.ScheduleEffectRetry retry -> {
         timers.startSingleTimer(
-            retry.key(), new InternalRunCommand.Again(retry.effect()), retry.delay());
+            retry.key(), new InternalRunCommand.RetryEffect(retry.effect()), retry.delay());
         yield Effect().noReply();
       }
       case InternalRunCommand.Subscribed subscribed -> onSubscribed(persisted.state(), subscribed);
@@ -451,10 +450,10 @@ public final class RunEntity
                   found.workflow().map(DefinitionCache.ResolvedVersion::ref),
                   found.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse("")),
               Optional.empty());
-      case InternalRunCommand.ChildGone stopped ->
+      case InternalRunCommand.ChildStopped stopped ->
           submit(
               persisted, new RunInput.ChildStopped(stopped.key(), stopped.how()), Optional.empty());
-      case InternalRunCommand.Noted _ -> Effect().noReply();
+      case InternalRunCommand.IgnoredReply _ -> Effect().noReply();
       case InternalRunCommand.Evicted evicted -> onEvicted(persisted.state(), evicted.cause());
       case InternalRunCommand.Idle _ -> onIdle(persisted.state());
       case InternalRunCommand.Stop _ -> onStop(persisted.state());
@@ -608,13 +607,13 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> load(
       PersistedRun persisted, String digest) {
     // A new run must see everything that was deployed before it started, on any node.
-    CompletableFuture<InternalRunCommand.Ready> needed =
+    CompletableFuture<InternalRunCommand.DependenciesLoaded> needed =
         dependencies
             .definitions()
             .byDigest(run.tenant(), digest)
             .thenCombine(
                 dependencies.tenantRules().load(run.tenant(), queue.requiredCatalogVersion()),
-                InternalRunCommand.Ready::new)
+                InternalRunCommand.DependenciesLoaded::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
       return onLoaded(
@@ -623,12 +622,12 @@ public final class RunEntity
     phase = phase.loadStarted();
     context.pipeToSelf(
         needed,
-        (ready, failure) -> failure == null ? ready : new InternalRunCommand.NotReady(failure));
+        (ready, failure) -> failure == null ? ready : new InternalRunCommand.LoadFailed(failure));
     return Effect().noReply();
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onLoaded(
-      PersistedRun persisted, InternalRunCommand.Ready ready) {
+      PersistedRun persisted, InternalRunCommand.DependenciesLoaded ready) {
     phase = phase.loadEnded();
     if (!digest(persisted.state()).equals(Optional.of(ready.definition().digest()))) {
       return flush(persisted); // The run has migrated to another definition in the meantime.
@@ -653,7 +652,7 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Fetches the blobs that a decision needs. They arrive as {@link InternalRunCommand.Fetched}. */
+  /** Fetches the blobs that a decision needs. They arrive as {@link InternalRunCommand.BlobsFetched}. */
   private void fetch(Set<BlobReference> missing) {
     if (!phase.isLoadInProgress()) {
       phase = phase.loadStarted();
@@ -661,13 +660,13 @@ public final class RunEntity
           blobCache.fetch(missing),
           (values, failure) ->
               failure == null
-                  ? new InternalRunCommand.Fetched(values)
-                  : new InternalRunCommand.NotReady(failure));
+                  ? new InternalRunCommand.BlobsFetched(values)
+                  : new InternalRunCommand.LoadFailed(failure));
     }
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onBlobsFetched(
-      PersistedRun persisted, InternalRunCommand.Fetched fetched) {
+      PersistedRun persisted, InternalRunCommand.BlobsFetched fetched) {
     phase = phase.loadEnded();
     blobCache.cache(fetched.values());
     return flush(persisted);
@@ -701,8 +700,8 @@ public final class RunEntity
         dependencies.slowDecisions().decide(run.tenant(), pinned.digest(), cpuUsage, decide),
         (decided, failure) ->
             failure == null
-                ? new InternalRunCommand.Reached(decided)
-                : new InternalRunCommand.Broken(failure));
+                ? new InternalRunCommand.BatchDecided(decided)
+                : new InternalRunCommand.DecisionFailed(failure));
     return Effect().noReply();
   }
 
@@ -752,7 +751,7 @@ public final class RunEntity
     if (phase instanceof BatchPhase.Storing storing) {
       context.pipeToSelf(
           blobCache.store(storing.batch().written().orElseThrow().newBlobs()),
-          (_, failure) -> new InternalRunCommand.Stored(Optional.ofNullable(failure)));
+          (_, failure) -> new InternalRunCommand.BlobsStored(Optional.ofNullable(failure)));
     }
     return Effect().noReply();
   }
@@ -762,7 +761,7 @@ public final class RunEntity
     if (failure.isPresent()) {
       context.getLog().warn("Run {} could not store a blob and will retry.", run, failure.get());
       timers.startSingleTimer(
-          STORE_TIMER, new InternalRunCommand.StoreAgain(), Duration.ofSeconds(2));
+          STORE_TIMER, new InternalRunCommand.RetryBlobStore(), Duration.ofSeconds(2));
       return Effect().noReply();
     }
     if (!(phase instanceof BatchPhase.Storing storing)) {
@@ -831,7 +830,7 @@ public final class RunEntity
         context.pipeToSelf(
             await.check(),
             (checked, failure) ->
-                failure == null ? checked : new InternalRunCommand.Unchecked(request, failure));
+                failure == null ? checked : new InternalRunCommand.MigrationCheckFailed(request, failure));
         yield Effect().noReply();
       }
       case RunMigrator.Step.KeepDefinition _ ->
@@ -853,7 +852,7 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onForkSourceRead(
-      PersistedRun persisted, InternalRunCommand.Copied source) {
+      PersistedRun persisted, InternalRunCommand.ForkSourceRead source) {
     return fork(persisted, source.command(), () -> forker.onSourceRead(persisted, source));
   }
 
@@ -869,7 +868,7 @@ public final class RunEntity
         context.pipeToSelf(
             await.result(),
             (result, failure) ->
-                failure == null ? result : new InternalRunCommand.Uncopied(request, failure));
+                failure == null ? result : new InternalRunCommand.ForkSourceFailed(request, failure));
         yield Effect().noReply();
       }
       case RunForker.Step.Write write -> persistFork(persisted, write.copy());
@@ -877,7 +876,7 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> persistFork(
-      PersistedRun persisted, InternalRunCommand.Copy copy) {
+      PersistedRun persisted, InternalRunCommand.WriteFork copy) {
     TenantRules rules = currentRules();
     return Effect()
         .persist(copy.rows())
@@ -923,7 +922,7 @@ public final class RunEntity
     }
   }
 
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.Act act) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.ExecuteEffect act) {
     if (act.resolved().equals(act.effect())) {
       dispatcher.execute(act.effect());
     } else {
@@ -933,7 +932,7 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> executeLater(
-      InternalRunCommand.ActLater act) {
+      InternalRunCommand.EffectBlobsUnavailable act) {
     dispatcher.executeLater(act.effect());
     return Effect().noReply();
   }

@@ -38,7 +38,7 @@ final class RunForker {
     record Await(CompletionStage<? extends InternalRunCommand> result) implements Step {}
 
     /** The entity journals all rows in one write, so a fork is never partial. */
-    record Write(InternalRunCommand.Copy copy) implements Step {}
+    record Write(InternalRunCommand.WriteFork copy) implements Step {}
   }
 
   private final RunId run;
@@ -65,7 +65,7 @@ final class RunForker {
   }
 
   /** Copies the source's batches and decides the fork's first own batch. */
-  Step onSourceRead(PersistedRun persisted, InternalRunCommand.Copied source) {
+  Step onSourceRead(PersistedRun persisted, InternalRunCommand.ForkSourceRead source) {
     if (source.refusal().isPresent() || source.definition().isEmpty()) {
       return new Step.Refuse(source.refusal().orElseGet(RunForker::idConflict));
     }
@@ -90,7 +90,7 @@ final class RunForker {
       return new Step.Await(
           blobCache
               .fetch(missing)
-              .thenApply(values -> new InternalRunCommand.CopiedWhole(source, values)));
+              .thenApply(values -> new InternalRunCommand.ForkBlobsFetched(source, values)));
     }
     RunState state = blobCache.resolve(copy);
     var decision =
@@ -106,8 +106,8 @@ final class RunForker {
     RunBlobCache.PreparedRow last =
         blobCache.prepareRow(batchProcessor.newBatch(copy, decision.events(), state, now));
     rows.add(last.row());
-    InternalRunCommand.Copy ready =
-        new InternalRunCommand.Copy(
+    InternalRunCommand.WriteFork ready =
+        new InternalRunCommand.WriteFork(
             request, definition, rows, decision.events(), decision.unfinished(), last.newBlobs());
     // Blobs are stored before the batch that refers to them.
     return last.newBlobs().isEmpty()
@@ -123,7 +123,7 @@ final class RunForker {
   /**
    * Reads the source run's batches, up to and including the one that contains the history number.
    */
-  private CompletionStage<InternalRunCommand.Copied> readForkSource(RunCommand.Fork request) {
+  private CompletionStage<InternalRunCommand.ForkSourceRead> readForkSource(RunCommand.Fork request) {
     List<RunEventBatch> prefix = new ArrayList<>();
     int max = dependencies.settings().forkTurns();
     return dependencies
@@ -154,7 +154,7 @@ final class RunForker {
         batch.copiedFrom().or(() -> Optional.of(request.order().from())));
   }
 
-  private CompletionStage<InternalRunCommand.Copied> validateFork(
+  private CompletionStage<InternalRunCommand.ForkSourceRead> validateFork(
       RunCommand.Fork request, List<RunEventBatch> prefix, int max) {
     RunState state = RunState.UNSTARTED;
     for (RunEventBatch batch : prefix) {
@@ -163,7 +163,7 @@ final class RunForker {
     Optional<Refusal> refusal = refusal(request, prefix, max, state);
     if (refusal.isPresent()) {
       return CompletableFuture.completedStage(
-          new InternalRunCommand.Copied(request, prefix, Optional.empty(), refusal));
+          new InternalRunCommand.ForkSourceRead(request, prefix, Optional.empty(), refusal));
     }
     String pinned = state.startInfo().digest();
     CompletionStage<WorkflowDefinition> oldDefinition =
@@ -183,7 +183,7 @@ final class RunForker {
         .thenCombine(
             dependencies.tenantRules().load(run.tenant()),
             (replay, _) ->
-                new InternalRunCommand.Copied(
+                new InternalRunCommand.ForkSourceRead(
                     request,
                     prefix,
                     Optional.of(replay.definition()),

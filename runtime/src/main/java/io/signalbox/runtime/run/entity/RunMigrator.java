@@ -28,7 +28,7 @@ final class RunMigrator {
     record Refuse(Refusal refusal) implements Step {}
 
     /** The entity passes the result to {@link #onChecked}. */
-    record Await(CompletionStage<InternalRunCommand.Checked> check) implements Step {}
+    record Await(CompletionStage<InternalRunCommand.MigrationChecked> check) implements Step {}
 
     /** The check passed, but it was a dry run or the run already has the target definition. */
     record KeepDefinition() implements Step {}
@@ -56,7 +56,7 @@ final class RunMigrator {
    * Migrates only after the whole journal was checked. Rows written in the meantime are checked
    * first.
    */
-  Step onChecked(RunState state, InternalRunCommand.Checked checked, boolean batchInProgress) {
+  Step onChecked(RunState state, InternalRunCommand.MigrationChecked checked, boolean batchInProgress) {
     Optional<Refusal> refusal = checkMigratable(state);
     if (refusal.isPresent()) {
       return new Step.Refuse(refusal.get());
@@ -122,7 +122,7 @@ final class RunMigrator {
   }
 
   /** Replays the journal against the target definition. */
-  private CompletionStage<InternalRunCommand.Checked> checkMigration(
+  private CompletionStage<InternalRunCommand.MigrationChecked> checkMigration(
       RunState state, RunCommand.Migrate request) {
     CompletionStage<WorkflowDefinition> oldDefinition =
         dependencies.definitions().byDigest(run.tenant(), state.startInfo().digest());
@@ -131,12 +131,12 @@ final class RunMigrator {
             dependencies.definitions().byDigest(run.tenant(), request.digest()),
             (from, to) -> new MigrationChecker(run, from, to))
         .thenCompose(
-            replay -> continueCheck(new InternalRunCommand.Checked(request, replay, 0, 0)));
+            replay -> continueCheck(new InternalRunCommand.MigrationChecked(request, replay, 0, 0)));
   }
 
   /** Continues the check with the rows written since. */
-  private CompletionStage<InternalRunCommand.Checked> continueCheck(
-      InternalRunCommand.Checked progress) {
+  private CompletionStage<InternalRunCommand.MigrationChecked> continueCheck(
+      InternalRunCommand.MigrationChecked progress) {
     return dependencies
         .journal()
         .read(
@@ -148,7 +148,7 @@ final class RunMigrator {
             })
         .thenApply(
             rows ->
-                new InternalRunCommand.Checked(
+                new InternalRunCommand.MigrationChecked(
                     progress.command(), progress.replay(), rows, progress.rounds() + 1));
   }
 

@@ -34,7 +34,7 @@ final class RunWakeUpTimer {
       Duration delay = remaining.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : remaining;
       timers.startSingleTimer(
           KEY,
-          new InternalRunCommand.Due(),
+          new InternalRunCommand.TimerDue(),
           delay.isNegative() ? Duration.ZERO : delay.plusMillis(1));
     }
   }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.diagnosis;
+
+import org.jspecify.annotations.NullMarked;
