@@ -21,7 +21,8 @@ abstract class ServerCommand implements Callable<Integer> {
   final PrintStream out = System.out;
 
   /**
-   * Executes the command and returns the exit code. An expected failure is thrown as a {@link CliException}.
+   * Executes the command and returns the exit code. An expected failure is thrown as a {@link
+   * CliException}.
    */
   abstract int execute(GatewayClient client) throws CliException;
 

@@ -52,8 +52,8 @@ record AdminKey(String text, boolean created, boolean generated) {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
       Files.writeString(tempFile, text + "\n", StandardCharsets.UTF_8);
-      Files.createLink(
-          file, tempFile); // Linking is atomic and never overwrites another node's key.
+      // Linking is atomic and never overwrites another node's key.
+      Files.createLink(file, tempFile);
       return new AdminKey(text, true, true);
     } catch (FileAlreadyExistsException e) {
       log.debug("Another node created the admin key first.", e);

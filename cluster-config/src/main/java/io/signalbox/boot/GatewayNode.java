@@ -92,9 +92,8 @@ public final class GatewayNode implements AutoCloseable {
     var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     NodeDatabase.validate(settings.database(), config);
     Path auditKey = Path.of(config.getString(AUDIT_KEY));
-    if (!auditKey.startsWith(
-        settings.data())) { // A key inside the data folder is managed by the gateway and is not a
-      // setting.
+    if (!auditKey.startsWith(settings.data())) {
+      // A key inside the data folder is managed by the gateway and is not a setting.
       try {
         CheckpointSigner.validateKeyFile(auditKey);
       } catch (IOException e) {
@@ -135,8 +134,8 @@ public final class GatewayNode implements AutoCloseable {
       List<ResourceKind<?>> additionalKinds)
       throws IOException, InvalidConfigurationException {
     AdminKey key = AdminKey.loadOrCreate(settings.adminKey(), settings.data());
-    NodeAssembly.ModuleSettings.from(
-        config, key, Optional.empty()); // Report configuration errors before the database starts.
+    // Report configuration errors before the database starts.
+    NodeAssembly.ModuleSettings.from(config, key, Optional.empty());
     NodeDatabase store = NodeDatabase.open(settings, arguments.node() == 1);
     CompletableFuture<Done> migrated = new CompletableFuture<>();
     Thread.ofVirtual().name("migrations").start(() -> migrate(store, migrated));

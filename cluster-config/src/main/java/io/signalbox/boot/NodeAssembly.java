@@ -152,9 +152,9 @@ final class NodeAssembly implements AutoCloseable {
     if (hasApiRole()) {
       backends.complete(apiBackends(agents, runtime, blobs, sharedServices));
     }
-    health.modulesStarted(
-        runtime.views()); // This must come last, because clients send requests as soon as the node
-    // reports that it is ready.
+    // This must come last, because clients send requests as soon as the node reports that it is
+    // ready.
+    health.modulesStarted(runtime.views());
   }
 
   /**

@@ -54,8 +54,8 @@ public final class VerifyAudit {
     PrintStream stderr =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
-      logs.getLogger(Logger.ROOT_LOGGER_NAME)
-          .setLevel(Level.OFF); // Standard output is reserved for the result.
+      // Standard output is reserved for the result.
+      logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
     }
     System.exit(run(List.of(args), stdout, stderr));
   }

@@ -111,13 +111,11 @@ public final class HttpModule {
       HttpSettings settings,
       Supplier<String> prometheus,
       Supplier<List<HealthCheck>> health) {
-    McpSessionActor.initSharding(
-        system,
-        settings.mcp()); // MCP sessions run on other nodes, but must be reachable from this one.
+    // MCP sessions run on other nodes, but must be reachable from this one.
+    McpSessionActor.initSharding(system, settings.mcp());
     AtomicBoolean ready = new AtomicBoolean(true);
-    ConsoleRoute console =
-        new ConsoleRoute(
-            ConsoleAssets.empty()); // The console would have no API to call on this node.
+    // The console would have no API to call on this node.
+    ConsoleRoute console = new ConsoleRoute(ConsoleAssets.empty());
     List<HttpEndpoint> site =
         siteEndpoints(settings.openMetricsWithoutApi(), prometheus, health, ready::get, console);
     return new HttpModule(

@@ -52,7 +52,8 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * The event-sourced entity of one agent session. It journals the decisions of {@link SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
+ * The event-sourced entity of one agent session. It journals the decisions of {@link
+ * SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
  * Work that was in flight when it stopped is repeated when it starts.
  *
  * <p>Longer than 300 lines because every command of a session is handled here.

@@ -30,10 +30,9 @@ final class ToolCallSpans {
             .start();
     try {
       Outcome outcome = Kamon.runWithSpan(span, false, () -> action.apply(request));
-      if (request
-          .tool()
-          .isPresent()) { // Only tool arguments are recorded, because the arguments of a plain call
-        // may contain credentials.
+      if (request.tool().isPresent()) {
+        // Only tool arguments are recorded, because the arguments of a plain call may contain
+        // credentials.
         Traces.tagContent(span, "gen_ai.tool.call.arguments", request::arguments);
       }
       switch (outcome) {

@@ -20,8 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * first.
  */
 public final class BenchCluster implements AutoCloseable {
-  private static final int CLUSTER_PORT_OFFSET =
-      10_000; // The offset from a node's HTTP port to its cluster port.
+  // The offset from a node's HTTP port to its cluster port.
+  private static final int CLUSTER_PORT_OFFSET = 10_000;
 
   private final Path data;
   private final BenchPostgres.DatabaseHandle database;
@@ -107,9 +107,8 @@ public final class BenchCluster implements AutoCloseable {
   public Duration stop(Node node) throws IOException {
     long startNanos = System.nanoTime();
     node.startServer().close();
-    running.remove(
-        node); // Removed last, so that until then callers learn from the node itself that it is
-    // leaving.
+    // Removed last, so that until then callers learn from the node itself that it is leaving.
+    running.remove(node);
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 

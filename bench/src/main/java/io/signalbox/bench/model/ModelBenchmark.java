@@ -102,8 +102,8 @@ public final class ModelBenchmark implements Benchmark {
     ProgressLog.print(name + ": warming up for " + warmUp + " s, then measuring");
     for (int done = 0; done < warmUp; done += 10) {
       caller.runAtFixedRate(6, done == 0 ? LOW_RATE : 2 * rate);
-      Thread.sleep(
-          4000); // Let the JIT compiler catch up, because it shares two processors with the load.
+      // Let the JIT compiler catch up, because it shares two processors with the load.
+      Thread.sleep(4000);
     }
     List<Row> rows = new ArrayList<>();
     for (int offered : List.of(rate, LOW_RATE)) {

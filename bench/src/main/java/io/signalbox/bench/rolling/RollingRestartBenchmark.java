@@ -37,12 +37,12 @@ public final class RollingRestartBenchmark implements Benchmark {
 
   private static final String SESSION = "/v1/agents/old/sessions/old";
   private static final int EXCHANGES = 52;
-  private static final int SATURATING_RATE =
-      10_000; // Requests per second; more than the callers can complete.
+  // Requests per second; more than the callers can complete.
+  private static final int SATURATING_RATE = 10_000;
   private static final Duration WINDOW = Duration.ofSeconds(15);
   private static final int MAX_WINDOWS = 24;
-  private static final Duration SETTLE =
-      Duration.ofSeconds(20); // The same value as in the Helm chart.
+  // The same value as in the Helm chart.
+  private static final Duration SETTLE = Duration.ofSeconds(20);
 
   @Override
   public Set<String> options() {

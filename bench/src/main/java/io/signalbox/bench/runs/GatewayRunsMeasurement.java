@@ -71,11 +71,8 @@ final class GatewayRunsMeasurement {
       ObjectNode thousands = result.putObject("thousand");
       thousands.set("first", measureThousand(server, "first"));
       ProgressLog.print("signalbox: warming up");
-      load(
-          server,
-          32,
-          Duration.ZERO,
-          Duration.ofSeconds(5)); // A cold server is too slow for the highest number of callers.
+      // A cold server is too slow for the highest number of callers.
+      load(server, 32, Duration.ZERO, Duration.ofSeconds(5));
       load(server, plan.highest(), Duration.ZERO, plan.oneLevel());
       for (int callers : plan.levels()) {
         measurement.measureLevel(server, database, callers, plan);

@@ -68,8 +68,8 @@ final class JournalReadRateProbe {
       if (System.nanoTime() - startedAt > TIMEOUT.toNanos()) {
         throw new IOException("the journal's reader does not catch up");
       }
-      if (first == initialLag
-          && remaining < initialLag) { // The reader has started working, so timing starts here.
+      if (first == initialLag && remaining < initialLag) {
+        // The reader has started working, so timing starts here.
         first = remaining;
         startedAt = System.nanoTime();
       }

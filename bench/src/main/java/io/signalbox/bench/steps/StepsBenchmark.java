@@ -175,9 +175,8 @@ public final class StepsBenchmark implements Benchmark {
     try (GatewayProcess server = GatewayProcess.start(data, database, List.of());
         BenchHttpConnection connection = server.connect()) {
       long up = System.nanoTime();
-      connection.get(
-          "/v1/runs/warm-0"); // A cold server's first response is slow and must not count as
-      // recovery time.
+      // A cold server's first response is slow and must not count as recovery time.
+      connection.get("/v1/runs/warm-0");
       long ready = System.nanoTime();
       BenchHttpConnection.Response response = connection.get("/v1/runs/" + run);
       long answered = System.nanoTime();

@@ -96,8 +96,8 @@ public final class DeadNodeDetector extends AbstractBehavior<DeadNodeDetector.Ev
           try {
             return registry.findTerminated(unreachable);
           } catch (SQLException e) {
-            throw new CompletionException(
-                e); // No node is downed while the database is unavailable.
+            // No node is downed while the database is unavailable.
+            throw new CompletionException(e);
           }
         },
         task -> Thread.ofVirtual().name("deaths").start(task));
@@ -106,10 +106,8 @@ public final class DeadNodeDetector extends AbstractBehavior<DeadNodeDetector.Ev
   private Behavior<Event> onDeadNodesFound(DeadNodesFound found) {
     queryInFlight = false;
     Map<String, Address> unreachable = unreachable();
-    unreachable
-        .keySet()
-        .retainAll(
-            found.terminated()); // A new incarnation may have taken the address in the meantime.
+    // A new incarnation may have taken the address in the meantime.
+    unreachable.keySet().retainAll(found.terminated());
     unreachable.forEach(
         (incarnation, node) -> {
           if (downed.add(incarnation)) {

@@ -40,13 +40,8 @@ final class ConfigErrorCollector {
     while (error.isPresent()) {
       String message = error.get();
       Optional<Setting> cause = findCause(remaining, message);
-      if (removed.stream()
-          .noneMatch(
-              it ->
-                  mentions(
-                      message,
-                      it))) { // Otherwise the error is about a removed setting, which has already
-        // been reported.
+      if (removed.stream().noneMatch(it -> mentions(message, it))) {
+        // Otherwise the error is about a removed setting, which has already been reported.
         errors.add(cause.map(it -> withLocation(it, message)).orElse(message));
       }
       if (cause.isEmpty()) {

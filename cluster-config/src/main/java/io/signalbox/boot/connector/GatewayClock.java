@@ -23,9 +23,8 @@ final class GatewayClock implements InstantSource {
   GatewayClock(LongSupplier nanos, InstantSource wall) {
     this.nanos = nanos;
     this.wall = wall;
-    Instant now =
-        wall.instant(); // The local time applies until the gateway first answers, and no calls
-    // arrive before that.
+    // The local time applies until the gateway first answers, and no calls arrive before that.
+    Instant now = wall.instant();
     this.reading = new Reading(now, nanos.getAsLong(), now);
   }
 

@@ -43,13 +43,10 @@ public final class SchemaMigrations {
       RetryPause.of(RETRY_INTERVAL);
     }
     try {
+      // Another node may migrate for a long time. Flyway's transactional lock is disabled because
+      // it would leave a transaction idle for that whole time.
       FluentConfiguration settings =
-          Flyway.configure()
-              .dataSource(pool)
-              .connectRetries(5)
-              .lockRetryCount(
-                  -1); // Another node may migrate for a long time. Flyway's transactional lock is
-      // disabled because it would leave a transaction idle for that whole time.
+          Flyway.configure().dataSource(pool).connectRetries(5).lockRetryCount(-1);
       settings
           .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
           .setTransactionalLock(false);

@@ -27,10 +27,8 @@ final class PostgresLogReader {
           .flatMap(PostgresLogReader::lastFatalLine)
           .max(Comparator.naturalOrder());
     } catch (IOException | UncheckedIOException e) {
-      log.debug(
-          "Could not read the logs of {}.",
-          layout.cluster(),
-          e); // The caller falls back to its own error.
+      // The caller falls back to its own error.
+      log.debug("Could not read the logs of {}.", layout.cluster(), e);
       return Optional.empty();
     }
   }

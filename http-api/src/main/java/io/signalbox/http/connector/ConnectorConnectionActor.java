@@ -277,8 +277,8 @@ final class ConnectorConnectionActor extends AbstractBehavior<ConnectorConnectio
       return this;
     }
     state = state.leaving();
-    if (hello
-        .isPresent()) { // The receptionist fails if an actor that never registered is deregistered.
+    if (hello.isPresent()) {
+      // The receptionist fails if an actor that never registered is deregistered.
       var receptionist = getContext().getSystem().receptionist();
       receptionist.tell(
           Receptionist.deregister(ConnectorCommand.of(transport.id()), commandAdapter));

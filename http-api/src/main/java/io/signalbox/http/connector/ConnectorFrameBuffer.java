@@ -59,10 +59,8 @@ final class ConnectorFrameBuffer {
   /** Queues a frame for sending. Returns false if the buffer is full. */
   boolean send(ConnectorFrame frame) {
     String text = serialize(frame);
-    long size =
-        frame instanceof ConnectorFrame.Carry
-            ? text.length()
-            : 0; // All other frames are short and rare.
+    // All other frames are short and rare.
+    long size = frame instanceof ConnectorFrame.Carry ? text.length() : 0;
     if (!tryReserve(size)) {
       return false;
     }

@@ -318,7 +318,10 @@ public final class McpSessionActor {
       return askInNextRound(it, call.get(), target.get(), id);
     }
     clientRequests.put(id, it.replyTo());
-    timers.startSingleTimer(new InternalCommand.ClientRequestTimedOut(id), new InternalCommand.ClientRequestTimedOut(id), it.patience());
+    timers.startSingleTimer(
+        new InternalCommand.ClientRequestTimedOut(id),
+        new InternalCommand.ClientRequestTimedOut(id),
+        it.patience());
     target.get().send(McpJsonRpc.request(id, it.method(), it.params()));
     return resetIdleTimer();
   }
@@ -341,13 +344,18 @@ public final class McpSessionActor {
       return resetIdleTimer();
     }
     rounds.add(key, it.method(), it.params(), it.replyTo());
-    timers.startSingleTimer(new InternalCommand.ClientRequestTimedOut(key), new InternalCommand.ClientRequestTimedOut(key), it.patience());
-    InternalCommand.InputRequestsCollected collected = new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
+    timers.startSingleTimer(
+        new InternalCommand.ClientRequestTimedOut(key),
+        new InternalCommand.ClientRequestTimedOut(key),
+        it.patience());
+    InternalCommand.InputRequestsCollected collected =
+        new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
     timers.startSingleTimer(collected, collected, COLLECTION_DELAY);
     return resetIdleTimer();
   }
 
-  private Behavior<McpSessionCommand> onInputRequestsCollected(InternalCommand.InputRequestsCollected it) {
+  private Behavior<McpSessionCommand> onInputRequestsCollected(
+      InternalCommand.InputRequestsCollected it) {
     ActiveCall call = activeCalls.get(it.run());
     McpEventChannel channel = call == null ? null : channels.get(call.createChannel());
     if (call != null && channel != null && channel.hasReader() && rounds.hasOpenRequests()) {
@@ -356,7 +364,8 @@ public final class McpSessionActor {
     return resetIdleTimer();
   }
 
-  private Behavior<McpSessionCommand> onClientRequestTimedOut(InternalCommand.ClientRequestTimedOut it) {
+  private Behavior<McpSessionCommand> onClientRequestTimedOut(
+      InternalCommand.ClientRequestTimedOut it) {
     rounds.remove(it.id());
     ActorRef<ClientReply> requester = clientRequests.remove(it.id());
     if (requester != null) {

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Implements the tasks of revision 2026-07-28 (extension {@code io.modelcontextprotocol/tasks}).
- * The gateway turns a call into a task if it is slow or is waiting for a person. As in {@link McpTasks}, the task is the call's run.
+ * The gateway turns a call into a task if it is slow or is waiting for a person. As in {@link
+ * McpTasks}, the task is the call's run.
  */
 final class McpStatelessTasks {
   private static final Set<String> METHODS = Set.of("tasks/get", "tasks/update", "tasks/cancel");

@@ -18,7 +18,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public sealed interface AccessCommand {
   /**
-   * Authenticates a bearer credential. The reply is {@link Reply.Authenticated}, {@link Reply.OtherCluster} or {@link Reply.Unknown}.
+   * Authenticates a bearer credential. The reply is {@link Reply.Authenticated}, {@link
+   * Reply.OtherCluster} or {@link Reply.Unknown}.
    */
   record Authenticate(String bearer, ActorRef<Reply> replyTo) implements AccessCommand {}
 
@@ -56,7 +57,8 @@ public sealed interface AccessCommand {
       implements AccessCommand {}
 
   /**
-   * Lets a principal act on behalf of another principal of the tenant. The reply is {@link Reply.Authenticated}.
+   * Lets a principal act on behalf of another principal of the tenant. The reply is {@link
+   * Reply.Authenticated}.
    */
   record ActFor(Principal by, String behalf, ActorRef<Reply> replyTo) implements AccessCommand {}
 
@@ -65,7 +67,8 @@ public sealed interface AccessCommand {
       implements AccessCommand {}
 
   /**
-   * Finds the tools that policies deny to the caller regardless of arguments. The reply is {@link Reply.DeniedTools}.
+   * Finds the tools that policies deny to the caller regardless of arguments. The reply is {@link
+   * Reply.DeniedTools}.
    */
   record FindDeniedTools(String tenant, Caller by, List<String> tools, ActorRef<Reply> replyTo)
       implements AccessCommand {
@@ -116,7 +119,8 @@ public sealed interface AccessCommand {
       implements SignInCommand {}
 
   /**
-   * Starts a session for a user who returns from an issuer. The reply is {@link Reply.SessionStarted} or {@link Reply.Rejected}.
+   * Starts a session for a user who returns from an issuer. The reply is {@link
+   * Reply.SessionStarted} or {@link Reply.Rejected}.
    *
    * @param kept the value that the browser stored before the redirect
    */
@@ -158,7 +162,8 @@ public sealed interface AccessCommand {
       implements AccessCommand {}
 
   /**
-   * Records that a caller was asked to come back for a result. The reply is {@link Reply.PendingResult}.
+   * Records that a caller was asked to come back for a result. The reply is {@link
+   * Reply.PendingResult}.
    *
    * @param call a digest of the caller, the tool and the arguments
    */

@@ -35,10 +35,8 @@ public record BlobReference(String digest, long bytes) implements JsonSerializab
 
   @Override
   public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
-    if (out
-        instanceof
-        TokenBuffer) { // The value is being copied into another tree, where it must remain a
-      // reference.
+    if (out instanceof TokenBuffer) {
+      // The value is being copied into another tree, where it must remain a reference.
       out.writeEmbeddedObject(node());
       return;
     }

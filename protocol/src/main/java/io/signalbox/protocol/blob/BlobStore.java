@@ -20,7 +20,8 @@ public interface BlobStore {
   CompletionStage<?> store(String tenant, Collection<JsonBlob> blobs);
 
   /**
-   * Loads the referenced values, which must not be modified. Fails with {@link MissingBlobException} if the tenant lacks one.
+   * Loads the referenced values, which must not be modified. Fails with {@link
+   * MissingBlobException} if the tenant lacks one.
    */
   CompletionStage<Map<BlobReference, JsonNode>> fetch(String tenant, Set<BlobReference> references);
 

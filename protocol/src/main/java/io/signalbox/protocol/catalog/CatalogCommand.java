@@ -33,7 +33,8 @@ public sealed interface CatalogCommand {
   }
 
   /**
-   * Validates a workflow definition without storing it. The reply is {@link CatalogReply.Validated}.
+   * Validates a workflow definition without storing it. The reply is {@link
+   * CatalogReply.Validated}.
    */
   record ValidateWorkflow(
       String tenant, String text, Permissions rights, ActorRef<CatalogReply> replyTo)

@@ -36,11 +36,8 @@ public final class ContentRestorer {
       ObjectMapper mapper, byte[] row, Optional<byte[]> content, Class<T> type) throws IOException {
     Optional<JsonNode> values = Optional.empty();
     if (content.isPresent()) {
-      values =
-          Optional.of(
-              Json.MAPPER.readTree(
-                  content
-                      .get())); // Blob references are decoded later, at their positions in the row.
+      // Blob references are decoded later, at their positions in the row.
+      values = Optional.of(Json.MAPPER.readTree(content.get()));
     }
     return mapper
         .readerFor(type)

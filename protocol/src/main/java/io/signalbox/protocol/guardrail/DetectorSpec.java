@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Describes a guardrail detector to the HTTP API, which uses it to validate a {@link GuardrailCheck}.
+ * Describes a guardrail detector to the HTTP API, which uses it to validate a {@link
+ * GuardrailCheck}.
  */
 public interface DetectorSpec {
   /** Returns the value of a check's {@code detector} field that selects this detector. */

@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * The call request that a run sends to an executor. It asks the executor to make a call, or to
- * probe whether it already took effect. The executor answers the run's entity with {@link RunCommand.Performed}, using the same key and attempt.
+ * probe whether it already took effect. The executor answers the run's entity with {@link
+ * RunCommand.Performed}, using the same key and attempt.
  *
  * @param key the same for every attempt of a call whose outcome is unknown; markers carry it
  * @param attempt counted from 1; an answer to an earlier attempt may still settle the call

@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * One journal row of a run, holding all events of one decision.
  *
- * @param firstSeq the history number of the first event; each event advances the number by {@link RunEvent#sequenceCount}
+ * @param firstSeq the history number of the first event; each event advances the number by {@link
+ *     RunEvent#sequenceCount}
  * @param at the time of the decision
  * @param previous the hex SHA-256 of the previous row's stored bytes; empty for the first row
  * @param status the run's status after this batch

@@ -25,7 +25,8 @@ public sealed interface RunReply extends Sent {
   record Refused(Refusal refusal) implements RunReply {}
 
   /**
-   * The status of a model call or tool call. It is the reply to {@link RunCommand.Drive} and {@link RunCommand.Follow}.
+   * The status of a model call or tool call. It is the reply to {@link RunCommand.Drive} and {@link
+   * RunCommand.Follow}.
    *
    * @param call the id of the call's task execution
    * @param recalled whether the request repeated a call that the job already had

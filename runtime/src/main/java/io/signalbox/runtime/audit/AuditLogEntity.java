@@ -139,7 +139,8 @@ public final class AuditLogEntity
       }
       it.replyTo().ifPresent(to -> to.tell(new GateReply.Counted()));
       if (!timers.isTimerActive(InternalCommand.COUNT)) {
-        timers.startSingleTimer(InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
+        timers.startSingleTimer(
+            InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
       }
       return Effect().noReply();
     }
@@ -194,7 +195,8 @@ public final class AuditLogEntity
               Optional.empty()));
     }
     if (!repeats.isEmpty()) {
-      timers.startSingleTimer(InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
+      timers.startSingleTimer(
+          InternalCommand.COUNT, InternalCommand.COUNT, settings.aggregationWindow());
     }
     return Effect().noReply();
   }

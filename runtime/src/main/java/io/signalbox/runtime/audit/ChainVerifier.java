@@ -97,8 +97,8 @@ public final class ChainVerifier {
     ChainLink link = ChainLink.of(row.payload());
     boolean first = entity.last == 0;
     if (first && row.seq() > 1) {
-      entity.firstRowsMissing =
-          true; // This is legitimate if the last row records that the run was deleted.
+      // This is legitimate if the last row records that the run was deleted.
+      entity.firstRowsMissing = true;
       entity
           .head
           .filter(head -> head.seq() == row.seq() - 1 && !link.follows(head.digest()))

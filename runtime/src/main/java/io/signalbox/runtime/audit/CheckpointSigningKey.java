@@ -32,8 +32,8 @@ record CheckpointSigningKey(PrivateKey key, String publicKey) {
     if (!Files.exists(file)) {
       Path tempFile = writeTempFile(file, generate());
       try {
-        Files.createLink(
-            file, tempFile); // Linking is atomic and never overwrites another node's key.
+        // Linking is atomic and never overwrites another node's key.
+        Files.createLink(file, tempFile);
       } catch (FileAlreadyExistsException createdElsewhere) {
         return read(file);
       } finally {

@@ -184,9 +184,8 @@ public record JdbcAuditArchive(
 
   private JsonNode rotateSigningKey(Connection connection) throws SQLException {
     try (Statement lock = connection.createStatement()) {
-      lock.execute(
-          "select 1 from view_offset for update"); // The lock prevents a checkpoint during the
-      // rotation.
+      // The lock prevents a checkpoint during the rotation.
+      lock.execute("select 1 from view_offset for update");
     }
     try {
       CheckpointSigningKey old = CheckpointSigningKey.loadOrCreate(settings.keyFile());

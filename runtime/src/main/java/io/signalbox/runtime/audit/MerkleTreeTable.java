@@ -51,8 +51,8 @@ final class MerkleTreeTable {
     if (leaves == 0) {
       return MerkleTree.root(List.of());
     }
-    Set<Long> positions =
-        parentsOf(changed.isEmpty() ? List.of(0L) : changed); // Any leaf leads to the root.
+    // Any leaf leads to the root.
+    Set<Long> positions = parentsOf(changed.isEmpty() ? List.of(0L) : changed);
     Map<Long, List<String>> children = leaves(positions);
     long width = leaves;
     for (int level = 1; ; level++) {

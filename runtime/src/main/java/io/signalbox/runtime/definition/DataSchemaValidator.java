@@ -84,7 +84,8 @@ public final class DataSchemaValidator {
         : validateAgainst(schema, value)
             .map(
                 description ->
-                    // Nodes that predate error codes diagnose by the words "the output does not fit".
+                    // Nodes that predate error codes diagnose by the words "the output does not
+                    // fit".
                     "Validation failed because the %s does not fit %s/%s/schema: %s"
                         .formatted(
                             section.equals("export") ? "context" : section,

@@ -95,8 +95,8 @@ final class DefinitionSourceParser {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(MAX_DEPTH);
     options.setCodePointLimit(Integer.MAX_VALUE);
-    options.setMaxAliasesForCollections(
-        Integer.MAX_VALUE); // YamlTree limits the expanded size instead.
+    // YamlTree limits the expanded size instead.
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
     options.setAllowDuplicateKeys(true); // Duplicates are reported later, with their pointer.
     try {
       Composer composer =

@@ -53,10 +53,8 @@ final class UsedPaths {
     JsonNode resolve(JsonNode value) {
       JsonNode current = value;
       for (String name : names) {
-        current =
-            current.isPojo()
-                ? current
-                : current.path(name); // A value that is stored as a blob counts as present.
+        // A value that is stored as a blob counts as present.
+        current = current.isPojo() ? current : current.path(name);
       }
       return current;
     }

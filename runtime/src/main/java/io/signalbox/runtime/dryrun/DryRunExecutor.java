@@ -117,10 +117,8 @@ public final class DryRunExecutor {
       long seq = state.nextSeq();
       state = state.after(event, now);
       if (!exceedsSizeLimit()) {
-        bytes +=
-            JsonMemoryEstimator.of(
-                event); // Each event is measured separately, because shared values are written out
-        // each time.
+        // Each event is measured separately, because shared values are written out each time.
+        bytes += JsonMemoryEstimator.of(event);
         history.addAll(
             HistoryEventMapper.of(
                 new RunEventBatch(

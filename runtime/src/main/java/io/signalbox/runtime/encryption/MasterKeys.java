@@ -29,11 +29,8 @@ final class MasterKeys {
 
   static MasterKeys read(Path file) throws IOException {
     Map<String, ContentCipher> keys = new LinkedHashMap<>();
-    for (String line :
-        Files.readAllLines(
-            file,
-            ISO_8859_1)) { // This charset decodes any bytes, so invalid content gets the error
-      // below.
+    for (String line : Files.readAllLines(file, ISO_8859_1)) {
+      // This charset decodes any bytes, so invalid content gets the error below.
       if (!line.isBlank()) {
         try {
           byte[] key = HexFormat.of().parseHex(line.strip());

@@ -64,7 +64,8 @@ final class JqBudget {
   }
 
   /**
-   * Enters a call whose filters have the given nesting height. Each call must be matched by {@link #leave}.
+   * Enters a call whose filters have the given nesting height. Each call must be matched by {@link
+   * #leave}.
    */
   void enter(int filterHeight) {
     step();

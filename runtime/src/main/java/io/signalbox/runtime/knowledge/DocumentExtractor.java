@@ -14,7 +14,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Extracts passages from documents, with at most two child processes at a time. Throws {@link RefusalException} with the cause of a failure.
+ * Extracts passages from documents, with at most two child processes at a time. Throws {@link
+ * RefusalException} with the cause of a failure.
  */
 final class DocumentExtractor {
   private final Semaphore permits = new Semaphore(2, true);

@@ -186,11 +186,8 @@ public final class PostgresMemoryStore implements MemoryService {
     }
     if (rows.changes() != cached.appliedChanges) {
       cached.bytes = rows.bytes();
-      indexes.put(
-          scope,
-          cached); // Reinsert to update the weight, so that other indexes are evicted before this
-                   // one
-      // grows.
+      // Reinsert to update the weight, so that other indexes are evicted before this one grows.
+      indexes.put(scope, cached);
       rows.updateIndex(cached.index, cached.appliedChanges, embeddingModel.model());
       cached.appliedChanges = rows.changes();
     }

@@ -24,8 +24,8 @@ final class CallerPermissionCheck implements PolicyCheck {
       return PolicyCheckResult.NONE;
     }
     if (request.definition().filter(InternalTools::sendsMessage).isPresent()) {
-      return PolicyCheckResult
-          .NONE; // The receiver's own calls are checked against the same caller.
+      // The receiver's own calls are checked against the same caller.
+      return PolicyCheckResult.NONE;
     }
     TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";

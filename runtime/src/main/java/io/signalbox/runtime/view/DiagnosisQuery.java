@@ -88,9 +88,8 @@ final class DiagnosisQuery {
         !next.isEmpty();
         next = journal.readBatches(row, PAGE_SIZE)) {
       heapBytes += JsonMemoryEstimator.resident(next);
-      if (journal.bytesRead() > MAX_BYTES
-          || heapBytes
-              > MAX_HEAP_BYTES) { // A diagnosis of part of the history would be misleading.
+      if (journal.bytesRead() > MAX_BYTES || heapBytes > MAX_HEAP_BYTES) {
+        // A diagnosis of part of the history would be misleading.
         return Optional.of(
             new Reply.Refused(
                 new Refusal.Conflict("The run's history is too long for a diagnosis.")

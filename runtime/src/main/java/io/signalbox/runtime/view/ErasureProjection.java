@@ -55,10 +55,8 @@ final class ErasureProjection {
   boolean add(StoredJournalRow row, SessionEventBatch batch) {
     boolean erases = batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance);
     if (erases) {
-      rows.add(
-          row.persistenceId(),
-          null,
-          batch.at().toString()); // A session has no rows in the tables of runs.
+      // A session has no rows in the tables of runs.
+      rows.add(row.persistenceId(), null, batch.at().toString());
     }
     return erases;
   }

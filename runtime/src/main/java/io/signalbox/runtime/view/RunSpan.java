@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A mutable span of a run's trace under construction. It is used only within one {@link RunTraceBuilder}.
+ * A mutable span of a run's trace under construction. It is used only within one {@link
+ * RunTraceBuilder}.
  */
 final class RunSpan {
   private final String id;

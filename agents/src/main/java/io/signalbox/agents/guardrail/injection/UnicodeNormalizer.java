@@ -43,8 +43,8 @@ final class UnicodeNormalizer {
         tagText.appendCodePoint(c - TAGS);
         invisibleCount++;
       } else if (c >= 0xE0100 && c <= 0xE01EF) {
-        tagText.appendCodePoint(
-            c - 0xE0100 + 16); // Variation selectors can encode byte values from 16 upwards.
+        // Variation selectors can encode byte values from 16 upwards.
+        tagText.appendCodePoint(c - 0xE0100 + 16);
         invisibleCount++;
       } else if (isInvisible(c)) {
         invisibleCount += isHarmlessJoiner(c) ? 0 : 1;

@@ -109,9 +109,8 @@ final class PhoneNumberDetector implements PiiDetector {
       return toMatch(number, "labelled");
     }
     if (raw.length() > 11 && raw.chars().allMatch(Character::isDigit)) {
-      return Optional
-          .empty(); // A long unbroken run of digits is a timestamp or an id; phone numbers have
-      // separators.
+      // A long unbroken run of digits is a timestamp or an id; phone numbers have separators.
+      return Optional.empty();
     }
     boolean typical = TYPICAL.matcher(raw).matches();
     boolean regionalFormat =

@@ -227,8 +227,8 @@ record AnthropicFormat() implements ProviderFormat {
                   case "max_tokens", "model_context_window_exceeded", "pause_turn" ->
                       FinishReason.LENGTH;
                   case "refusal" -> FinishReason.REFUSAL;
-                  case "content_filtered", "guardrail_intervened" ->
-                      FinishReason.CONTENT_FILTER; // Bedrock uses these stop reasons.
+                  // Bedrock uses these stop reasons.
+                  case "content_filtered", "guardrail_intervened" -> FinishReason.CONTENT_FILTER;
 
                   default -> FinishReason.OTHER;
                 });

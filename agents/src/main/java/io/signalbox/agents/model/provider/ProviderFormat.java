@@ -24,7 +24,8 @@ interface ProviderFormat {
   Map<String, String> headers(Optional<String> key);
 
   /**
-   * Builds the body of a non-streaming request. It may modify {@code chat}, and it throws {@link RefusalException} for features that the provider does not support.
+   * Builds the body of a non-streaming request. It may modify {@code chat}, and it throws {@link
+   * RefusalException} for features that the provider does not support.
    */
   ObjectNode requestBody(ObjectNode chat);
 

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * <p>To add a provider:
  *
  * <ol>
- *   <li>Implement {@link ProviderDescriptor} with its {@code defaultBaseUrl}. Implement {@link ProviderFormat} and {@link StreamAssembler} too if no existing format fits.
+ *   <li>Implement {@link ProviderDescriptor} with its {@code defaultBaseUrl}. Implement {@link
+ *       ProviderFormat} and {@link StreamAssembler} too if no existing format fits.
  *   <li>Add it to {@link #BUILT_IN}. It now reads its key from the variable {@code KIND_API_KEY}.
  *   <li>Optionally add a block to {@code reference.conf} and regenerate
  *       docs/reference/configuration.md. Without a block, operators change its address or timeout

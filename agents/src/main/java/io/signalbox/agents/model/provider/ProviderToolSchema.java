@@ -146,8 +146,8 @@ final class ProviderToolSchema {
     }
     String location = "#/$defs/" + name;
     names.put(ref, location);
-    definitions.putObject(
-        name); // Reserves the name while the definition's own references are copied.
+    // Reserves the name while the definition's own references are copied.
+    definitions.putObject(name);
     definitions.set(name, copy(target));
     return location;
   }

@@ -23,8 +23,8 @@ final class ScriptedModel implements ModelClient {
   @Override
   public ModelAnswer generate(ModelRequest request) {
     JsonNode script = request.agent().script().orElse(Json.MAPPER.createArrayNode());
-    if (script.has(
-        "turns")) { // There is one list for each message of a session, and the last list is reused.
+    if (script.has("turns")) {
+      // There is one list for each message of a session, and the last list is reused.
       JsonNode turns = script.get("turns");
       script = turns.path(Math.min(request.scriptInputs().path("turn").asInt(), turns.size()) - 1);
     }

@@ -93,7 +93,8 @@ final class StreamedResponseAssembler implements Flow.Subscriber<String> {
   }
 
   /**
-   * Returns the response as it would be without streaming, or in the form that {@link CompletionChunkMerger} accepts.
+   * Returns the response as it would be without streaming, or in the form that {@link
+   * CompletionChunkMerger} accepts.
    */
   String assemble() {
     ObjectNode response = assembler.response().setAll(error);

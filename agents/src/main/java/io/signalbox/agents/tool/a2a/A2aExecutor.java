@@ -125,10 +125,9 @@ public record A2aExecutor(
         result =
             Json.object()
                 .set("task", peer.invoke("GetTask", Json.object().set("id", id)).getFirst());
-      } catch (
-          CallException
-              _) { // The message was delivered, and a failed poll reveals nothing about the task,
-        // so polling continues.
+      } catch (CallException _) {
+        // The message was delivered, and a failed poll reveals nothing about the task, so polling
+        // continues.
       }
     }
     return result;

@@ -116,7 +116,8 @@ final class McpConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a request and waits for the result. Throws the SDK's exceptions, or {@link McpProcessExitedException} if the server process has exited.
+   * Sends a request and waits for the result. Throws the SDK's exceptions, or {@link
+   * McpProcessExitedException} if the server process has exited.
    */
   JsonNode request(String method, JsonNode params, Duration timeout) {
     usedAt = Instant.now();

@@ -105,9 +105,8 @@ public final class McpConnectionPool implements AutoCloseable {
         return current.get();
       }
       if (slot.failure.isPresent() && slot.failedAt.isAfter(requestedAt)) {
-        throw slot.failure
-            .get(); // A thread that waited during the failed attempt shares its failure and does
-        // not retry.
+        // A thread that waited during the failed attempt shares its failure and does not retry.
+        throw slot.failure.get();
       }
       slot.connection.ifPresent(McpConnection::markBroken);
       slot.connection = Optional.empty();

@@ -58,8 +58,8 @@ record OpenApiPayload(String type, ByteString bytes) {
     if (base.endsWith("json-patch+json")) { // RFC 6902: a JSON Patch is an array of changes.
       return value.isArray() ? 0 : UNSUITABLE;
     }
-    if (base.endsWith(
-        "merge-patch+json")) { // RFC 7396: a merge patch contains the values to change.
+    if (base.endsWith("merge-patch+json")) {
+      // RFC 7396: a merge patch contains the values to change.
       return value.isArray() ? 3 : 0;
     }
     if (isJson(base)) {

@@ -64,8 +64,8 @@ record OpenApiRefResolver(JsonNode root) {
     try {
       return Optional.of(URLDecoder.decode(fragment, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException _) {
-      return Optional.of(
-          ref.substring(1)); // The reference contains a % that is not an escape sequence.
+      // The reference contains a % that is not an escape sequence.
+      return Optional.of(ref.substring(1));
     }
   }
 

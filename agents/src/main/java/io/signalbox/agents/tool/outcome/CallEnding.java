@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.Outcome.Failed;
 
 /**
- * How a call ended as observed by its executor, independent of the protocol. {@link OutcomeClassifier} converts it to the outcome that is reported to the run.
+ * How a call ended as observed by its executor, independent of the protocol. {@link
+ * OutcomeClassifier} converts it to the outcome that is reported to the run.
  */
 public sealed interface CallEnding {
   /** The remote system acted and returned this result. */

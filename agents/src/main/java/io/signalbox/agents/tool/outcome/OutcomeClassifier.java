@@ -32,11 +32,11 @@ public enum OutcomeClassifier {
   public Outcome classify(CallEnding ending) {
     return switch (ending) {
       case CallEnding.Completed it -> ToolOutcomes.succeeded(it.result());
-      case CallEnding.NotSent it ->
-          it.error(); // The run knows whether an earlier attempt was sent.
+      // The run knows whether an earlier attempt was sent.
+      case CallEnding.NotSent it -> it.error();
       case CallEnding.Declined it -> it.error();
-      case CallEnding.TemporarilyDeclined it ->
-          it.error(); // Here too, the run knows whether an earlier attempt was sent.
+      // Here too, the run knows whether an earlier attempt was sent.
+      case CallEnding.TemporarilyDeclined it -> it.error();
       case CallEnding.AlreadyAbsent it ->
           switch (this) {
             case READ, WRITE -> it.error();

@@ -42,8 +42,8 @@ final class SecretReplacer {
     replacements.putIfAbsent(percent.replace("+", "%20"), replacement);
     var quoted = jsonEscape(value);
     replacements.putIfAbsent(quoted, replacement);
-    replacements.putIfAbsent(
-        jsonEscape(quoted), replacement); // Services that echo a request may nest JSON inside JSON.
+    // Services that echo a request may nest JSON inside JSON.
+    replacements.putIfAbsent(jsonEscape(quoted), replacement);
     replacements.putIfAbsent(value.replace("/", "\\/"), replacement);
     replacements.putIfAbsent(Base64.getEncoder().encodeToString(bytes), replacement);
     replacements.putIfAbsent(

@@ -192,8 +192,8 @@ public final class SecretStore {
                             : it.getValue().toString()));
         return fields.isEmpty() ? Map.of(SINGLE_VALUE, value) : fields;
       } catch (JsonProcessingException _) {
-        return Map.of(
-            SINGLE_VALUE, value); // A secret that is not JSON may still begin with a brace.
+        // A secret that is not JSON may still begin with a brace.
+        return Map.of(SINGLE_VALUE, value);
       }
     }
     return Map.of(SINGLE_VALUE, value);

@@ -53,10 +53,8 @@ public record ConversationRoutes(
       throw ProblemException.invalid("The cursor must be a position in the conversation.")
           .withCode(ErrorCode.INVALID_CURSOR);
     }
-    boolean ended =
-        hasRunEnded(
-            id); // This is checked first, so that every entry written before the end is found
-    // below.
+    // This is checked first, so that every entry written before the end is found below.
+    boolean ended = hasRunEnded(id);
     List<FeedFollower.Event> events =
         conversations.readAfter(id, Long.parseLong(cursor), limit).stream()
             .map(ConversationRoutes::toEvent)

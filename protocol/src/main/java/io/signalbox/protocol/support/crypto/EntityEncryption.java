@@ -32,8 +32,8 @@ public final class EntityEncryption {
   public <T extends Stored> JournalRow<T> encrypt(T batch, boolean first) {
     if (first && keyExchange.isEnabled()) {
       ContentCipher entityCipher = cipher.orElseGet(ContentCipher::generate);
-      keyExchange.offerNewKey(
-          persistenceId, entityCipher); // The key is offered again if the first write failed.
+      // The key is offered again if the first write failed.
+      keyExchange.offerNewKey(persistenceId, entityCipher);
       cipher = Optional.of(entityCipher);
       keyLoaded = true;
     }

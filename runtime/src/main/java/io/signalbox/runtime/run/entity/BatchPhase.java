@@ -7,7 +7,8 @@ import io.signalbox.runtime.run.state.RunState;
 import java.util.Optional;
 
 /**
- * The phase of the event batch that a run's entity is working on. A batch passes through {@link Loading}, {@link Deciding}, {@link Storing} and {@link Writing} in this order, and skips each
+ * The phase of the event batch that a run's entity is working on. A batch passes through {@link
+ * Loading}, {@link Deciding}, {@link Storing} and {@link Writing} in this order, and skips each
  * phase that it does not need. All transitions are pure.
  *
  * <p>A load cannot be cancelled, and a batch can overtake it, for example when a migration supplies

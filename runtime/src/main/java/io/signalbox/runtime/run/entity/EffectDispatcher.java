@@ -95,7 +95,8 @@ final class EffectDispatcher {
   }
 
   void executeLater(RunEffect effect) {
-    timers.startSingleTimer(effect, new InternalRunCommand.ExecuteEffect(effect, effect), RETRY_DELAY);
+    timers.startSingleTimer(
+        effect, new InternalRunCommand.ExecuteEffect(effect, effect), RETRY_DELAY);
   }
 
   /**

@@ -26,7 +26,8 @@ sealed interface InternalRunCommand extends RunCommand {
   record Flush() implements InternalRunCommand {}
 
   /** The definition and the tenant's rules are loaded. */
-  record DependenciesLoaded(WorkflowDefinition definition, TenantRules rules) implements InternalRunCommand {}
+  record DependenciesLoaded(WorkflowDefinition definition, TenantRules rules)
+      implements InternalRunCommand {}
 
   record LoadFailed(Throwable cause) implements InternalRunCommand {}
 
@@ -101,7 +102,8 @@ sealed interface InternalRunCommand extends RunCommand {
   record EffectBlobsUnavailable(RunEffect effect) implements InternalRunCommand {}
 
   /** Schedules the retry of an effect after a delay. */
-  record ScheduleEffectRetry(String key, RunEffect effect, Duration delay) implements InternalRunCommand {}
+  record ScheduleEffectRetry(String key, RunEffect effect, Duration delay)
+      implements InternalRunCommand {}
 
   /** A subscription was stored or refused. */
   record Subscribed(RunEffect.Subscribe effect, boolean accepted) implements InternalRunCommand {}

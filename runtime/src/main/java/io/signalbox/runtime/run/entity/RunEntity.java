@@ -66,12 +66,14 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>One batch is in progress at a time, and it goes through these steps (see {@link BatchPhase}):
  *
  * <ol>
- *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link InternalRunCommand.Flush}) closes the batch.
- *   <li>The entity loads the definition and the tenant's rules ({@link InternalRunCommand.DependenciesLoaded}),
- *       and any blobs ({@link InternalRunCommand.BlobsFetched}).
+ *   <li>Each command is queued as a {@link RunInput}. A message to itself ({@link
+ *       InternalRunCommand.Flush}) closes the batch.
+ *   <li>The entity loads the definition and the tenant's rules ({@link
+ *       InternalRunCommand.DependenciesLoaded}), and any blobs ({@link
+ *       InternalRunCommand.BlobsFetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events.
- *   <li>Large values are stored as blobs ({@link InternalRunCommand.BlobsStored}), and then the row that
- *       refers to them.
+ *   <li>Large values are stored as blobs ({@link InternalRunCommand.BlobsStored}), and then the row
+ *       that refers to them.
  *   <li>Only now does anything become visible. {@link EffectDispatcher} executes the effects that
  *       {@link RunEffectDeriver} derives, and {@link RunResponder} replies to the callers.
  * </ol>
@@ -261,8 +263,8 @@ public final class RunEntity
               // This object survives the restart that follows a failed write.
               phase = phase.writeEnded();
               passivation.startIdleTimer();
-              memoryMonitor.measure(
-                  persisted.state()); // This also counts an ended run that is only being read.
+              // This also counts an ended run that is only being read.
+              memoryMonitor.measure(persisted.state());
               if (isActive(persisted.state())) {
                 effectRepeater.onRecovered();
                 if (dependencies.crashLoopDetector().isSuspect(run)) {
@@ -616,8 +618,8 @@ public final class RunEntity
                 InternalRunCommand.DependenciesLoaded::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
-      return onLoaded(
-          persisted, needed.resultNow()); // The node has it cached, which is the usual case.
+      // The node has it cached, which is the usual case.
+      return onLoaded(persisted, needed.resultNow());
     }
     phase = phase.loadStarted();
     context.pipeToSelf(
@@ -652,7 +654,10 @@ public final class RunEntity
     return Effect().noReply();
   }
 
-  /** Fetches the blobs that a decision needs. They arrive as {@link InternalRunCommand.BlobsFetched}. */
+  /**
+   * Fetches the blobs that a decision needs. They arrive as {@link
+   * InternalRunCommand.BlobsFetched}.
+   */
   private void fetch(Set<BlobReference> missing) {
     if (!phase.isLoadInProgress()) {
       phase = phase.loadStarted();
@@ -830,7 +835,9 @@ public final class RunEntity
         context.pipeToSelf(
             await.check(),
             (checked, failure) ->
-                failure == null ? checked : new InternalRunCommand.MigrationCheckFailed(request, failure));
+                failure == null
+                    ? checked
+                    : new InternalRunCommand.MigrationCheckFailed(request, failure));
         yield Effect().noReply();
       }
       case RunMigrator.Step.KeepDefinition _ ->
@@ -868,7 +875,9 @@ public final class RunEntity
         context.pipeToSelf(
             await.result(),
             (result, failure) ->
-                failure == null ? result : new InternalRunCommand.ForkSourceFailed(request, failure));
+                failure == null
+                    ? result
+                    : new InternalRunCommand.ForkSourceFailed(request, failure));
         yield Effect().noReply();
       }
       case RunForker.Step.Write write -> persistFork(persisted, write.copy());
@@ -922,7 +931,8 @@ public final class RunEntity
     }
   }
 
-  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(InternalRunCommand.ExecuteEffect act) {
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> execute(
+      InternalRunCommand.ExecuteEffect act) {
     if (act.resolved().equals(act.effect())) {
       dispatcher.execute(act.effect());
     } else {
@@ -997,10 +1007,9 @@ public final class RunEntity
         queue.add(reason);
       }
     } else if (phase.isBatchInProgress() || !queue.isEmpty()) {
+      // The batch in progress determines which case applies.
       timers.startSingleTimer(
-          EVICT_TIMER,
-          new InternalRunCommand.Evicted(reason),
-          EVICT_RETRY_INTERVAL); // The batch in progress determines which case applies.
+          EVICT_TIMER, new InternalRunCommand.Evicted(reason), EVICT_RETRY_INTERVAL);
     } else {
       passivation.request();
     }

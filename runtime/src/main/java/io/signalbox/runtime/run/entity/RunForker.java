@@ -123,7 +123,8 @@ final class RunForker {
   /**
    * Reads the source run's batches, up to and including the one that contains the history number.
    */
-  private CompletionStage<InternalRunCommand.ForkSourceRead> readForkSource(RunCommand.Fork request) {
+  private CompletionStage<InternalRunCommand.ForkSourceRead> readForkSource(
+      RunCommand.Fork request) {
     List<RunEventBatch> prefix = new ArrayList<>();
     int max = dependencies.settings().forkTurns();
     return dependencies

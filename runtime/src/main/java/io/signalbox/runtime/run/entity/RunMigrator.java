@@ -56,7 +56,8 @@ final class RunMigrator {
    * Migrates only after the whole journal was checked. Rows written in the meantime are checked
    * first.
    */
-  Step onChecked(RunState state, InternalRunCommand.MigrationChecked checked, boolean batchInProgress) {
+  Step onChecked(
+      RunState state, InternalRunCommand.MigrationChecked checked, boolean batchInProgress) {
     Optional<Refusal> refusal = checkMigratable(state);
     if (refusal.isPresent()) {
       return new Step.Refuse(refusal.get());
@@ -131,7 +132,8 @@ final class RunMigrator {
             dependencies.definitions().byDigest(run.tenant(), request.digest()),
             (from, to) -> new MigrationChecker(run, from, to))
         .thenCompose(
-            replay -> continueCheck(new InternalRunCommand.MigrationChecked(request, replay, 0, 0)));
+            replay ->
+                continueCheck(new InternalRunCommand.MigrationChecked(request, replay, 0, 0)));
   }
 
   /** Continues the check with the rows written since. */

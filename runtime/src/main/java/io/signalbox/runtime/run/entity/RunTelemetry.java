@@ -45,8 +45,8 @@ final class RunTelemetry {
   private RunTelemetry() {}
 
   static void record(RunId run, RunState before, RunEventBatch batch, RunState after) {
-    Map<Long, String> endedCalls =
-        new HashMap<>(); // The error type by task execution; empty for a success.
+    // The error type by task execution; empty for a success.
+    Map<Long, String> endedCalls = new HashMap<>();
     for (RunEvent event : batch.facts()) {
       switch (event) {
         case RunEvent.CallUnknown it ->

@@ -124,9 +124,8 @@ final class AgentMessageHandler {
       case InternalTools.ASK -> deliver(execution, call, "ask", arguments);
       case InternalTools.HANDOFF -> {
         if (call.arguments().has("handoffs")) {
-          acknowledge(
-              execution,
-              Json.object().put("handedTo", to)); // The workflow decides which agent continues.
+          // The workflow decides which agent continues.
+          acknowledge(execution, Json.object().put("handedTo", to));
         } else {
           deliver(execution, call, "handoff", arguments);
         }

@@ -272,9 +272,8 @@ public final class DecisionContext {
         ExpressionVariables.forStartingTask(run, definition, state, parent, step, raw, now);
     try {
       if (step.when().isPresent() && !Expressions.isTrue(step.when().get(), raw, variables)) {
-        FlowDirective next =
-            new FlowDirective
-                .Continue(); // A task's flow directive only applies if the task was executed.
+        // A task's flow directive only applies if the task was executed.
+        FlowDirective next = new FlowDirective.Continue();
         record(new RunEvent.TaskSkipped(parent.id(), step.pointer(), Optional.of(next)));
         continueParent(parent.id(), next, raw);
         return;

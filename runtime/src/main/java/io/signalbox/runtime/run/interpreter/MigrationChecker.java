@@ -144,8 +144,8 @@ public final class MigrationChecker {
     if (enclosing.work().stepCursor().isEmpty()
         || enclosing.work() instanceof TaskState.Extending
         || enclosing.work() instanceof TaskState.Consuming) {
-      return Optional
-          .empty(); // Branches, extensions and event handlers are outside the run's main sequence.
+      // Branches, extensions and event handlers are outside the run's main sequence.
+      return Optional.empty();
     }
     CompositeTaskHandler.Next next = controlFlow.next(state, enclosing);
     return next instanceof CompositeTaskHandler.Next.Run(WorkflowStep step)

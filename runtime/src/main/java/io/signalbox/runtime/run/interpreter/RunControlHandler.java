@@ -150,12 +150,8 @@ final class RunControlHandler {
                   ExpressionVariables.of(
                       context.run, context.definition, context.state(), execution)));
     } catch (ExpressionException | IllegalArgumentException e) {
-      return execution
-          .deadline()
-          .map(
-              at ->
-                  Duration.between(
-                      execution.startedAt(), at)); // Fall back to the previous duration.
+      // Fall back to the previous duration.
+      return execution.deadline().map(at -> Duration.between(execution.startedAt(), at));
     }
   }
 }

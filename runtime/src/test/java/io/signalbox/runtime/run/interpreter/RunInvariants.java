@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Checks the invariants of every run and reports the observed transitions to {@link TransitionCoverage}.
+ * Checks the invariants of every run and reports the observed transitions to {@link
+ * TransitionCoverage}.
  */
 final class RunInvariants {
   private final TransitionCoverage visited;
