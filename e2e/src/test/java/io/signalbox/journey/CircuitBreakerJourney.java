@@ -122,7 +122,7 @@ class CircuitBreakerJourney {
           () -> health("narrow").path("underWay").asInt(),
           underWay -> underWay == 2);
       assertThat(call("narrow").problem(502).path("detail").asText())
-          .contains("nothing was sent: 2 calls of narrow are under way at this node");
+          .contains("nothing was sent: 2 calls of narrow are in flight on this node");
       call("wide").expect(200);
       go.countDown();
       client.completed(one);

@@ -108,7 +108,7 @@ class ForgedKeysJourney {
     for (Map.Entry<String, String> one : wrong.entrySet()) {
       Client.Reply reply = admin.as(one.getValue()).get("/v1/runs");
       JsonNode problem = reply.problem(401);
-      assertThat(problem.path("detail").asText()).as(one.getKey()).contains("not known");
+      assertThat(problem.path("detail").asText()).as(one.getKey()).contains("is unknown");
       assertThat(reply.header("WWW-Authenticate")).as(one.getKey()).contains("invalid_token");
       assertThat(reply.response().body()).doesNotContain(key, CONFIGURED);
     }

@@ -263,7 +263,7 @@ class HomeClusterJourney {
       assertThat(gateway.ready())
           .failsWithin(Eventually.TIMEOUT)
           .withThrowableThat()
-          .withMessageContaining("with runs or schedules in this database: acme");
+          .withMessageContaining("still have runs or schedules in this database: acme");
     } finally {
       TestDataFolders.delete(folder);
     }

@@ -256,7 +256,7 @@ class JobsJourney {
     second.step();
     first.step();
     assertThat(second.rpc(name, "{amount: 40}", 30).at("/error/message").asText())
-        .contains("another process");
+        .contains("Another process");
     assertThat(first.step()).containsExactly("payment 3");
     assertThat(life("Pay", header, "c").step()).containsExactly("payment 1");
   }

@@ -201,7 +201,7 @@ class OpenApiTest {
     refused(
         "{\"openapi\": \"3.0.0\", \"paths\": {\"/x\": {\"get\": {\"operationId\": \"o\","
             + " \"parameters\": [{\"$ref\": \"#/c\"}]}}}, \"c\": {\"$ref\": \"#/c\"}}",
-        "in a circle");
+        "form a cycle");
   }
 
   @Test
