@@ -15,10 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The protocol's own conformance suite against {@code /mcp}, its fixture behind the gateway. */
+@Tag("long")
 class McpConformanceJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
