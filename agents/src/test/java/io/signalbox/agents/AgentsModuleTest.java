@@ -29,7 +29,7 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The room on a cluster of one node, with a run that a probe plays. */
+/** Tests the agents module on a single-node cluster. A test probe stands in for the run. */
 class AgentsModuleTest {
   private static final Config CONFIG =
       ConfigFactory.parseString(
@@ -43,7 +43,7 @@ class AgentsModuleTest {
           .withFallback(PersistenceTestKitPlugin.config())
           .withFallback(PersistenceTestKitSnapshotPlugin.config())
           .withFallback(ConfigFactory.load());
-  private final ActorTestKit kit = ActorTestKit.create("agents-room", CONFIG);
+  private final ActorTestKit kit = ActorTestKit.create("agents-module", CONFIG);
 
   @AfterEach
   void stop() {

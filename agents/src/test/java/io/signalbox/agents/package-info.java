@@ -1,4 +1,4 @@
-/** Tests of the room's entry. */
+/** Tests of the module's entry point. */
 @NullMarked
 package io.signalbox.agents;
 

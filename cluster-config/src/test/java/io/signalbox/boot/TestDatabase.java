@@ -125,7 +125,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
     return pool;
   }
 
-  /** The database as the rooms see it. */
+  /** Returns the database as the modules use it. */
   public Database database() {
     return new Database(pool, Executors.newVirtualThreadPerTaskExecutor());
   }

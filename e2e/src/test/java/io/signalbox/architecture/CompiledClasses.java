@@ -17,12 +17,12 @@ final class CompiledClasses {
 
   private CompiledClasses() {}
 
-  /** Everything that ships, of every room. */
+  /** Returns the production classes of every module. */
   static JavaClasses production() {
     return Production.CLASSES;
   }
 
-  /** What ships and the tests of every room, without the fixtures of these rules. */
+  /** Returns the production and test classes of every module, without the fixtures. */
   static JavaClasses everything() {
     return Everything.CLASSES;
   }

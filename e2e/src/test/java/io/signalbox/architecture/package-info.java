@@ -1,4 +1,4 @@
-/** What the build holds every room to; each rule is shown a fixture that breaks it. */
+/** The architecture rules. Each rule is also run on a fixture that violates it. */
 @NullMarked
 package io.signalbox.architecture;
 

@@ -48,7 +48,8 @@ class BudgetJourney {
       Eventually.get(
           "both are settled", () -> used("two"), it -> it.at("/used/calls").asInt() == 2);
       client.put("/v1/budgets/two", "{scope: 'tool:paid', limits: {calls: 3}}").expect(201);
-      Eventually.get("more room", () -> call("paid").status(), status -> status == 200);
+      Eventually.get(
+          "the raised limit applies", () -> call("paid").status(), status -> status == 200);
       client.send("DELETE", "/v1/budgets/two", "").expect(204);
       client.get("/v1/budgets/two").problem(404);
       Eventually.get("no limit", () -> call("paid").status(), status -> status == 200);
@@ -175,7 +176,7 @@ class BudgetJourney {
       String run = client.start("starts", "");
       JsonNode ended =
           Eventually.get(
-              "the third finds no room",
+              "the third call is refused",
               () -> client.run(run),
               it -> it.path("status").asText().equals("faulted"));
       assertThat(ended.at("/error/detail").asText()).contains("budget each-run has 2 calls");

@@ -102,7 +102,8 @@ class ModelBudgetJourney {
     settled("dollars", "money", 0.02);
     client.put("/v1/budgets/tokens", "{scope: 'agent:counted', limits: {tokens: 60}}").expect(201);
     Client.Reply no =
-        Eventually.get("no room", () -> say("counted", "s"), reply -> reply.status() == 429);
+        Eventually.get(
+            "the budget is exhausted", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(no.problem(429).path("detail").asText()).contains("budget tokens has 60 tokens");
     assertThat(Integer.parseInt(no.header("Retry-After"))).isPositive();
     client

@@ -37,23 +37,23 @@ class AnonymousAdmissionTest {
   }
 
   private static org.apache.pekko.http.javadsl.ServerBinding busy() {
-    HttpDependencies doors = TestHttpServer.doors();
+    HttpDependencies dependencies = TestHttpServer.dependencies();
     HttpDependencies slow =
         new HttpDependencies(
-            doors.catalog(),
-            doors.events(),
-            doors.views(),
-            doors.access(),
-            doors.mcp(),
-            doors.links(),
-            doors.audit(),
-            doors.blobs(),
-            doors.sharedServices(),
-            doors.toolHealth(),
-            doors.resourceKinds(),
-            doors.models(),
-            doors.prometheus(),
-            doors.health(),
+            dependencies.catalog(),
+            dependencies.events(),
+            dependencies.views(),
+            dependencies.access(),
+            dependencies.mcp(),
+            dependencies.links(),
+            dependencies.audit(),
+            dependencies.blobs(),
+            dependencies.sharedServices(),
+            dependencies.toolHealth(),
+            dependencies.resourceKinds(),
+            dependencies.models(),
+            dependencies.prometheus(),
+            dependencies.health(),
             () -> Duration.ofSeconds(10));
     return HttpModule.start(TestHttpServer.KIT.system(), BUSY, slow).toCompletableFuture().join();
   }

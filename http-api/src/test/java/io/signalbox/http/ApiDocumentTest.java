@@ -23,7 +23,7 @@ class ApiDocumentTest {
   private static final JsonNode DOCUMENT = TestHttpServer.get("/openapi.json").body();
   private static final List<HttpEndpoint> SERVED =
       HttpModule.endpoints(
-          TestHttpServer.KIT.system(), TestHttpServer.SETTINGS, TestHttpServer.doors());
+          TestHttpServer.KIT.system(), TestHttpServer.SETTINGS, TestHttpServer.dependencies());
 
   private record Operation(String method, String path, JsonNode node) {
     String line() {

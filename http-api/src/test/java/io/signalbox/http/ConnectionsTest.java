@@ -36,7 +36,7 @@ class ConnectionsTest {
   private final URI base =
       URI.create(
           "http://127.0.0.1:"
-              + HttpModule.start(TestHttpServer.KIT.system(), FEW, TestHttpServer.doors())
+              + HttpModule.start(TestHttpServer.KIT.system(), FEW, TestHttpServer.dependencies())
                   .toCompletableFuture()
                   .join()
                   .localAddress()

@@ -100,7 +100,9 @@ class ConsoleRouteTest {
     }
     assertThat(
             HttpModule.endpoints(
-                    TestHttpServer.KIT.system(), TestHttpServer.SETTINGS, TestHttpServer.doors())
+                    TestHttpServer.KIT.system(),
+                    TestHttpServer.SETTINGS,
+                    TestHttpServer.dependencies())
                 .stream()
                 .map(endpoint -> endpoint.segments().getFirst())
                 .filter(first -> !first.isEmpty()))

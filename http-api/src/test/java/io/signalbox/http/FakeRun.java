@@ -42,7 +42,7 @@ final class FakeRun {
             case RunCommand.GetApproval it -> it.replyTo().tell(approval(id, it.approvalId()));
             case RunCommand.Decide it -> it.replyTo().tell(decided(id, it));
             default -> {
-              // nothing else comes from this room
+              // The HTTP module sends no other command.
             }
           }
           return Behaviors.same();

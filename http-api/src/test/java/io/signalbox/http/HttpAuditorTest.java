@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 
-/** What happens at the door is told to the audit trail. */
+/** Tests that the HTTP layer reports requests and refusals to the audit log. */
 class HttpAuditorTest {
   private final TestProbe<Object> probe = TestHttpServer.KIT.createTestProbe();
 

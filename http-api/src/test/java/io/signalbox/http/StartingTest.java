@@ -12,14 +12,16 @@ import org.junit.jupiter.api.Test;
 class StartingTest {
   @Test
   void onlyHealthRespondsDuringStartupAndShutdown() {
-    CompletableFuture<HttpDependencies> doors = new CompletableFuture<>();
+    CompletableFuture<HttpDependencies> dependencies = new CompletableFuture<>();
     HttpModule.Listening there =
         HttpModule.start(
                 TestHttpServer.KIT.system(),
                 TestHttpServer.SETTINGS,
                 () -> "",
-                () -> List.of(new HealthCheck("database", doors.isDone(), "cannot be reached")),
-                doors)
+                () ->
+                    List.of(
+                        new HealthCheck("database", dependencies.isDone(), "cannot be reached")),
+                dependencies)
             .toCompletableFuture()
             .join();
     URI base = URI.create("http://127.0.0.1:" + there.port());
@@ -34,7 +36,7 @@ class StartingTest {
     assertThat(runs.header("Retry-After")).isNotEmpty();
     assertThat(runs.header("Content-Type")).contains("problem+json");
 
-    doors.complete(TestHttpServer.doors());
+    dependencies.complete(TestHttpServer.dependencies());
     assertThat(get(base, "/health/ready").status()).isEqualTo(200);
     assertThat(get(base, "/health/started").status()).isEqualTo(200);
     assertThat(get(base, "/v1/runs").status()).isEqualTo(200);

@@ -81,11 +81,11 @@ final class TestHttpServer {
     sharding.init(Entity.of(GateCommand.KEY, _ -> FakeAuditLog.create(WORLD)));
     sharding.init(Entity.of(SessionCommand.KEY, it -> Fakes.session(it.getEntityId())));
     ServerBinding binding =
-        HttpModule.start(KIT.system(), SETTINGS, doors()).toCompletableFuture().join();
+        HttpModule.start(KIT.system(), SETTINGS, dependencies()).toCompletableFuture().join();
     return URI.create("http://127.0.0.1:" + binding.localAddress().getPort());
   }
 
-  static HttpDependencies doors() {
+  static HttpDependencies dependencies() {
     return new HttpDependencies(
         KIT.spawn(Fakes.catalog(WORLD)),
         KIT.spawn(Fakes.events(WORLD)),

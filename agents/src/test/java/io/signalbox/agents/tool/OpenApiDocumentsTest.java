@@ -86,7 +86,7 @@ class OpenApiDocumentsTest {
         call(bench, server, "a", path);
       }
       assertThat(loaded(server)).isEqualTo(6);
-      call(bench, server, "b", "/1"); // another tenant's documents took nothing of its room
+      call(bench, server, "b", "/1"); // The other tenant did not use this tenant's share.
       assertThat(loaded(server)).isEqualTo(6);
     }
   }

@@ -1,4 +1,4 @@
-/** Tests of the hands, against stand-ins on loopback that speak the real wire formats. */
+/** Tests of the tool executors against loopback stubs that use the real wire formats. */
 @NullMarked
 package io.signalbox.agents.tool;
 

@@ -39,7 +39,7 @@ class HeapPressureMonitorTest {
   void garbageThatNobodyHasCollectedYetDoesNotCount() {
     HeapPressureMonitor watch = watch();
     for (int times = 0; times < 80; times++) {
-      List<byte[]> dropped = new ArrayList<>(); // at no time more than there is room for
+      List<byte[]> dropped = new ArrayList<>(); // It always fits in the heap.
       for (int i = 0; i < MUCH / 4; i += 1 << 16) {
         dropped.add(new byte[1 << 16]);
       }

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 
 class ConnectorFrameBufferTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
-  private static final int ROOM = 300_000;
+  private static final int CAPACITY = 300_000;
 
-  private final AtomicLong room = new AtomicLong(ROOM);
+  private final AtomicLong available = new AtomicLong(CAPACITY);
   private final ConnectorFrameBuffer one = mail();
   private final ConnectorFrameBuffer other = mail();
 
@@ -38,7 +38,7 @@ class ConnectorFrameBufferTest {
   }
 
   private ConnectorFrameBuffer mail() {
-    return new ConnectorFrameBuffer(KIT.system(), 4, 1_000_000, room);
+    return new ConnectorFrameBuffer(KIT.system(), 4, 1_000_000, available);
   }
 
   /** A call with so much to say, some of it beyond the plane that one char reaches. */
@@ -86,7 +86,7 @@ class ConnectorFrameBufferTest {
     one.releaseAll();
     assertThat(other.send(call(200_000))).isTrue();
     other.releaseAll();
-    assertThat(room).hasValue(ROOM);
+    assertThat(available).hasValue(CAPACITY);
   }
 
   @Test
@@ -100,13 +100,13 @@ class ConnectorFrameBufferTest {
             .toCompletableFuture()
             .get(10, TimeUnit.SECONDS);
     assertThat(Json.MAPPER.readValue(sent, ConnectorFrame.class)).isEqualTo(call(200_000));
-    assertThat(room).hasValue(ROOM);
+    assertThat(available).hasValue(CAPACITY);
   }
 
   @Test
   void aResponseOverTheMemoryLimitEndsItsConnectionAndShortOnesPass() throws Exception {
     assertThat(hear(other, answer(200_000))).hasSize(1);
-    assertThat(room).hasValue(ROOM);
+    assertThat(available).hasValue(CAPACITY);
     assertThat(one.send(call(200_000))).isTrue();
     assertThat(hear(other, answer(1_000))).hasSize(1);
     assertThatThrownBy(() -> hear(other, answer(200_000)))

@@ -10,10 +10,10 @@ import java.util.Optional;
 final class JqEvaluation {
   private JqEvaluation() {}
 
-  private static JqEnvironment env(JqStackLimits room) {
+  private static JqEnvironment env(JqStackLimits stackLimits) {
     return JqEnvironment.of(
         new JqEvaluationContext(
-            new JqBudget(Expressions.limits(), room), Map.of(), Optional.empty()));
+            new JqBudget(Expressions.limits(), stackLimits), Map.of(), Optional.empty()));
   }
 
   static JsonNode json(String text) {

@@ -129,7 +129,7 @@ class QuotaLawsTest {
           assertThat(fits).as("granted though full " + why()).isTrue();
           told.put(key, new Told(bill, now, Stage.OPEN, bill.most()));
         } else {
-          assertThat(fits).as("refused though there is room " + why()).isFalse();
+          assertThat(fits).as("refused although the call fits " + why()).isFalse();
           refused++;
         }
         return;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
-/** Calls that are expected, before a stand-in for the keeper that notes what it is told. */
+/** Tests advance reservations against a stub of the quota entity that records its commands. */
 class QuotaAccountingTest {
   private static final Outcome MADE = new Outcome.Succeeded(Json.object(), Usage.NONE);
   private static final Perform ORDER =
