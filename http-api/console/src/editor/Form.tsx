@@ -9,7 +9,7 @@ import { addCase, removeCase, renameCase } from '../workflow/cases'
 import { clear, flow, partsSource, put, rewrite, type Keys } from '../workflow/edit'
 import { fieldsOf, nodeAt, type Field as Known } from '../workflow/fields'
 import { casesOf, lanesOf } from '../workflow/lanes'
-import { heading, formatPrincipal, joinWords } from '../workflow/names'
+import { heading, formatApprovers } from '../workflow/names'
 import { source, type Plain } from '../workflow/scalar'
 import type { Changes } from '../workflow/text'
 import { listAt, retried, type Block, type Path, type Workflow } from '../workflow/tree'
@@ -101,7 +101,7 @@ const json = (node: Node | undefined): unknown => (node as Scalar | undefined)?.
 const numeric = (next: string, node: Node | undefined, as?: string) =>
   (as === 'number' || (isScalar(node) && typeof node.value === 'number')) && next.trim() !== '' && !Number.isNaN(Number(next))
 
-const describePrincipals = (people: string[]) => `${joinWords(people.map((who) => (who.startsWith('role:') ? `any user who is ${formatPrincipal(who)}` : formatPrincipal(who))), 'or')}`.replace(/^./, (letter) => letter.toUpperCase())
+const describePrincipals = (people: string[]) => formatApprovers(people).replace(/^./, (letter) => letter.toUpperCase())
 
 interface Schema { properties?: Record<string, { description?: string; title?: string }>; required?: string[] }
 interface ValuesProps { label: string; keys: Keys; of: Block; node: Node | undefined; text: string; seen: RunSample | null; schema?: Schema; change: StepFieldProps['change'] }

@@ -43,14 +43,18 @@ export default function LimitsPage() {
 const interval = (iso: string) => duration(iso).replace(/^1 (\w+)$/, '$1')
 
 function limits({ limits: most = {}, period, rate, concurrency }: Budget): string {
-  const said = [most.money !== undefined && dollars(most.money), most.calls !== undefined && `${most.calls.toLocaleString('en')} calls`, most.tokens !== undefined && `${most.tokens.toLocaleString('en')} tokens`, most.time && duration(most.time)].filter(Boolean).join(', ')
-  return [said && `${said}${period ? ` per ${interval(period)}` : ' in total'}`, rate && `${rate.calls} calls ${rate.per ? `per ${interval(rate.per)}` : 'per second'}`, concurrency && `${concurrency} concurrent`].filter(Boolean).join('; ')
+  const said = [most.money !== undefined && dollars(most.money), most.calls !== undefined && formatCount(most.calls, 'call'), most.tokens !== undefined && formatCount(most.tokens, 'token'), most.time && duration(most.time)].filter(Boolean).join(', ')
+  return [said && `${said}${period ? ` per ${interval(period)}` : ' in total'}`, rate && `${formatCount(rate.calls, 'call')} ${rate.per ? `per ${interval(rate.per)}` : 'per second'}`, concurrency && `${concurrency} concurrent`].filter(Boolean).join('; ')
 }
 
 function Used({ name: budget }: { name: string }) {
   const usage = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data?.usage ?? []
   if (usage.length === 0) return <span className="quiet">None</span>
-  return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {used.calls.toLocaleString('en')} calls</li>)}</ul>
+  return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {formatCount(used.calls, 'call')}</li>)}</ul>
+}
+
+function formatCount(count: number, noun: string) {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
 }
 
 function put({ name: budget, scope, money, calls, tokens, period, onLimit }: FormValues) {

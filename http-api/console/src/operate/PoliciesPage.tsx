@@ -8,7 +8,7 @@ import { FormDialog, json, type FormValues } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card } from '../ui/Table'
 import { Value } from '../ui/Value'
-import { formatPrincipal, joinWords } from '../workflow/names'
+import { formatApprovers } from '../workflow/names'
 import { PolicyCard } from './PolicyCard'
 import { EFFECTS, savePolicy, ruleFields, ruleOf } from './rules'
 import { usePages } from './usePages'
@@ -53,7 +53,7 @@ function Simulate() {
       {ask.error && <p role="alert">{ask.error.message}</p>}
       {said && <div role="status">
         <p><StatusBadge {...EFFECTS[said.decision]} /></p>
-        <p>{said.reason} Decided by <b>{said.rule}</b>{said.approvers?.length ? <>; approval is required from {joinWords(said.approvers.map(formatPrincipal), 'or')}</> : ''}.</p>
+        <p>{said.reason} Decided by <b>{said.rule}</b>{said.approvers?.length ? <>; approval is required from {formatApprovers(said.approvers)}</> : ''}.</p>
         {said.shadow?.length ? <p className="quiet">Decisions in shadow mode: {said.shadow.join(', ')}</p> : null}
         <details><summary>Matching rules</summary><Value value={said.rules} /></details>
       </div>}

@@ -7,7 +7,7 @@ import { FormDialog } from '../ui/Form'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
-import { formatPrincipal, joinWords } from '../workflow/names'
+import { formatApprovers, joinWords } from '../workflow/names'
 import { EFFECTS, savePolicy, ruleFields, ruleOf, type Policy } from './rules'
 
 const INITIAL_ROWS = 10
@@ -24,7 +24,7 @@ export function PolicyCard({ policy }: { policy: Policy }) {
     </>}>
       <Table label={`Rules of ${name}`} rows={rules} of={({ id, tools }) => id ?? tools.join()} empty="This policy has no rules." columns={[
         { name: 'Tools', show: ({ tools }) => joinWords(tools) },
-        { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{joinWords(approvers.map(formatPrincipal), 'or')}</p> : null}</> },
+        { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
         { name: 'Actions', acts: true, show: (rule) => <>

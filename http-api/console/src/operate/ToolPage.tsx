@@ -6,7 +6,7 @@ import { editable, FormDialog, json } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 import { Fields, Raw, Value } from '../ui/Value'
-import { formatPrincipal, joinWords } from '../workflow/names'
+import { formatApprovers } from '../workflow/names'
 import { RISKS } from './ToolsPage'
 
 export default function ToolPage() {
@@ -30,7 +30,7 @@ export default function ToolPage() {
     </>}>
       {answer !== undefined && <Card title="Result"><Value value={answer} /></Card>}
       <Card title="Overview">
-        <Fields value={{ risk: RISKS[tool.risk], approvers: tool.approvers.length ? joinWords(tool.approvers.map(formatPrincipal), 'or') : 'Set by policies', onUnknownOutcome: { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }[tool.onUnknownOutcome], timeout: tool.timeout, version: tool.version }} />
+        <Fields value={{ risk: RISKS[tool.risk], approvers: tool.approvers.length ? formatApprovers(tool.approvers) : 'Set by policies', onUnknownOutcome: { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }[tool.onUnknownOutcome], timeout: tool.timeout, version: tool.version }} />
       </Card>
       <Card title="Parameters"><Raw value={tool.parameters} /></Card>
       <Card title="Configuration"><Raw value={tool.config} /></Card>

@@ -6,7 +6,7 @@ import { Button } from '../ui/Button'
 import { FormDialog, json } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
-import { formatPrincipal, joinWords } from '../workflow/names'
+import { formatApprovers } from '../workflow/names'
 import { usePages } from './usePages'
 
 export const RISKS = { read: 'Read-only', write: 'Write', destructive: 'Destructive' }
@@ -35,7 +35,7 @@ export default function ToolsPage() {
           { name: 'Name', show: ({ name }) => <Link to="/tools/$name" params={{ name }}>{name}</Link> },
           { name: 'Description', show: ({ description }) => description },
           { name: 'Risk', show: ({ risk }) => <span className="nowrap">{RISKS[risk]}</span> },
-          { name: 'Approvers', show: ({ approvers }) => (approvers.length ? joinWords(approvers.map(formatPrincipal), 'or') : <span className="quiet">Set by policies</span>) },
+          { name: 'Approvers', show: ({ approvers }) => (approvers.length ? formatApprovers(approvers) : <span className="quiet">Set by policies</span>) },
           { name: 'Status', show: ({ health }) => (health?.circuit === 'open' ? <StatusBadge small state="failed" word="Circuit open" /> : health ? <StatusBadge small state="done" word="Healthy" /> : <span className="quiet">Not used yet</span>) },
         ]} />
       </Card>

@@ -12,7 +12,7 @@ import { useNow } from '../ui/now'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
-import { heading, formatPrincipal, joinWords } from '../workflow/names'
+import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
 import { agentOf, changes, untrustedReason, name, next, reasons, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
@@ -211,5 +211,5 @@ function outcome(approval: Approval): string {
 function until({ expires, escalate, escalated }: Approval): string {
   const open = expires ? `Open until ${moment(expires)}.` : 'The request does not expire.'
   const later = escalate[escalated]
-  return later?.at ? `${open} From ${moment(later.at)}, ${joinWords((later.to ?? []).map(formatPrincipal), 'or')} can also decide.` : open
+  return later?.at ? `${open} From ${moment(later.at)}, ${formatApprovers(later.to ?? [])} can also decide.` : open
 }

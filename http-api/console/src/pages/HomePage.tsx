@@ -78,7 +78,7 @@ function Spending({ spent }: { spent: Summary['spentToday'] }) {
   const part = budget ? Math.min(1, budget.used.money / budget.limits.money!) : 0
   return (
     <section className={css.spent}>
-      <h2>Spent today</h2>
+      <h2>Agent spend today</h2>
       <p className={css.sum}>{dollars(sum)}</p>
       {budget && <>
         <p className="quiet">{dollars(budget.used.money)} of {dollars(budget.limits.money!)} in budget “{budget.name}”</p>

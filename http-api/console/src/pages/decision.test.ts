@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { changes, next, parseArgument } from './decision'
+import { changes, describeRequest, next, parseArgument } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -21,5 +21,18 @@ describe('the steps after a decision', () => {
   it('are listed up to the next switch', () => {
     expect(next(steps, '/do/0/ask')).toEqual(['Pay', 'Which'])
     expect(next(steps, '/do/1/pay/try/0/transfer')).toEqual(['Book', 'Which'])
+  })
+
+  it('are marked as conditional if they have a condition', () => {
+    const refund = { do: [{ review: { call: 'approval' } }, { refund: { if: '.decision == "approve"', call: 'tool' } }, { notify: { call: 'tool' } }] }
+    expect(next(refund, '/do/0/review')).toEqual(['Refund (only if its condition is met)', 'Notify'])
+  })
+})
+
+describe('the description of a request', () => {
+  const withApprovers = (...approvers: string[]) => describeRequest({ requestedBy: 'user:ada', approvers, quorum: 1, decisions: [] } as never)
+  it('names roles without an article', () => {
+    expect(withApprovers('role:finance')).toContain('Anyone with the role finance can decide.')
+    expect(withApprovers('role:finance', 'user:carol', 'role:admin')).toContain('Carol or anyone with the role finance or admin can decide.')
   })
 })

@@ -1,6 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import type { Definition } from '../ui/runs'
-import { heading, formatPrincipal, joinWords } from '../workflow/names'
+import { heading, formatApprovers } from '../workflow/names'
 import { brief } from '../workflow/sample'
 
 export type Approval = Schemas['Approval']
@@ -35,7 +35,7 @@ export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
   const agent = agentOf(approval)
   const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${formatRequester(requestedBy)} wants to call ${tool}.` : `${formatRequester(requestedBy)} started the run that requests this approval.`
-  const who = `${joinWords(approvers.map(formatPrincipal), 'or')} can decide`
+  const who = `${formatApprovers(approvers)} can decide`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
   return [asks, `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
@@ -73,7 +73,7 @@ export function changes(then: Arguments, now: Arguments): { name: string; was: u
     .map((key) => ({ name: key, was: then[key], is: now[key] }))
 }
 
-/** Returns the headings of the steps that follow a step in the definition, up to the next switch. */
+/** Returns the headings of the steps that follow a step in the definition, up to the next switch. A step with an `if` is marked as conditional. */
 export function next(definition: Definition | undefined, pointer: string, most = 3): string[] {
   const path = pointer.split('/').slice(1).map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
   const found: string[] = []
@@ -81,10 +81,10 @@ export function next(definition: Definition | undefined, pointer: string, most =
     const at = path.slice(0, end).reduce<unknown>((value, part) => (value as Record<string, unknown> | undefined)?.[part], definition)
     // The branches of a fork run in parallel, so they do not follow each other.
     if (!Array.isArray(at) || path[end - 1] === 'branches') continue
-    for (const step of at.slice(Number(path[end]) + 1) as Record<string, { then?: string; switch?: unknown }>[]) {
+    for (const step of at.slice(Number(path[end]) + 1) as Record<string, { if?: string; then?: string; switch?: unknown }>[]) {
       if (found.length === most) break
       const [key, task] = Object.entries(step)[0] ?? ['', {}]
-      found.push(heading(key))
+      found.push(task.if === undefined ? heading(key) : `${heading(key)} (only if its condition is met)`)
       if (task.switch || task.then === 'end') return found
     }
   }

@@ -4,6 +4,6 @@ import { formatMessage } from './describe'
 it('formats timestamps and principals and leaves other text unchanged', () => {
   const soon = new Date()
   soon.setHours(23, 59, 0, 0)
-  expect(formatMessage(`waits for role:compliance-officer until ${soon.toISOString()}`)).toBe('Waits for a compliance officer until 23:59.')
+  expect(formatMessage(`waits for role:compliance-officer until ${soon.toISOString()}`)).toBe('Waits for anyone with the role compliance-officer until 23:59.')
   expect(formatMessage('the tool http:get answered 500.')).toBe('The tool http:get answered 500.')
 })

@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import { formatRequester, name, votes } from '../pages/decision'
 import { moment, span } from '../ui/time'
-import { heading, formatPrincipal, joinWords } from '../workflow/names'
+import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
 
 export type Run = Schemas['Run']
@@ -30,7 +30,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'approval': {
       if (!approval) return { title: 'Waiting for approval', lead: `${hold.what}${until && `, open${until}`}.` }
       const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
-      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${joinWords(approval.approvers.map(formatPrincipal), 'or')}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `Open${until}.` : 'The request does not expire.'}` }
+      return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${formatApprovers(approval.approvers)}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `Open${until}.` : 'The request does not expire.'}` }
     }
     case 'outcome': return { title: `The outcome of “${stepHeading(hold.task)}” is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
     case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
@@ -98,8 +98,8 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'model.called': return say(`called the model ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'model.returned': case 'tool.returned': return say('received the result')
     case 'model.failed': case 'tool.failed': return say(`received an error. ${sentence([outcome?.status, outcome?.detail].filter(Boolean).join(' '))}`)
-    case 'approval.requested': return say(`requested approval from ${joinWords(((data.approvers as string[] | undefined) ?? []).map(formatPrincipal), 'or')}: “${text('title')}”`, who(text('requestedBy')))
-    case 'approval.escalated': return say(`escalated the request to ${joinWords(((data.to as string[] | undefined) ?? []).map(formatPrincipal), 'or')}`)
+    case 'approval.requested': return say(`requested approval from ${formatApprovers((data.approvers as string[] | undefined) ?? [])}: “${text('title')}”`, who(text('requestedBy')))
+    case 'approval.escalated': return say(`escalated the request to ${formatApprovers((data.to as string[] | undefined) ?? [])}`)
     case 'approval.claimed': return say('claimed the request', who(text('by')))
     case 'approval.delegated': return say(`delegated the request to ${name(text('to'))}${because(text('reason'))}`, who(text('by')))
     case 'approval.granted': return say(`applied a standing grant from ${name(text('grantedBy'))}`)

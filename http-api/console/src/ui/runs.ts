@@ -32,7 +32,9 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
 
 export const titled = (line: Pick<Line, 'workflow'>, definition?: Definition) => definition?.document?.title ?? heading(line.workflow.name)
 
-/** Identifies a run by its readable labels, or else by the end of its ID. */
-export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `Run …${id.slice(-8)}`
+const MAX_SHOWN_ID_LENGTH = 24
+
+/** Identifies a run by its readable labels, or else by its ID. A long ID is shortened to its end. */
+export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
 
 export const dollars = (amount: number) => `$${amount > 0 && amount < 0.01 ? amount.toFixed(4) : amount.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`

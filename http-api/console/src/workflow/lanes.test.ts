@@ -62,7 +62,7 @@ it('parses simple conditions and leaves others as expressions', () => {
 
 it('describes a step in words', () => {
   expect(main.blocks.map(describeStep)).toEqual([
-    'Call the agent bookkeeper', 'In parallel', 'Branch on a condition', 'Set decided by and reason', 'Request approval from a buyer', 'Request approval from a treasurer',
+    'Call the agent bookkeeper', 'In parallel', 'Branch on a condition', 'Set decided by and reason', 'Request approval from anyone with the role buyer', 'Request approval from anyone with the role treasurer',
     'Wait 4 hours', 'Call bank.transfer', 'For each line in invoice lines', 'Wait until bank.transfer.settled arrives'])
   expect(heading('checkSupplier')).toBe('Check supplier')
   expect(duration('PT24H')).toBe('24 hours')
