@@ -64,7 +64,8 @@ final class ApprovalsCommand extends ServerCommand {
               : "No approvals were found.");
       return 0;
     }
-    TextTable table = new TextTable("APPROVAL", "STATUS", "ASKED", "EXPIRES", "ASKS", "TITLE");
+    TextTable table =
+        new TextTable("APPROVAL", "STATUS", "REQUESTED", "EXPIRES", "APPROVERS", "TITLE");
     for (JsonNode it : page.path("items")) {
       String state = it.path("status").asText();
       table.row(

@@ -42,8 +42,13 @@ public final class CliException extends Exception {
               + error.path("message").asText());
     }
     String summary = detail.isEmpty() ? title : title + ": " + detail;
+    String code = body.path("code").asText("");
+    String statusAndCode = code.isEmpty() ? Integer.toString(status) : status + " " + code;
     return new CliException(
-        status, summary + " (" + status + ", " + requestLine + ")", locations, hint(status));
+        status,
+        summary + " (" + statusAndCode + ", " + requestLine + ")",
+        locations,
+        hint(status, code));
   }
 
   /** Returns a copy whose message names the file that caused the failure. */
@@ -68,7 +73,10 @@ public final class CliException extends Exception {
     return hint;
   }
 
-  private static String hint(int status) {
+  private static String hint(int status, String code) {
+    if (code.equals("workflow_not_found")) {
+      return "Deploy it with `signalbox deploy FILE`.";
+    }
     return switch (status) {
       case 401 ->
           "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"

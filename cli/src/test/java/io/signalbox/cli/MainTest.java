@@ -50,6 +50,19 @@ class MainTest {
   }
 
   @Test
+  void anErrorShowsItsCodeAndTheHintForThatCode() throws Exception {
+    String problem =
+        """
+        {"title": "Not Found", "status": 404, "code": "workflow_not_found"}
+        """;
+    try (CliHarness server = new CliHarness().at("/v1/runs", 404, problem)) {
+      assertThat(server.run("runs").err())
+          .contains("(404 workflow_not_found, GET /v1/runs")
+          .contains("hint: Deploy it with `signalbox deploy FILE`.");
+    }
+  }
+
+  @Test
   void runsAreATableForPeopleAndJsonForMachines() throws Exception {
     String page =
         """

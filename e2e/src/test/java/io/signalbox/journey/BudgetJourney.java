@@ -42,7 +42,9 @@ class BudgetJourney {
       call("paid").expect(200);
       call("paid").expect(200);
       Client.Reply third = call("paid");
-      assertThat(third.problem(429).path("detail").asText()).contains("budget two has 2 calls");
+      assertThat(third.problem(429).path("detail").asText())
+          .contains("budget two has a limit of 2 calls");
+      assertThat(third.problem(429).path("code").asText()).isEqualTo("budget_exceeded");
       assertThat(Integer.parseInt(third.header("Retry-After"))).isPositive();
       assertThat(outside.received("/paid")).hasSize(2);
       Eventually.get(
@@ -95,6 +97,7 @@ class BudgetJourney {
       refuseAWord("rare");
       client.post("/v1/tools/rare/call", "{arguments: {say: never}}").problem(403);
       call("rare").expect(200);
+      assertThat(call("rare").problem(429).path("code").asText()).isEqualTo("rate_limit_exceeded");
     }
   }
 
@@ -179,7 +182,8 @@ class BudgetJourney {
               "the third call is refused",
               () -> client.run(run),
               it -> it.path("status").asText().equals("faulted"));
-      assertThat(ended.at("/error/detail").asText()).contains("budget each-run has 2 calls");
+      assertThat(ended.at("/error/detail").asText())
+          .contains("budget each-run has a limit of 2 calls");
       assertThat(outside.received("/shared")).hasSize(2);
     }
   }

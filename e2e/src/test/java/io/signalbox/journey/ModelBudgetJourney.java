@@ -104,7 +104,8 @@ class ModelBudgetJourney {
     Client.Reply no =
         Eventually.get(
             "the budget is exhausted", () -> say("counted", "s"), reply -> reply.status() == 429);
-    assertThat(no.problem(429).path("detail").asText()).contains("budget tokens has 60 tokens");
+    assertThat(no.problem(429).path("detail").asText())
+        .contains("budget tokens has a limit of 60 tokens");
     assertThat(Integer.parseInt(no.header("Retry-After"))).isPositive();
     client
         .put("/v1/budgets/tokens", "{scope: 'agent:counted', limits: {tokens: 9999}}")
@@ -114,7 +115,8 @@ class ModelBudgetJourney {
         .expect(201);
     Client.Reply dear =
         Eventually.get("too dear", () -> say("counted", "s"), reply -> reply.status() == 429);
-    assertThat(dear.problem(429).path("detail").asText()).contains("budget dollars has 30000");
+    assertThat(dear.problem(429).path("detail").asText())
+        .contains("budget dollars has a limit of $0.03");
   }
 
   @Test

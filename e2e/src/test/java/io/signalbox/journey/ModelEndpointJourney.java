@@ -110,8 +110,10 @@ class ModelEndpointJourney {
     crews.put("roles/team", "permissions: ['model:team:call', 'run:start']");
     Client team = client.keyFor("service:team", "team");
     ask(team, "team", "a").expect(200);
-    assertThat(ask(team, "openai/m", "a").expect(403).json().at("/error/code").asText())
-        .isEqualTo("permission_denied");
+    JsonNode denied = ask(team, "openai/m", "a").expect(403).json().path("error");
+    assertThat(denied.path("code").asText()).isEqualTo("permission_denied");
+    assertThat(denied.path("message").asText())
+        .contains("Create a model route", "model:ROUTE:call");
     assertThat(team.get("/v1/models").json().findValuesAsText("id")).containsExactly("team");
     String run =
         team.post(
@@ -123,6 +125,30 @@ class ModelEndpointJourney {
             .path("id")
             .asText();
     assertThat(client.ended(run).at("/error/status").asInt()).isEqualTo(403);
+  }
+
+  @Test
+  void aRateLimitIsNotReportedAsAnExhaustedBudget() throws Exception {
+    Client paced = client.keyFor("service:paced", "member");
+    crews.put("budgets/paced", "{scope: 'key:service:paced', rate: {calls: 2, per: PT1H}}");
+    JsonNode error = firstLimitError(paced);
+    assertThat(error.path("code").asText()).isEqualTo("rate_limit_exceeded");
+    assertThat(error.path("signalbox_code").asText()).isEqualTo("rate_limit_exceeded");
+    assertThat(error.path("rule").asText()).isEqualTo("budget:paced");
+    assertThat(error.path("message").asText()).contains("allows 2 calls per hour");
+
+    Client capped = client.keyFor("service:capped", "member");
+    crews.put("budgets/capped", "{scope: 'key:service:capped', limits: {calls: 1}}");
+    error = firstLimitError(capped);
+    assertThat(error.path("code").asText()).isEqualTo("insufficient_quota");
+    assertThat(error.path("signalbox_code").asText()).isEqualTo("budget_exceeded");
+  }
+
+  private JsonNode firstLimitError(Client caller) throws Exception {
+    return Eventually.get(
+            "the limit is reached", () -> ask(caller, "openai/m", "a"), it -> it.status() == 429)
+        .json()
+        .path("error");
   }
 
   @Test

@@ -15,7 +15,7 @@ public final class MalformedRequestHandler extends ParsingErrorHandler {
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
     ProblemException problem =
-        ProblemException.of(status.intValue(), "unreadable", status.reason(), error.summary());
+        ProblemException.of(status.intValue(), "unreadable", error.summary());
     return ResponseRenderer.render(problem.toResponse("/"));
   }
 }

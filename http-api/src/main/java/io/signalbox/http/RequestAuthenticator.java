@@ -100,7 +100,7 @@ final class RequestAuthenticator {
   }
 
   private static ProblemException unauthorized(String detail, String error) {
-    return ProblemException.of(401, "unauthorized", "Who are you?", detail)
+    return ProblemException.of(401, "unauthorized", detail)
         .withHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"" + error);
   }
 }

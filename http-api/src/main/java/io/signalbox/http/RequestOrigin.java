@@ -47,7 +47,6 @@ enum RequestOrigin {
     return ProblemException.of(
             403,
             "cross-site",
-            "Not from here",
             "A session cookie authorizes only changes that the console itself requests (see Origin"
                 + " and Sec-Fetch-Site). Other clients must send an API key as \"Authorization:"
                 + " Bearer ...\".")

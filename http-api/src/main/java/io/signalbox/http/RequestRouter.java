@@ -61,10 +61,7 @@ final class RequestRouter {
     }
     String methods = String.join(", ", allowed);
     throw ProblemException.of(
-            405,
-            "method-not-allowed",
-            "Method not allowed",
-            "This path allows only these methods: " + methods + ".")
+            405, "method-not-allowed", "This path allows only these methods: " + methods + ".")
         .withHeader("Allow", methods);
   }
 

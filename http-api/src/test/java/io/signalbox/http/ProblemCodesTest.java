@@ -27,6 +27,13 @@ class ProblemCodesTest {
   }
 
   @Test
+  void theTitleIsTheStandardPhraseOfTheStatus() {
+    assertThat(render(new Refusal.Conflict("x")).path("title").asText()).isEqualTo("Conflict");
+    assertThat(render(new Refusal.NotAllowed("x", "r")).path("title").asText())
+        .isEqualTo("Forbidden");
+  }
+
+  @Test
   void anUnknownPathHasItsOwnCode() {
     assertThat(TestHttpServer.post("/v1/no-such-path", "{}").body().path("code").asText())
         .isEqualTo("endpoint_not_found");

@@ -92,8 +92,12 @@ public enum ErrorCode {
       "Change the content, or change the guardrail that `rule` names."),
   BUDGET_EXCEEDED(
       Category.ACCESS,
-      "A budget, a rate limit or a concurrency limit does not allow the call.",
-      "Wait until the limit allows it, or raise the budget."),
+      "The call would exceed a budget's total of money, tokens, calls or time.",
+      "Wait for the budget's next period, or raise the budget."),
+  RATE_LIMIT_EXCEEDED(
+      Category.ACCESS,
+      "The call would exceed a budget's rate limit or concurrency limit.",
+      "Retry after the indicated delay, or raise the limit."),
   FROZEN(Category.ACCESS, "A freeze stops this work.", "Wait until an operator lifts the freeze."),
   NOT_FOUND(
       Category.MISSING,

@@ -1,6 +1,7 @@
 package io.signalbox.protocol;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Recognises errors that were written before errors had codes: old journal rows, and messages from
@@ -8,6 +9,9 @@ import java.util.Optional;
  * The phrases are stored data and must never change.
  */
 public final class LegacyErrorPhrases {
+  private static final Pattern RATE_OR_CONCURRENCY_LIMIT =
+      Pattern.compile("budget \\S+ allows \\d+ calls? (per .+|at once)");
+
   private LegacyErrorPhrases() {}
 
   /**
@@ -37,6 +41,13 @@ public final class LegacyErrorPhrases {
   public static boolean isLeaseExpiry(Optional<String> code, String reason) {
     return code.map(ErrorCode.LEASE_EXPIRED.id()::equals)
         .orElseGet(() -> reason.startsWith("nothing was sent"));
+  }
+
+  /** Returns the code for a refusal by the quota entity, whose reply has no field for a code. */
+  public static ErrorCode resolveQuotaRefusal(String detail) {
+    return RATE_OR_CONCURRENCY_LIMIT.matcher(detail).matches()
+        ? ErrorCode.RATE_LIMIT_EXCEEDED
+        : ErrorCode.BUDGET_EXCEEDED;
   }
 
   private static Optional<ErrorCode> recognise(int status, String detail) {

@@ -17,7 +17,7 @@ class ErrorCodesPageTest {
       messages may be reworded, but a released code keeps its name and its meaning.
 
       ```json
-      {"type": "urn:signalbox:problem:not-found", "title": "Not found", "status": 404, "code": "run_not_found"}
+      {"type": "urn:signalbox:problem:not-found", "title": "Not Found", "status": 404, "code": "run_not_found"}
       ```
 
       | Error format | Location of the code |

@@ -102,7 +102,7 @@ final class ConnectorAuthenticator {
         refusalNote(Optional.of(connector.id()), actor(connector.id()), "connections")
             .with("address", connector.address())
             .with("why", reason));
-    return ProblemException.of(429, "limited", "Limited", reason);
+    return ProblemException.of(429, "limited", reason);
   }
 
   /** Records an accepted connection. */
@@ -142,7 +142,7 @@ final class ConnectorAuthenticator {
 
   private ProblemException reject(AuditNote note, String reason) {
     auditTrail.record(note.with("why", reason));
-    return ProblemException.of(403, "not-allowed", "Not permitted", reason);
+    return ProblemException.of(403, "not-allowed", reason);
   }
 
   private static AuditNote refusalNote(Optional<ConnectorId> id, String subject, String rule) {

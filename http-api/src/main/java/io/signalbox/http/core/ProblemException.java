@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /**
  * A request failure that is returned as an RFC 9457 problem document. It is thrown where it is
@@ -23,7 +25,6 @@ public final class ProblemException extends RuntimeException {
 
   private final int status;
   private final String code;
-  private final String title;
   private final List<ValidationError> errors;
   private final Map<String, String> headers;
   private final Map<String, JsonNode> extensions;
@@ -31,7 +32,6 @@ public final class ProblemException extends RuntimeException {
   private ProblemException(
       int status,
       String code,
-      String title,
       String detail,
       List<ValidationError> errors,
       Map<String, String> headers,
@@ -39,14 +39,13 @@ public final class ProblemException extends RuntimeException {
     super(detail, null, false, false);
     this.status = status;
     this.code = code;
-    this.title = title;
     this.errors = List.copyOf(errors);
     this.headers = Map.copyOf(headers);
     this.extensions = Map.copyOf(extensions);
   }
 
-  public static ProblemException of(int status, String code, String title, String detail) {
-    return new ProblemException(status, code, title, detail, List.of(), Map.of(), Map.of());
+  public static ProblemException of(int status, String code, String detail) {
+    return new ProblemException(status, code, detail, List.of(), Map.of(), Map.of());
   }
 
   /** Returns whether an asynchronous failure is a problem with this status. */
@@ -56,24 +55,25 @@ public final class ProblemException extends RuntimeException {
   }
 
   public static ProblemException malformed(String detail) {
-    return of(400, "malformed", "The request cannot be read", detail);
+    return of(400, "malformed", detail);
   }
 
   public static ProblemException notFound(String detail) {
-    return of(404, "not-found", "Not found", detail);
+    return of(404, "not-found", detail);
   }
 
   public static ProblemException conflict(String detail) {
-    return of(409, "conflict", "At odds with the current state", detail);
+    return of(409, "conflict", detail);
   }
 
   /** Names the missing permission and reveals nothing about existing resources. */
   public static ProblemException notPermitted(String permission) {
-    return of(
-            403,
-            "not-allowed",
-            "Not permitted",
-            "This request needs the permission " + permission + ".")
+    return notPermitted(permission, "This request needs the permission " + permission + ".");
+  }
+
+  /** Names the missing permission in the rule and explains it with the given detail. */
+  public static ProblemException notPermitted(String permission, String detail) {
+    return of(403, "not-allowed", detail)
         .withMember("rule", TextNode.valueOf("permission:" + permission))
         .withCode(ErrorCode.PERMISSION_DENIED);
   }
@@ -83,7 +83,6 @@ public final class ProblemException extends RuntimeException {
     return of(
             403,
             "not-allowed",
-            "Not permitted",
             "This request is only for the gateway's operators. It needs the role "
                 + Role.OPERATOR
                 + ".")
@@ -92,20 +91,15 @@ public final class ProblemException extends RuntimeException {
   }
 
   public static ProblemException tooLarge(long limit) {
-    return of(
-        413,
-        "too-large",
-        "The request is too large",
-        "The body may have at most " + limit + " bytes.");
+    return of(413, "too-large", "The body may have at most " + limit + " bytes.");
   }
 
   public static ProblemException unsupported(String detail) {
-    return of(415, "unsupported-media-type", "Unsupported media type", detail);
+    return of(415, "unsupported-media-type", detail);
   }
 
   public static ProblemException invalid(String detail, List<ValidationError> errors) {
-    return new ProblemException(
-        422, "invalid", "The input is not valid", detail, errors, Map.of(), Map.of());
+    return new ProblemException(422, "invalid", detail, errors, Map.of(), Map.of());
   }
 
   /** Reports one invalid query parameter or header, which has no JSON pointer. */
@@ -114,7 +108,7 @@ public final class ProblemException extends RuntimeException {
   }
 
   public static ProblemException notReady(String detail, Duration retryAfter) {
-    return of(503, "not-ready", "Not ready", detail).retryAfter(retryAfter);
+    return of(503, "not-ready", detail).retryAfter(retryAfter);
   }
 
   /** Adds a Retry-After header in whole seconds, at least one. */
@@ -126,14 +120,14 @@ public final class ProblemException extends RuntimeException {
   public ProblemException withHeader(String name, String value) {
     Map<String, String> updated = new LinkedHashMap<>(headers);
     updated.put(name, value);
-    return new ProblemException(status, code, title, detail(), errors, updated, extensions);
+    return new ProblemException(status, code, detail(), errors, updated, extensions);
   }
 
   /** Adds an extension member to the document. */
   public ProblemException withMember(String member, JsonNode value) {
     Map<String, JsonNode> updated = new LinkedHashMap<>(extensions);
     updated.put(member, value);
-    return new ProblemException(status, code, title, detail(), errors, headers, updated);
+    return new ProblemException(status, code, detail(), errors, headers, updated);
   }
 
   /** Returns a copy with a more specific code than the general code of its status. */
@@ -155,10 +149,15 @@ public final class ProblemException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
+  /** Returns the standard HTTP phrase for the status. A provider's status may not have one. */
+  private String title() {
+    return StatusCodes.lookup(status).map(StatusCode::reason).orElse("Error");
+  }
+
   /** Builds the response. {@code instance} identifies the failed request. */
   public ApiResponse.JsonResponse toResponse(String instance) {
     ObjectNode body = Json.object();
-    body.put("type", TYPE_PREFIX + code).put("title", title).put("status", status);
+    body.put("type", TYPE_PREFIX + code).put("title", title()).put("status", status);
     body.put("detail", detail()).put("instance", instance).put(CODE_MEMBER, errorCodeId());
     if (!errors.isEmpty()) {
       body.set("errors", Json.tree(errors));

@@ -32,7 +32,7 @@ public final class ProblemMapper {
       case Refusal.Conflict it ->
           ProblemException.conflict(it.detail()).withMember("errors", Json.tree(it.faults()));
       case Refusal.NotAllowed it ->
-          ProblemException.of(403, "not-allowed", "Not permitted", it.detail())
+          ProblemException.of(403, "not-allowed", it.detail())
               .withMember("rule", TextNode.valueOf(it.rule()));
       case Refusal.Invalid it -> ProblemException.invalid(it.detail(), it.faults());
       case Refusal.TooBusy it -> ProblemException.notReady(it.detail(), it.retryAfter());
@@ -56,10 +56,7 @@ public final class ProblemMapper {
       default -> {
         LOG.error("A request failed unexpectedly.", failure);
         yield ProblemException.of(
-            500,
-            "internal",
-            "Internal error",
-            "The gateway failed unexpectedly. Its log has the cause.");
+            500, "internal", "The gateway failed unexpectedly. Its log has the cause.");
       }
     };
   }

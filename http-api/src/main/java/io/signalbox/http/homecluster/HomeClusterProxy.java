@@ -111,7 +111,6 @@ public final class HomeClusterProxy {
       throw ProblemException.of(
               508,
               "home-unclear",
-              "Sent in a circle",
               "The clusters disagree about this tenant's home cluster. Give all of them the same"
                   + " signalbox.http.home-clusters.clusters.")
           .withCode(ErrorCode.WRONG_CLUSTER);
@@ -121,7 +120,6 @@ public final class HomeClusterProxy {
       throw ProblemException.of(
               421,
               "home-elsewhere",
-              "At home elsewhere",
               "This tenant's data may not pass through this cluster. Send the request to "
                   + home.url())
           .withCode(ErrorCode.WRONG_CLUSTER)

@@ -108,10 +108,10 @@ public final class WebhookRoutes {
         };
     return timestamp.isEmpty() || WebhookSignatures.isRecent(timestamp, now)
         ? ProblemException.of(
-                401, "bad-signature", "The signature is wrong", signatureRequirement(hook))
+                401, "bad-signature", "The signature is not valid. " + signatureRequirement(hook))
             .withCode(ErrorCode.SIGNATURE_INVALID)
         : ProblemException.of(
-                401, "stale-signature", "The request is too old", signatureRequirement(hook))
+                401, "stale-signature", "The signature has expired. " + signatureRequirement(hook))
             .withCode(ErrorCode.SIGNATURE_EXPIRED);
   }
 

@@ -82,13 +82,13 @@ public final class SingleTaskRunner {
     String kind = error.type().substring(error.type().lastIndexOf('/') + 1);
     String detail = error.title() + error.detail().map(text -> ": " + text).orElse("");
     if (error.status() == 429) {
-      return ProblemException.of(429, "limited", "Limited", detail)
+      return ProblemException.of(429, "limited", detail)
           .retryAfter(error.retryAfter().orElse(DEFAULT_RETRY_AFTER));
     }
     if (error.status() == 403
         && (error.rule().isPresent()
             || LegacyErrorPhrases.isRefusal(error.code(), error.title()))) {
-      return ProblemException.of(403, "not-allowed", "Not permitted", detail)
+      return ProblemException.of(403, "not-allowed", detail)
           .withMember("rule", TextNode.valueOf(error.rule().orElse("tool-approvers")));
     }
     if (kind.equals("validation")) {
@@ -96,6 +96,6 @@ public final class SingleTaskRunner {
           ? ProblemException.notFound(detail)
           : ProblemException.invalid(detail);
     }
-    return ProblemException.of(502, "bad-gateway", "The call failed", detail);
+    return ProblemException.of(502, "bad-gateway", detail);
   }
 }

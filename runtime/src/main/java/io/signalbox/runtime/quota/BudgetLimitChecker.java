@@ -4,10 +4,13 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
-/** Checks whether a call fits into one budget. All methods are pure. */
+/**
+ * Checks whether a call fits into one budget. All methods are pure. {@code LegacyErrorPhrases}
+ * recognises rate and concurrency limits by their reasons, so those must keep their form.
+ */
 final class BudgetLimitChecker {
   /** The retry delay for a budget without a period, where it is unknown when capacity returns. */
   private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(60);
@@ -27,18 +30,34 @@ final class BudgetLimitChecker {
             .period()
             .map(it -> Duration.between(now, QuotaCounterId.startOfPeriod(it, now).plus(it)))
             .orElse(DEFAULT_RETRY_AFTER);
-    return checkTotal(budget.calls(), projected.calls(), "calls", budget, retryAfter)
-        .or(() -> checkTotal(budget.tokens(), projected.tokens(), "tokens", budget, retryAfter))
+    return checkTotal(
+            budget.calls(),
+            projected.calls(),
+            it -> QuotaAmountFormat.count(it, "call"),
+            budget,
+            retryAfter)
         .or(
             () ->
                 checkTotal(
-                    budget.costMicros(), projected.costMicros(), "millionths", budget, retryAfter))
+                    budget.tokens(),
+                    projected.tokens(),
+                    it -> QuotaAmountFormat.count(it, "token"),
+                    budget,
+                    retryAfter))
+        .or(
+            () ->
+                checkTotal(
+                    budget.costMicros(),
+                    projected.costMicros(),
+                    QuotaAmountFormat::dollars,
+                    budget,
+                    retryAfter))
         .or(
             () ->
                 checkTotal(
                     budget.time().map(Duration::toMillis),
                     projected.millis(),
-                    "ms",
+                    it -> QuotaAmountFormat.duration(Duration.ofMillis(it)),
                     budget,
                     retryAfter))
         .or(() -> budget.rate().flatMap(it -> checkRateLimit(budget, it, counter, now)))
@@ -46,20 +65,22 @@ final class BudgetLimitChecker {
   }
 
   private static Optional<Violation> checkTotal(
-      Optional<Long> limit, long projected, String unit, Budget budget, Duration retryAfter) {
+      Optional<Long> limit,
+      long projected,
+      LongFunction<String> format,
+      Budget budget,
+      Duration retryAfter) {
     return limit
         .filter(max -> projected > max)
         .map(
             max ->
                 new Violation(
-                    String.format(
-                        Locale.ROOT,
-                        "budget %s has %d %s%s, and with this call it would be %d",
-                        budget.name(),
-                        max,
-                        unit,
-                        budget.period().map(p -> " per " + p).orElse(""),
-                        projected),
+                    "budget %s has a limit of %s%s, and this call would bring the total to %s"
+                        .formatted(
+                            budget.name(),
+                            format.apply(max),
+                            budget.period().map(it -> " " + QuotaAmountFormat.per(it)).orElse(""),
+                            format.apply(projected)),
                     retryAfter));
   }
 
@@ -76,8 +97,11 @@ final class BudgetLimitChecker {
     return projected.isAfter(burstLimit)
         ? Optional.of(
             new Violation(
-                "budget %s allows %d calls per %s"
-                    .formatted(budget.name(), rate.calls(), rate.per()),
+                "budget %s allows %s %s"
+                    .formatted(
+                        budget.name(),
+                        QuotaAmountFormat.count(rate.calls(), "call"),
+                        QuotaAmountFormat.per(rate.per())),
                 Duration.between(burstLimit, projected)))
         : Optional.empty();
   }
@@ -91,7 +115,8 @@ final class BudgetLimitChecker {
         .map(
             max ->
                 new Violation(
-                    "budget %s allows %d calls at once".formatted(budget.name(), max),
+                    "budget %s allows %s at once"
+                        .formatted(budget.name(), QuotaAmountFormat.count(max, "call")),
                     CONCURRENCY_RETRY_AFTER));
   }
 }

@@ -211,9 +211,15 @@ public final class ModelCallExecutor {
                           "communication", status, "Communication error", it.detail(), "")
                       .withCode(it.errorCode())
                       .withRetryAfter(it.retryAfter()))
-              .map(base -> it.limited().map(limit -> base.withRule(limit.rule())).orElse(base));
-      return new Outcome.Failed(
-          "communication", status, it.detail(), it.retryAfter(), error, it.limited());
+              .map(
+                  base ->
+                      it.limited()
+                          .map(limit -> base.withRule(limit.rule()).withCode(it.errorCode()))
+                          .orElse(base));
+      Outcome.Failed failure =
+          new Outcome.Failed(
+              "communication", status, it.detail(), it.retryAfter(), error, it.limited());
+      return it.limited().isPresent() ? failure.withCode(it.errorCode()) : failure;
     }
     ModelAnswer.Text text = (ModelAnswer.Text) answer;
     return new Outcome.Succeeded(

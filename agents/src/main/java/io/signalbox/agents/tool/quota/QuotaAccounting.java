@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.quota;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;
@@ -117,12 +118,13 @@ public final class QuotaAccounting implements QuotaPrefetcher {
           case QuotaReply.Refused refusal -> {
             return Optional.of(
                 new Outcome.Failed(
-                    "communication",
-                    429,
-                    refusal.detail(),
-                    Optional.of(refusal.retryAfter()),
-                    Optional.empty(),
-                    Optional.of(refusal.limit())));
+                        "communication",
+                        429,
+                        refusal.detail(),
+                        Optional.of(refusal.retryAfter()),
+                        Optional.empty(),
+                        Optional.of(refusal.limit()))
+                    .withCode(LegacyErrorPhrases.resolveQuotaRefusal(refusal.detail())));
           }
           case QuotaReply.Busy busy -> {
             reason = "it is overloaded";

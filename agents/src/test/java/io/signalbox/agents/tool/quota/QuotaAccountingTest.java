@@ -26,6 +26,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests advance reservations against a stub of the quota entity that records its commands. */
 class QuotaAccountingTest {
@@ -68,6 +70,20 @@ class QuotaAccountingTest {
     assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
     accounts.release(ORDER);
     assertThat(told).containsExactly("reserve", "DONE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "budget b allows 2 calls per PT1M, rate_limit_exceeded",
+    "budget b allows 1 call per minute, rate_limit_exceeded",
+    "budget b allows 3 calls at once, rate_limit_exceeded",
+    "budget b has a limit of 2 calls per day, budget_exceeded"
+  })
+  void rateAndConcurrencyLimitsHaveTheirOwnCode(String detail, String code) {
+    refusals.add(
+        new QuotaReply.Refused(new LimitExceeded("budget:b", OnLimit.FAIL), detail, Duration.ZERO));
+    assertThat(accounts.reserve(ORDER.bill().orElseThrow(), Instant.EPOCH).orElseThrow().code())
+        .contains(code);
   }
 
   @Test

@@ -136,7 +136,6 @@ final class ModelExchange {
       throw ProblemException.of(
               502,
               "stream-broken",
-              "No reply",
               "The model's response was interrupted and restarted with different text. Send the"
                   + " request again.")
           .withCode(ErrorCode.STREAM_INTERRUPTED);
@@ -155,7 +154,6 @@ final class ModelExchange {
           ProblemException.of(
               504,
               "timeout",
-              "No reply",
               "The model did not respond within "
                   + ChatFormat.MAX_CALL_DURATION
                   + ". Run "
@@ -192,7 +190,6 @@ final class ModelExchange {
       return ProblemException.of(
               409,
               "approval-pending",
-              "Not yet",
               "The request is waiting for %s %s: %s. Send the same request again."
                   .formatted(waitingFor.kind(), waitingFor.id().orElse(""), waitingFor.what()))
           .withCode(ErrorCode.APPROVAL_PENDING)
@@ -204,7 +201,6 @@ final class ModelExchange {
         ? ProblemException.of(
                 403,
                 "not-allowed",
-                "Not permitted",
                 "The request requires a person's approval, which only a job can wait for: "
                     + waitingFor.what())
             .withCode(ErrorCode.APPROVAL_REQUIRED)

@@ -60,7 +60,10 @@ record ModelExchangeService(
   ModelExchange start(ApiCall call, ObjectNode request, boolean hasInstructions) {
     String model = request.path("model").asText();
     if (!call.caller().rights().allowsInAnyNamespace(permission(model))) {
-      throw ProblemException.notPermitted(permission(model));
+      throw ChatFormat.routeRequiredMessage(model)
+          .filter(_ -> !model.startsWith(AGENT_PREFIX))
+          .map(detail -> ProblemException.notPermitted(permission(model), detail))
+          .orElseGet(() -> ProblemException.notPermitted(permission(model)));
     }
     ObjectNode input =
         Json.object()

@@ -51,6 +51,8 @@ public final class OpenAiErrors {
     JsonNode problem = response.body().orElseGet(Json::object);
     String detail = problem.path("detail").asText();
     String rule = problem.path("rule").asText();
+    // OpenAI's clients expect OpenAI's values in "code", so the gateway's code has its own field.
+    String gatewayCode = problem.path("code").asText(ErrorCode.forStatus(response.status()).id());
     String code =
         switch (response.status()) {
           case 400, 413, 422 ->
@@ -59,12 +61,13 @@ public final class OpenAiErrors {
                   : "invalid_request";
           case 401 -> "invalid_api_key";
           case 403 -> rule.startsWith("guardrail") ? "content_filter" : "permission_denied";
-          case 429 -> rule.startsWith("budget:") ? "insufficient_quota" : "rate_limit_exceeded";
+          case 429 ->
+              rule.startsWith("budget:") && !gatewayCode.equals(ErrorCode.RATE_LIMIT_EXCEEDED.id())
+                  ? "insufficient_quota"
+                  : "rate_limit_exceeded";
           case 504 -> "timeout";
           default -> problem.path("type").asText().replaceFirst(".*:", "").replace('-', '_');
         };
-    // OpenAI's clients expect OpenAI's values in "code", so the gateway's code has its own field.
-    String gatewayCode = problem.path("code").asText(ErrorCode.forStatus(response.status()).id());
     boolean sharedCode = gatewayCode.equals(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND.id());
     ObjectNode error =
         Json.object()
@@ -93,10 +96,7 @@ public final class OpenAiErrors {
     }
     ProblemException problemWithoutRule =
         ProblemException.of(
-                it.status(),
-                it.status() == 404 ? "model-not-found" : "model-failed",
-                "No reply",
-                it.detail())
+                it.status(), it.status() == 404 ? "model-not-found" : "model-failed", it.detail())
             .withCode(it.errorCode());
     ProblemException problemWithRule =
         it.error()

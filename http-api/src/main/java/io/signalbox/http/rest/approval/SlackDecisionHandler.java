@@ -96,7 +96,7 @@ public final class SlackDecisionHandler {
   }
 
   private static ProblemException notPermitted(String detail) {
-    return ProblemException.of(403, "not-allowed", "Not permitted", detail);
+    return ProblemException.of(403, "not-allowed", detail);
   }
 
   /** Returns the content of the message's reason field. */

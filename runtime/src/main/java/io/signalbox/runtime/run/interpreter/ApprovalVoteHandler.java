@@ -74,7 +74,7 @@ final class ApprovalVoteHandler {
     if (found.isEmpty()) {
       return Decision.refused(
           wasRequested(approvalId)
-              ? new Refusal.Conflict("Approval " + approvalId + " is decided already.")
+              ? new Refusal.Conflict("Approval " + approvalId + " has already been decided.")
                   .withCode(ErrorCode.APPROVAL_CONFLICT)
               : new Refusal.NotFound("There is no approval " + approvalId + ".")
                   .withCode(ErrorCode.APPROVAL_NOT_FOUND));

@@ -44,8 +44,12 @@ public final class ModelCallHandler {
           execution,
           new PolicyDecision.Refused(
               "permission:" + ChatFormat.permission(model),
-              "%s lacks the permission %s, which is required to call %s"
-                  .formatted(startInfo.startedBy(), ChatFormat.permission(model), model),
+              ChatFormat.routeRequiredMessage(model)
+                  .orElseGet(
+                      () ->
+                          "%s lacks the permission %s, which is required to call %s"
+                              .formatted(
+                                  startInfo.startedBy(), ChatFormat.permission(model), model)),
               List.of()));
     } else {
       context.calls.dispatch(
