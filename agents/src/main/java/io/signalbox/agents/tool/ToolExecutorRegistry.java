@@ -30,6 +30,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
   private final SqlDatasourceRegistry datasources;
   private final BuiltinToolRegistry builtins;
   private final SecretStore secretStore;
+  private final ConfiguredCredentials credentials;
   private final ToolExecutor http;
   private final ToolExecutor openapi;
   private final ToolExecutor a2a;
@@ -64,12 +66,13 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.datasources = new SqlDatasourceRegistry(settings.datasources(), settings.gateway());
     this.builtins = new BuiltinToolRegistry(settings, transport);
     this.secretStore = new SecretStore(settings.secrets(), clock);
+    this.credentials = new ConfiguredCredentials(settings);
     var authorizations = new AuthorizationResolver(new OAuthTokenCache(settings.tokens()));
     this.http = new HttpCallExecutor(transport, secretStore, authorizations);
     this.openapi =
         new OpenApiCallExecutor(
             transport, secretStore, authorizations, new OpenApiDocumentLoader(settings.openapi()));
-    this.httpTool = new HttpToolExecutor(transport, settings.credentials());
+    this.httpTool = new HttpToolExecutor(transport, settings.credentials(), this::maskCredentials);
     this.process = new ProcessExecutor(settings.processes(), clock);
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;
@@ -127,11 +130,18 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     } catch (CallException e) {
       return e.outcome(); // The call is not sent if its response could not be masked.
     }
+    credentials.addTo(masker, call);
     return masker.mask(
         switch (call.mode()) {
           case SEND -> send(call);
           case PROBE -> probe(call);
         });
+  }
+
+  private ByteString maskCredentials(Perform call, ByteString body) {
+    var masker = SecretMasker.empty(secretStore);
+    credentials.addTo(masker, call);
+    return masker.mask(body);
   }
 
   /** Returns whether the call never blocks, so that the caller may execute it on its own thread. */

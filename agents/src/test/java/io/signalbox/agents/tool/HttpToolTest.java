@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.tool.MisbehavingServer.Manner;
 import io.signalbox.agents.tool.StubHttpService.Reply;
+import io.signalbox.agents.tool.http.AuthorizationHeaders;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -118,6 +119,53 @@ class HttpToolTest {
       var elsewhere = bench.call(reading(config.formatted(other.url())), "{\"id\": \"a\"}");
       assertThat(failure(elsewhere).status()).isEqualTo(403);
       assertThat(other.received()).isEmpty();
+    }
+  }
+
+  @Test
+  void anEchoedCredentialIsMaskedInResultsAndErrors() {
+    try (var server =
+            StubHttpService.of(
+                got ->
+                    Reply.json(
+                        got.path().equals("/ok") ? 200 : 400,
+                        "{\"message\": \"%s, s3cr3t\"}".formatted(got.header("Authorization"))));
+        var bench =
+            ToolExecutionHarness.with(
+                "credentials.shop { origin = \"%s\", value = \"Bearer s3cr3t\" }"
+                    .formatted(server.url()))) {
+      var tool =
+          reading("{\"url\": \"%s/{id}\", \"credential\": \"shop\"}".formatted(server.url()));
+      assertThat(result(bench.call(tool, "{\"id\": \"ok\"}")).path("message").asText())
+          .isEqualTo("__secret.credentials.shop__, __secret.credentials.shop__");
+      assertThat(failure(bench.call(tool, "{\"id\": \"bad\"}")).toString())
+          .contains("__secret.credentials.shop__")
+          .doesNotContain("s3cr3t");
+      var raw =
+          reading(
+              "{\"url\": \"%s/{id}\", \"credential\": \"shop\", \"output\": \"raw\"}"
+                  .formatted(server.url()));
+      assertThat(result(bench.call(raw, "{\"id\": \"ok\"}")).asText())
+          .asBase64Decoded()
+          .asString()
+          .contains("__secret.credentials.shop__")
+          .doesNotContain("s3cr3t");
+    }
+  }
+
+  @Test
+  void theTokensOfBuiltInToolsAreMaskedUnlessTheyAreShort() {
+    var jiraHeader = AuthorizationHeaders.basic("a@b", "jira-token");
+    var body = "[\"github-token\", \"jira-token\", \"%s\", \"short\"]".formatted(jiraHeader);
+    try (var server = StubHttpService.of(_ -> Reply.json(200, body));
+        var bench =
+            ToolExecutionHarness.with(
+                "github.token = github-token, jira { email = \"a@b\", token = jira-token }, slack.token = short")) {
+      var tool = reading("{\"url\": \"%s/{id}\"}".formatted(server.url()));
+      assertThat(result(bench.call(tool, "{\"id\": \"a\"}")))
+          .map(it -> it.asText())
+          .containsExactly(
+              "__secret.github.token__", "__secret.jira.token__", "__secret.jira.token__", "short");
     }
   }
 

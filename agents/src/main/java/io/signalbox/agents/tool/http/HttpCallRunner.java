@@ -24,10 +24,6 @@ public final class HttpCallRunner {
 
   private HttpCallRunner() {}
 
-  static Outcome execute(HttpCallScope http, PreparedHttpCall call) throws CallException {
-    return execute(http, call, RequestAuthorization.NONE, UnaryOperator.identity());
-  }
-
   /**
    * Sends the call.
    *

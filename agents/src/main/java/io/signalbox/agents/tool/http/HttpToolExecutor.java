@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -29,9 +30,19 @@ import org.apache.pekko.util.ByteString;
 public final class HttpToolExecutor implements ToolExecutor {
   private final OutboundHttpTransport transport;
   private final Map<String, ToolCredential> credentials;
+  private final BiFunction<Perform, ByteString, ByteString> maskBody;
 
+  /**
+   * Creates the executor.
+   *
+   * @param maskBody masks credentials in a response body, which is no longer possible once the body
+   *     is encoded as base64
+   */
   public HttpToolExecutor(
-      OutboundHttpTransport transport, Map<String, ToolCredential> credentials) {
+      OutboundHttpTransport transport,
+      Map<String, ToolCredential> credentials,
+      BiFunction<Perform, ByteString, ByteString> maskBody) {
+    this.maskBody = maskBody;
     this.transport = transport;
     this.credentials = Map.copyOf(credentials);
   }
@@ -39,7 +50,11 @@ public final class HttpToolExecutor implements ToolExecutor {
   @Override
   public Outcome send(Perform call) throws CallException {
     var tool = call.tool().orElseThrow();
-    return HttpCallRunner.execute(transport.scope(call), buildCall(tool, call));
+    return HttpCallRunner.execute(
+        transport.scope(call),
+        buildCall(tool, call),
+        RequestAuthorization.NONE,
+        body -> maskBody.apply(call, body));
   }
 
   @Override

@@ -36,6 +36,11 @@ public final class SecretMasker {
     this.tag = tag;
   }
 
+  /** Returns a masker that masks only the values that are added to it. */
+  public static SecretMasker empty(SecretStore secretStore) {
+    return new SecretMasker(secretStore, "");
+  }
+
   /** Returns a masker that masks every configured secret and resolves none. */
   public static SecretMasker maskingOnly(SecretStore secretStore) throws CallException {
     var masker = new SecretMasker(secretStore, "");
@@ -67,11 +72,16 @@ public final class SecretMasker {
       secret
           .getValue()
           .forEach(
-              (field, value) -> {
-                if (value.length() >= MIN_UNREFERENCED_LENGTH) {
-                  addSensitiveValue(value, secret.getKey() + (field.isEmpty() ? "" : "." + field));
-                }
-              });
+              (field, value) ->
+                  addUnreferencedValue(
+                      value, secret.getKey() + (field.isEmpty() ? "" : "." + field)));
+    }
+  }
+
+  /** Adds a value that the call does not reference. A short value is not masked. */
+  public void addUnreferencedValue(String value, String label) {
+    if (value.length() >= MIN_UNREFERENCED_LENGTH) {
+      addSensitiveValue(value, label);
     }
   }
 
