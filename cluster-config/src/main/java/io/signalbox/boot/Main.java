@@ -7,6 +7,7 @@ import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.telemetry.LoggingSetup;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -43,7 +45,11 @@ public final class Main {
     }
     try {
       run(arguments, stdout, stderr);
-    } catch (InvalidConfigurationException | IOException | RuntimeException e) {
+    } catch (InvalidConfigurationException e) {
+      // The message is complete, and logging may not be set up yet.
+      stderr.println("Signalbox cannot start: " + e.getMessage());
+      System.exit(1);
+    } catch (IOException | RuntimeException e) {
       stderr.println("Signalbox cannot start: " + e.getMessage());
       LoggerFactory.getLogger(Main.class).error("The node cannot start.", e);
       System.exit(1);
@@ -66,14 +72,14 @@ public final class Main {
             settings.log(),
             arguments.foreground());
     warnings.forEach(LoggerFactory.getLogger(ConfigLoader.class)::warn);
+    if (!arguments.foreground()) {
+      // The launcher shows these lines. In the foreground, the log already goes to standard error.
+      warnings.forEach(warning -> stderr.println("warning: " + warning));
+    }
     GatewayNode gateway = GatewayNode.start(config, arguments);
     gateway.closeOnJvmShutdown();
     if (firstStart) {
-      stderr.println(
-          "admin key, kept in "
-              + AdminKey.file(settings.data())
-              + ": "
-              + Files.readString(AdminKey.file(settings.data())).strip());
+      stderr.println(adminKeyNotice(AdminKey.file(settings.data())));
     }
     var _ =
         gateway
@@ -117,6 +123,13 @@ public final class Main {
                     Thread.ofPlatform().start(() -> System.exit(1));
                   }
                 });
+  }
+
+  /** Includes the key only on a terminal, because redirected output usually ends in a log file. */
+  private static String adminKeyNotice(Path file) throws IOException {
+    boolean terminal =
+        Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    return "admin key, kept in " + file + (terminal ? ": " + Files.readString(file).strip() : "");
   }
 
   private static String logName(ServerArguments arguments) {

@@ -91,7 +91,7 @@ final class NodeAssembly implements AutoCloseable {
   /**
    * Starts serving HTTP. Until the other modules have started, only the health endpoints succeed.
    */
-  URI startHttp() throws IOException {
+  URI startHttp() throws IOException, InvalidConfigurationException {
     HttpSettings http = settings.http();
     try {
       HttpModule.Listening listening =
@@ -104,6 +104,12 @@ final class NodeAssembly implements AutoCloseable {
       return URI.create("http://" + urlHost(http.host()) + ":" + listening.port());
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
+      // Pekko reports the reason only as text. The connectors' port fails in the same way.
+      if (String.valueOf(cause.getMessage())
+          .contains(":" + http.port() + "] Address already in use")) {
+        throw new InvalidConfigurationException(
+            "Port " + http.port() + " is in use. Choose another with --port.");
+      }
       throw new IOException(
           "cannot listen on " + http.host() + ":" + http.port() + ": " + cause.getMessage(), cause);
     }

@@ -3,6 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +58,14 @@ class LauncherJourney {
 
   @Test
   void aServerIsStartedLookedAtAndStopped() throws Exception {
-    Said started = launch("start", "--port", "0");
+    Path config = Files.writeString(folder.resolve("old.conf"), "signalbox.leave-notice = 0s");
+    Said started = launch("start", "--port", "0", "--config", config.toString());
     assertThat(started.text()).containsPattern("(?m)^ready http://127\\.0\\.0\\.1:\\d+$");
     assertThat(started.code()).isZero();
+    String key = Files.readString(folder.resolve("data/admin.key")).strip();
+    assertThat(started.text())
+        .contains(key, "warning: The setting signalbox.leave-notice is deprecated.");
+    assertThat(launch("logs").text()).contains("admin key, kept in").doesNotContain(key);
     Said status = launch("status");
     assertThat(status.code()).as(status.text()).isZero();
     Said again = launch("start");
@@ -68,6 +75,26 @@ class LauncherJourney {
     Said stopped = launch("stop");
     assertThat(stopped.code()).as(stopped.text()).isZero();
     assertThat(launch("stop").text()).contains("No server is running");
+  }
+
+  @Test
+  void aConfigurationErrorIsPrintedOnceWithoutAStackTrace() throws Exception {
+    Path config = Files.writeString(folder.resolve("bad.conf"), "signalbox.leave-notice = soon");
+    Said started = launch("start", "--port", "0", "--config", config.toString());
+    assertThat(started.code()).isEqualTo(1);
+    assertThat(started.text()).containsOnlyOnce("signalbox.leave-notice").doesNotContain("\tat ");
+  }
+
+  @Test
+  void aPortInUseIsReportedWithTheRemedy() throws Exception {
+    try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      int port = taken.getLocalPort();
+      Said started = launch("start", "--port", String.valueOf(port));
+      assertThat(started.code()).isEqualTo(1);
+      assertThat(started.text())
+          .containsOnlyOnce("Port " + port + " is in use. Choose another with --port.")
+          .doesNotContain("BindException");
+    }
   }
 
   @Test

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,13 +24,17 @@ final class ConfigErrorCollector {
   private record Setting(String path, ConfigValue value) {}
 
   private final Function<Config, Optional<String>> firstError;
+  private final UnaryOperator<String> displayName;
 
   /**
    * Creates a collector.
    *
    * @param firstError returns the first error of a configuration after the defaults are applied
+   * @param displayName returns the name by which an error refers to the setting at a path
    */
-  ConfigErrorCollector(Function<Config, Optional<String>> firstError) {
+  ConfigErrorCollector(
+      Function<Config, Optional<String>> firstError, UnaryOperator<String> displayName) {
+    this.displayName = displayName;
     this.firstError = firstError;
   }
 
@@ -77,7 +83,11 @@ final class ConfigErrorCollector {
 
   /** Returns whether the error mentions this setting or a key below it. */
   private static boolean mentions(String error, String path) {
-    return Pattern.compile(Pattern.quote(path) + "(?![\\w-])").matcher(error).find();
+    return mentionsOf(error, path).find();
+  }
+
+  private static Matcher mentionsOf(String error, String path) {
+    return Pattern.compile(Pattern.quote(path) + "(?![\\w-])").matcher(error);
   }
 
   private static void collectSettings(ConfigObject object, String prefix, List<Setting> found) {
@@ -100,10 +110,12 @@ final class ConfigErrorCollector {
     }
   }
 
-  private static String withLocation(Setting cause, String error) {
+  private String withLocation(Setting cause, String error) {
     String origin = cause.value().origin().description();
-    return (mentions(error, cause.path()) ? "" : cause.path() + ": ")
-        + error
+    String name = displayName.apply(cause.path());
+    return (mentions(error, cause.path())
+            ? mentionsOf(error, cause.path()).replaceFirst(Matcher.quoteReplacement(name))
+            : name + ": " + error)
         + (error.contains(origin) ? "" : " (" + origin + ")");
   }
 }

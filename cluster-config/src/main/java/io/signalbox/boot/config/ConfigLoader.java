@@ -44,7 +44,7 @@ public final class ConfigLoader {
     return load(arguments, environment, validator, _ -> {});
   }
 
-  /** Merges and validates all sources, and passes on one warning for each old name in use. */
+  /** Merges and validates all sources, and warns about each old name and unknown variable. */
   public static Config load(
       ServerArguments arguments,
       Map<String, String> environment,
@@ -69,7 +69,7 @@ public final class ConfigLoader {
    * @param commandLine computes the command line's settings from all other settings
    * @param builtIn overrides the defaults of the modules
    * @param validator reports each invalid setting
-   * @param warnings receives one warning for each old name in use
+   * @param warnings receives one warning for each old name in use and each unknown variable
    */
   public static Config load(
       Optional<Path> file,
@@ -80,12 +80,14 @@ public final class ConfigLoader {
       Consumer<String> warnings)
       throws InvalidConfigurationException {
     try {
+      Config parsedFile = parseFile(file);
       ConfigSources sources =
-          ConfigSources.of(ConfigFactory.systemProperties(), environment, parseFile(file));
+          ConfigSources.of(ConfigFactory.systemProperties(), environment, parsedFile);
       Config given = commandLine.apply(sources.merged()).withFallback(sources.merged());
       validate(given, sources, builtIn, validator);
       Set<String> allWarnings = new TreeSet<>(sources.warnings());
       Config config = fullConfig(given, sources, builtIn, allWarnings::add);
+      allWarnings.addAll(UnknownVariableFinder.find(environment, parsedFile, config));
       allWarnings.forEach(warnings);
       return config;
     } catch (ConfigException e) {
@@ -103,7 +105,9 @@ public final class ConfigLoader {
     List<String> errors = new ArrayList<>(sources.conflicts());
     errors.addAll(sources.unknownKeys().values());
     errors.addAll(
-        new ConfigErrorCollector(it -> firstError(it, sources, builtIn, validator)).collect(known));
+        new ConfigErrorCollector(
+                it -> firstError(it, sources, builtIn, validator), sources::displayName)
+            .collect(known));
     if (!errors.isEmpty()) {
       throw new InvalidConfigurationException(errors);
     }

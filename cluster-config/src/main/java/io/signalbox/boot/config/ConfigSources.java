@@ -13,12 +13,14 @@ import java.util.TreeSet;
  * of the settings.
  *
  * @param merged the sources in order of precedence, with unresolved substitutions
+ * @param sources the sources, in order of precedence
  * @param unknownKeys an error for each unknown key in the file, by path
  * @param conflicts an error for each setting whose two names disagree within one source
  * @param warnings one warning for each old name in use and for each unknown system property
  */
 record ConfigSources(
     Config merged,
+    List<TranslatedSource> sources,
     SubstitutionAliases substitutions,
     Map<String, String> unknownKeys,
     List<String> conflicts,
@@ -52,10 +54,23 @@ record ConfigSources(
     conflicts.addAll(substitutions.findMixedSelfReferences(file.config()));
     return new ConfigSources(
         properties.config().withFallback(environment.config()).withFallback(file.config()),
+        List.of(properties, environment, file),
         substitutions,
         findUnknownKeys(file.config(), defaults),
         conflicts,
         warnings);
+  }
+
+  /**
+   * Returns the name under which a setting was written, followed by its current name if renamed.
+   */
+  String displayName(String path) {
+    return sources.stream()
+        .filter(source -> ConfigTree.find(source.config(), path).isPresent())
+        .findFirst()
+        .flatMap(source -> source.oldName(path))
+        .map(old -> old + " (now " + path + ")")
+        .orElse(path);
   }
 
   private static Map<String, String> findUnknownKeys(Config source, Config defaults) {

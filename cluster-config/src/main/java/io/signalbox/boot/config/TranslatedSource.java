@@ -44,6 +44,15 @@ record TranslatedSource(Config config, Map<String, String> renamed, List<String>
     return new TranslatedSource(config, renamed, conflicts);
   }
 
+  /** Returns the old name under which this source sets the path, or a map that contains it. */
+  Optional<String> oldName(String path) {
+    return new TreeMap<>(renamed)
+        .entrySet().stream()
+            .filter(it -> (path + ".").startsWith(it.getValue() + "."))
+            .map(it -> it.getKey() + path.substring(it.getValue().length()))
+            .findFirst();
+  }
+
   /** Removes everything at or below the path that has an old name, and collects the settings. */
   private static Config removeOldKeys(
       Config source, String path, Config defaults, Map<String, ConfigValue> moved) {

@@ -37,7 +37,7 @@ final class ConfigurationPage {
       cannot be set with a variable. Write durations as `500ms`, `10s`, `5m`, `1h` or `7d`, and sizes as `32 KiB` or `16 MiB`.
 
       A gateway with an invalid configuration does not start. It reports every unknown key in the file, wrong type and out-of-range value at once, each with
-      the place where it was set. [Old names](#old-names) of settings still work.
+      the place where it was set. [Old names](#old-names) of settings still work. An unknown `SIGNALBOX_*` variable causes a warning.
       """;
   private static final String OLD_NAMES =
       """

@@ -250,7 +250,40 @@ class SettingAliasesTest {
   @Test
   void aWrongValueUnderAnOldNameIsReportedWithItsLocation() {
     assertThatThrownBy(() -> load("\nsignalbox.leave-notice = soon", Map.of(), BootSettings::from))
-        .hasMessageContainingAll("shutdown-delay", "test.conf: 2");
+        .hasMessageContainingAll("shutdown-delay", "test.conf: 2")
+        .hasMessageStartingWith("signalbox.leave-notice (now signalbox.shutdown-delay): ");
+    assertThatThrownBy(
+            () ->
+                load(
+                    "signalbox.leave-notice = 1s",
+                    Map.of("SIGNALBOX_SHUTDOWN_DELAY", "soon"),
+                    BootSettings::from))
+        .hasMessageStartingWith("signalbox.shutdown-delay: ");
+  }
+
+  @Test
+  void onlyEnvironmentVariablesWithoutAnEffectAreReportedAsUnknown() throws Exception {
+    Map<String, String> environment = new HashMap<>();
+    Stream.of(
+            "HTTP_PROT",
+            "PORT",
+            "HTTP_PORT",
+            "URL",
+            "KEY",
+            "JAVA_OPTS",
+            "SECRET_SHOP",
+            "MY_TOKEN",
+            "SERVICE_HOST",
+            "SERVICE_PORT_HTTP",
+            "PORT_7420_TCP_ADDR")
+        .forEach(name -> environment.put("SIGNALBOX_" + name, "7420"));
+    environment.put("SIGNALBOX_API_PORT", "tcp://10.0.0.1:7420");
+    environment.put("UNRELATED", "7420");
+    load("signalbox.agents.tools.github.token = ${?SIGNALBOX_MY_TOKEN}", environment);
+    assertThat(warnings)
+        .containsExactly(
+            "The environment variable SIGNALBOX_HTTP_PROT is not a known setting and is ignored.",
+            "The environment variable SIGNALBOX_PORT is not a known setting and is ignored.");
   }
 
   private Config load(String file) throws Exception {
