@@ -43,8 +43,11 @@ public final class LegacyErrorPhrases {
         .orElseGet(() -> reason.startsWith("nothing was sent"));
   }
 
-  /** Returns the code for a refusal by the quota entity, whose reply has no field for a code. */
-  public static ErrorCode resolveQuotaRefusal(String detail) {
+  /** Returns the code of a refusal by the quota entity, or derives one if an old node refused. */
+  public static ErrorCode resolveQuotaRefusal(Optional<String> code, String detail) {
+    if (code.isPresent()) {
+      return ErrorCode.parse(code.get()).orElse(ErrorCode.BUDGET_EXCEEDED);
+    }
     return RATE_OR_CONCURRENCY_LIMIT.matcher(detail).matches()
         ? ErrorCode.RATE_LIMIT_EXCEEDED
         : ErrorCode.BUDGET_EXCEEDED;

@@ -21,8 +21,9 @@ public sealed interface QuotaReply extends Sent {
   /** The call may be made; it is counted. */
   record Granted(String key) implements QuotaReply {}
 
-  /** A limit is reached; nothing was counted. */
-  record Refused(LimitExceeded limit, String detail, Duration retryAfter) implements QuotaReply {}
+  /** A limit is reached; nothing was counted. Nodes that predate error codes send no code. */
+  record Refused(LimitExceeded limit, String detail, Duration retryAfter, Optional<String> code)
+      implements QuotaReply {}
 
   /** The entity has too many pending requests. */
   record Busy(Duration retryAfter) implements QuotaReply {}

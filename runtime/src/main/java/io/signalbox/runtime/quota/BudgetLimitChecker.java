@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import java.time.Duration;
@@ -7,10 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/**
- * Checks whether a call fits into one budget. All methods are pure. {@code LegacyErrorPhrases}
- * recognises rate and concurrency limits by their reasons, so those must keep their form.
- */
+/** Checks whether a call fits into one budget. All methods are pure. */
 final class BudgetLimitChecker {
   /** The retry delay for a budget without a period, where it is unknown when capacity returns. */
   private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(60);
@@ -20,7 +18,7 @@ final class BudgetLimitChecker {
   private BudgetLimitChecker() {}
 
   /** The reason that a call does not fit, and the delay after which it may. */
-  record Violation(String reason, Duration retryAfter) {}
+  record Violation(ErrorCode code, String reason, Duration retryAfter) {}
 
   static Optional<Violation> check(
       Budget budget, QuotaCounterId id, QuotaCounter counter, QuotaAmounts max, Instant now) {
@@ -75,6 +73,7 @@ final class BudgetLimitChecker {
         .map(
             max ->
                 new Violation(
+                    ErrorCode.BUDGET_EXCEEDED,
                     "budget %s has a limit of %s%s, and this call would bring the total to %s"
                         .formatted(
                             budget.name(),
@@ -97,6 +96,7 @@ final class BudgetLimitChecker {
     return projected.isAfter(burstLimit)
         ? Optional.of(
             new Violation(
+                ErrorCode.RATE_LIMIT_EXCEEDED,
                 "budget %s allows %s %s"
                     .formatted(
                         budget.name(),
@@ -115,6 +115,7 @@ final class BudgetLimitChecker {
         .map(
             max ->
                 new Violation(
+                    ErrorCode.RATE_LIMIT_EXCEEDED,
                     "budget %s allows %s at once"
                         .formatted(budget.name(), QuotaAmountFormat.count(max, "call")),
                     CONCURRENCY_RETRY_AFTER));

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.LimitExceeded;
@@ -76,7 +77,8 @@ final class QuotaDecider {
           return new QuotaReply.Refused(
               new LimitExceeded("budget:" + budget.name(), budget.onLimit()),
               violation.get().reason(),
-              violation.get().retryAfter());
+              violation.get().retryAfter(),
+              violation.get().code().asField());
         }
         counters.add(id.text());
         budget
@@ -129,6 +131,7 @@ final class QuotaDecider {
         ? Optional.empty()
         : Optional.of(
             new Violation(
+                ErrorCode.BUDGET_EXCEEDED,
                 "the tenant has %d counters already (signalbox.runtime.quota.counters)"
                     .formatted(bounds.counters()),
                 Duration.ofSeconds(60)));

@@ -124,7 +124,8 @@ public final class QuotaAccounting implements QuotaPrefetcher {
                         Optional.of(refusal.retryAfter()),
                         Optional.empty(),
                         Optional.of(refusal.limit()))
-                    .withCode(LegacyErrorPhrases.resolveQuotaRefusal(refusal.detail())));
+                    .withCode(
+                        LegacyErrorPhrases.resolveQuotaRefusal(refusal.code(), refusal.detail())));
           }
           case QuotaReply.Busy busy -> {
             reason = "it is overloaded";

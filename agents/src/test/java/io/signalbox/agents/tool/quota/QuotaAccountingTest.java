@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,14 +75,20 @@ class QuotaAccountingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "budget b allows 2 calls per PT1M, rate_limit_exceeded",
-    "budget b allows 1 call per minute, rate_limit_exceeded",
-    "budget b allows 3 calls at once, rate_limit_exceeded",
-    "budget b has a limit of 2 calls per day, budget_exceeded"
+    "budget b allows 2 calls per PT1M, , rate_limit_exceeded",
+    "any wording, rate_limit_exceeded, rate_limit_exceeded",
+    "budget b allows 3 calls at once, , rate_limit_exceeded",
+    "budget b has 2 calls, , budget_exceeded",
+    "budget b allows 3 calls at once, budget_exceeded, budget_exceeded"
   })
-  void rateAndConcurrencyLimitsHaveTheirOwnCode(String detail, String code) {
+  void rateAndConcurrencyLimitsHaveTheirOwnCode(
+      String detail, @Nullable String sentCode, String code) {
     refusals.add(
-        new QuotaReply.Refused(new LimitExceeded("budget:b", OnLimit.FAIL), detail, Duration.ZERO));
+        new QuotaReply.Refused(
+            new LimitExceeded("budget:b", OnLimit.FAIL),
+            detail,
+            Duration.ZERO,
+            Optional.ofNullable(sentCode)));
     assertThat(accounts.reserve(ORDER.bill().orElseThrow(), Instant.EPOCH).orElseThrow().code())
         .contains(code);
   }
@@ -97,7 +104,8 @@ class QuotaAccountingTest {
   @Test
   void aCallWhoseEarlyReservationWasRefusedReservesAgainWhenDispatched() {
     refusals.add(
-        new QuotaReply.Refused(new LimitExceeded("budget:b", OnLimit.FAIL), "full", Duration.ZERO));
+        new QuotaReply.Refused(
+            new LimitExceeded("budget:b", OnLimit.FAIL), "full", Duration.ZERO, Optional.empty()));
     accounts.prefetch(ORDER);
     assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
     assertThat(told).containsExactly("reserve", "reserve", "DONE");
