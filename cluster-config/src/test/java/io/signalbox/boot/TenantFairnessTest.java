@@ -63,6 +63,8 @@ class TenantFairnessTest {
               pekko.actor.provider = cluster
               pekko.actor.allow-java-serialization = off
               pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+              # Schedulers are still sending when the tests end, and their messages need not be delivered.
+              pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.enabled = off
               pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
               signalbox.runtime {
                 schedules { interval = 100 ms, batch = 5 }
