@@ -6,7 +6,7 @@
   <name>Signalbox :: End-to-end tests</name>
   <properties>
     <!-- Journeys spend much of their time waiting, so more JVMs than cores still help. -->
-    <tests.forks>4</tests.forks>
+    <tests.forks>3</tests.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId><scope>test</scope></dependency>

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
@@ -65,6 +66,9 @@ class TenantFairnessTest {
               pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
               # Schedulers are still sending when the tests end, and their messages need not be delivered.
               pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.enabled = off
+              # With one shard and one thread, the runs receive commands in the order of sending.
+              pekko.cluster.sharding.number-of-shards = 1
+              one-thread { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
               pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
               signalbox.runtime {
                 schedules { interval = 100 ms, batch = 5 }
@@ -91,24 +95,25 @@ class TenantFairnessTest {
     ClusterSharding.get(KIT.system())
         .init(
             Entity.of(
-                RunCommand.KEY,
-                context -> {
-                  String tenant = RunId.parse(context.getEntityId()).tenant();
-                  return Behaviors.receive(RunCommand.class)
-                      .onMessage(
-                          RunCommand.Start.class,
-                          start -> {
-                            STARTED.ref().tell(new Told(tenant, start.replyTo()));
-                            return Behaviors.same();
-                          })
-                      .onMessage(
-                          RunCommand.Deliver.class,
-                          deliver -> {
-                            DELIVERED.ref().tell(new Told(tenant, deliver.replyTo()));
-                            return Behaviors.same();
-                          })
-                      .build();
-                }));
+                    RunCommand.KEY,
+                    context -> {
+                      String tenant = RunId.parse(context.getEntityId()).tenant();
+                      return Behaviors.receive(RunCommand.class)
+                          .onMessage(
+                              RunCommand.Start.class,
+                              start -> {
+                                STARTED.ref().tell(new Told(tenant, start.replyTo()));
+                                return Behaviors.same();
+                              })
+                          .onMessage(
+                              RunCommand.Deliver.class,
+                              deliver -> {
+                                DELIVERED.ref().tell(new Told(tenant, deliver.replyTo()));
+                                return Behaviors.same();
+                              })
+                          .build();
+                    })
+                .withEntityProps(DispatcherSelector.fromConfig("one-thread")));
   }
 
   @AfterAll

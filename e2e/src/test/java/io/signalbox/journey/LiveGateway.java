@@ -89,7 +89,9 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private static GatewayNode start(
       Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
       throws Exception {
-    Path file = Files.writeString(data.resolve("settings.conf"), settings);
+    // The first request of a kind loads many classes, which takes seconds on a busy machine.
+    String defaults = "signalbox.http.ask-timeout = 20s\n";
+    Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);
     ServerArguments arguments =
         ServerArguments.parse(
             List.of(
