@@ -1,0 +1,32 @@
+package io.signalbox.agents.model.provider;
+
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One attempt to have a model answer a client's request.
+ *
+ * @param model {@code provider/model}
+ * @param identity identifies the response if it is translated
+ * @param live receives the events that may be sent before the outcome is journalled; absent if the
+ *     whole response must be held back
+ */
+public record ProviderCall(
+    String tenant,
+    String model,
+    ClientRequest request,
+    ResponseIdentity identity,
+    ModelTimeouts timeouts,
+    Optional<LiveReceiver> live) {
+
+  /** Receives a stream on the calling thread, in the client's API. */
+  public interface LiveReceiver {
+    /** Receives the response headers for the client, once and before the first events. */
+    void open(Map<String, String> headers);
+
+    /** Receives whole events, and blocks while the client is too slow. It keeps the array. */
+    void send(byte[] events);
+  }
+}

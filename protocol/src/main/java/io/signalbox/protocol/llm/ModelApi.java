@@ -1,0 +1,56 @@
+package io.signalbox.protocol.llm;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A wire protocol for model calls. */
+public enum ModelApi {
+  /** OpenAI's Chat Completions API, which most other servers also implement. */
+  CHAT("messages", ""),
+  /** OpenAI's Responses API. */
+  RESPONSES("input", "instructions"),
+  /** Anthropic's Messages API. */
+  ANTHROPIC("messages", "system"),
+  /** Google's generateContent API. */
+  GEMINI("contents", "systemInstruction"),
+  /** The Converse API of Amazon Bedrock. Only providers speak it. */
+  BEDROCK("messages", "system"),
+  /** Ollama's chat API. Only providers speak it. */
+  OLLAMA("messages", ""),
+  /** OpenAI's Embeddings API. It has no conversation and is never translated. */
+  EMBEDDINGS("", "");
+
+  /** The field of a request that lists its tools. */
+  public static final String TOOLS_FIELD = "tools";
+
+  private final String messagesField;
+  private final String systemField;
+
+  ModelApi(String messagesField, String systemField) {
+    this.messagesField = messagesField;
+    this.systemField = systemField;
+  }
+
+  /** Returns the field of a request that holds the conversation, or an empty string. */
+  public String messagesField() {
+    return messagesField;
+  }
+
+  /** Returns the field of a request that holds the system prompt, or an empty string. */
+  public String systemField() {
+    return systemField;
+  }
+
+  /** Returns the name that settings, stored data and the REST API use. */
+  @JsonValue
+  public String id() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the API with this {@link #id}. */
+  public static Optional<ModelApi> parse(String id) {
+    return Stream.of(values()).filter(it -> it.id().equals(id)).findFirst();
+  }
+}

@@ -1,0 +1,76 @@
+package io.signalbox.protocol.llm.wire;
+
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelReply;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes one reply as a client's event stream: first the text and reasoning while they are
+ * generated, and then whatever else the complete reply holds. Instances are not thread-safe.
+ */
+public final class ReplyStreamer implements StreamDecoder.Listener {
+  private final StreamEncoder encoder;
+  private final StringBuilder pending = new StringBuilder();
+  private int textWritten;
+  private int reasoningWritten;
+  private final List<ContentBlock.Reasoning> reasoningEnded = new ArrayList<>();
+
+  public ReplyStreamer(StreamEncoder encoder) {
+    this.encoder = encoder;
+  }
+
+  @Override
+  public void onText(String delta) {
+    if (!delta.isEmpty()) {
+      textWritten += delta.length();
+      pending.append(encoder.text(delta));
+    }
+  }
+
+  @Override
+  public void onReasoning(String delta) {
+    if (!delta.isEmpty()) {
+      reasoningWritten += delta.length();
+      pending.append(encoder.reasoning(delta));
+    }
+  }
+
+  @Override
+  public void onReasoningEnd(ContentBlock.Reasoning complete) {
+    reasoningEnded.add(complete);
+    pending.append(encoder.endReasoning(complete));
+  }
+
+  /** Returns the events that were written since the last call. */
+  public String take() {
+    String events = pending.toString();
+    pending.setLength(0);
+    return events;
+  }
+
+  /** Returns all remaining events, including the final ones. */
+  public String finish(ModelReply reply) {
+    int text = textWritten;
+    int reasoning = reasoningWritten;
+    for (ContentBlock block : reply.blocks()) {
+      if (block instanceof ContentBlock.Text it) {
+        onText(skip(it.text(), text));
+        text -= it.text().length();
+      } else if (block instanceof ContentBlock.Reasoning it) {
+        onReasoning(skip(it.text(), reasoning));
+        reasoning -= it.text().length();
+        if (!reasoningEnded.remove(it)) {
+          pending.append(encoder.endReasoning(it));
+        }
+      } else {
+        pending.append(encoder.block(block));
+      }
+    }
+    return take() + encoder.finish(reply);
+  }
+
+  private static String skip(String text, int count) {
+    return text.substring(Math.clamp(count, 0, text.length()));
+  }
+}

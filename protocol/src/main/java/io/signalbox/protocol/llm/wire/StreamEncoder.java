@@ -1,0 +1,29 @@
+package io.signalbox.protocol.llm.wire;
+
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelReply;
+
+/**
+ * Writes one reply as the Server-Sent Events of a client's API. Each method returns the next
+ * events, which may be none. The first output opens the stream, and output of another kind closes
+ * the open block. The items have the ids that {@link ClientTranslation#encodeReply} gives them.
+ */
+public interface StreamEncoder {
+  /** Writes the next piece of text. */
+  String text(String delta);
+
+  /** Writes the next piece of reasoning. */
+  String reasoning(String delta);
+
+  /**
+   * Ends a reasoning block with its signature. Its text, if any, has been passed to {@link
+   * #reasoning}.
+   */
+  String endReasoning(ContentBlock.Reasoning complete);
+
+  /** Writes a whole block that is neither text nor reasoning, such as a tool call. */
+  String block(ContentBlock block);
+
+  /** Ends the stream with the finish reason and the usage. All blocks have been written. */
+  String finish(ModelReply reply);
+}

@@ -1,0 +1,95 @@
+package io.signalbox.protocol.thread;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in for the request of a model call in a run's input and journal, as the value of the field
+ * {@value #FIELD}. The outcome of such a call is a chat completion without text, whose field
+ * {@value #RESPONSE_FIELD} refers to the response.
+ *
+ * @param api the client's API
+ * @param exchange the id of the HTTP exchange that waits for the response
+ * @param node the address of the node that serves that exchange
+ * @param delivery what happens to the call if its client disconnects
+ * @param keepResponse false if the response's content may not be stored
+ */
+public record ModelCallReference(
+    ModelApi api,
+    StoredRequest stored,
+    String exchange,
+    String node,
+    Delivery delivery,
+    boolean keepResponse,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> tags) {
+  /** The field of a request that holds the reference. */
+  public static final String FIELD = "storedRequest";
+
+  /** The field of a result that holds a {@link StoredResponse}. */
+  public static final String RESPONSE_FIELD = "storedResponse";
+
+  public ModelCallReference(
+      ModelApi api,
+      StoredRequest stored,
+      String exchange,
+      String node,
+      Delivery delivery,
+      boolean keepResponse,
+      @Nullable Map<String, String> tags) {
+    this.api = api;
+    this.stored = stored;
+    this.exchange = exchange;
+    this.node = node;
+    this.delivery = delivery;
+    this.keepResponse = keepResponse;
+    this.tags = tags == null ? Map.of() : Map.copyOf(tags);
+  }
+
+  /** Whether a client can come back for the response. */
+  public enum Delivery {
+    /** It cannot, so the call is cancelled when the client disconnects. */
+    ONCE,
+    /** It can, because it sent an idempotency key. */
+    IDEMPOTENT,
+    /** It can, because the call belongs to a job. The job also needs the reply's tool calls. */
+    JOB
+  }
+
+  /** Refers to a response body in the {@link ThreadStore}, which is in the given API. */
+  public record StoredResponse(ModelApi api, String thread, String id) {
+    /** Returns the reference in a call's result, if it has one. */
+    public static Optional<StoredResponse> find(JsonNode result) {
+      JsonNode it = result.path(RESPONSE_FIELD);
+      return ModelApi.parse(it.path("api").asText())
+          .map(api -> new StoredResponse(api, it.path("thread").asText(), it.path("id").asText()));
+    }
+  }
+
+  /** Returns the value of a call's {@code request} argument. */
+  public ObjectNode toRequest() {
+    return Json.object().set(FIELD, Json.tree(this));
+  }
+
+  /** Returns the reference in a call's {@code request} argument, if it has a valid one. */
+  public static Optional<ModelCallReference> find(JsonNode request) {
+    JsonNode it = request.path(FIELD);
+    boolean complete =
+        Stream.of("/api", "/stored/thread", "/stored/digest", "/exchange", "/node", "/delivery")
+            .allMatch(pointer -> it.at(pointer).isTextual());
+    try {
+      return complete
+          ? Optional.of(Json.MAPPER.treeToValue(it, ModelCallReference.class))
+          : Optional.empty();
+    } catch (JsonProcessingException _) {
+      return Optional.empty();
+    }
+  }
+}
