@@ -5,12 +5,16 @@ import java.util.Set;
 
 /**
  * A permission within namespaces. Both are patterns in which {@code *} matches any text. A
- * permission that begins with {@code admin:} is covered only by a pattern with the same prefix.
+ * permission that begins with {@code admin:} is covered only by a pattern with the same prefix. One
+ * that begins with {@code provider-tool:} is covered only by such a pattern or by {@code *} alone.
  *
  * @param permission for example {@code run:start} or {@code tool:jira.*:call}
  */
 public record Grant(String namespace, String permission) {
   private static final String ADMIN = "admin:";
+
+  /** The prefix of the permissions for tools that run at a model's provider. */
+  static final String PROVIDER_TOOL = "provider-tool:";
 
   /**
    * Actions that apply to all tools or agents. Any other text after the first colon names specific
@@ -39,13 +43,14 @@ public record Grant(String namespace, String permission) {
     String[] parts = permission.split(":", 3);
     return !namespace.equals("*")
         || (parts.length > 1
-            && Set.of("tool", "agent", "model", "memory").contains(parts[0])
+            && Set.of("tool", "agent", "model", "memory", "provider-tool").contains(parts[0])
             && !GENERIC_ACTIONS.contains(parts[1]));
   }
 
   /** Returns whether the grant covers the permission in at least one namespace. */
   public boolean covers(String required) {
     return (!required.startsWith(ADMIN) || isAdministrative())
+        && (!required.startsWith(PROVIDER_TOOL) || canCoverProviderTools())
         && GlobPattern.matches(permission, required);
   }
 
@@ -72,10 +77,17 @@ public record Grant(String namespace, String permission) {
           commonPermission -> intersection.add(new Grant(commonNamespace, commonPermission)));
     }
     intersection.removeIf(it -> it.isAdministrative() != isAdministrative());
+    if (!canCoverProviderTools() || !other.canCoverProviderTools()) {
+      intersection.removeIf(it -> it.permission.startsWith(PROVIDER_TOOL));
+    }
     return intersection;
   }
 
   private boolean isAdministrative() {
     return permission.startsWith(ADMIN);
+  }
+
+  private boolean canCoverProviderTools() {
+    return permission.equals("*") || permission.startsWith(PROVIDER_TOOL);
   }
 }

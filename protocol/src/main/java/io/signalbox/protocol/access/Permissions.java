@@ -30,6 +30,11 @@ public record Permissions(List<Set<Grant>> sets) {
     return allSetsAllow(grant -> grant.covers(permission));
   }
 
+  /** Returns whether each set allows at least one of the permissions in at least one namespace. */
+  public boolean allowsAnyOf(List<String> permissions) {
+    return allSetsAllow(grant -> permissions.stream().anyMatch(grant::covers));
+  }
+
   public boolean allowsIn(String namespace, String permission) {
     return allSetsAllow(grant -> grant.covers(permission, namespace));
   }

@@ -18,6 +18,13 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
     return budgets.stream().anyMatch(budget -> bill.paths().anyMatch(budget::covers));
   }
 
+  /** Returns a budget that limits the cost of the call, if any does. */
+  public Optional<Budget> findMoneyBudget(Bill bill) {
+    return budgets.stream()
+        .filter(budget -> budget.costMicros().isPresent() && bill.paths().anyMatch(budget::covers))
+        .findFirst();
+  }
+
   /**
    * Returns whether the reservation can be undone completely if the call is not made, and delays no
    * other call meanwhile. That is not so under a rate or concurrency limit.

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Parses permissions. A string applies to every namespace, and an object names one namespace. */
 final class PermissionParser {
-  private static final Pattern PERMISSION = Pattern.compile("[A-Za-z0-9._:*@-]{1,200}");
+  private static final Pattern PERMISSION = Pattern.compile("[A-Za-z0-9._:*@/+=~-]{1,300}");
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9.*-]{0,127}");
   private static final int MAX_PERMISSIONS = 500;
 

@@ -1,0 +1,35 @@
+package io.signalbox.protocol.access;
+
+import java.util.List;
+
+/** Decides which models a principal may call, and which tools it may run at their providers. */
+public final class ModelPermissions {
+  private ModelPermissions() {}
+
+  /** Returns the permission to call the named model or route. */
+  public static String permission(String model) {
+    return "model:" + model + ":call";
+  }
+
+  /**
+   * Returns whether the rights allow a call, under the name that the caller wrote or under the name
+   * that it resolves to. A permission for a bare name does not cover a qualified name, because the
+   * bare name may be that of a route.
+   *
+   * @param qualifiedName {@code route/NAME} if the requested name is that of a route, and otherwise
+   *     {@code provider/model}
+   */
+  public static boolean allows(Permissions rights, String requestedName, String qualifiedName) {
+    return rights.allowsAnyOf(List.of(permission(requestedName), permission(qualifiedName)));
+  }
+
+  /** Returns the permission to use a tool of this type that runs at the model's provider. */
+  public static String providerToolPermission(String type) {
+    return Grant.PROVIDER_TOOL + type + ":use";
+  }
+
+  /** Returns whether the rights allow a tool of this type that runs at the model's provider. */
+  public static boolean allowsProviderTool(Permissions rights, String type) {
+    return rights.allowsInAnyNamespace(providerToolPermission(type));
+  }
+}
