@@ -2085,6 +2085,7 @@ components:
               maxOutputTokens: {type: integer, minimum: 1}
               maxInFlight: {type: integer, minimum: 1, description: The maximum number of concurrent calls per node.}
         retries: {type: integer, minimum: 0, maximum: 5, description: The number of additional passes through the list of models. The default is 1.}
+        content: {enum: [keep, metadata], description: "With `metadata`, calls through the route are stored without their prompts and responses. The default is `keep`."}
         firstToken: {type: string, format: duration}
         betweenTokens: {type: string, format: duration}
         circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}}

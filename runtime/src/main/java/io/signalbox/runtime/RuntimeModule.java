@@ -28,7 +28,6 @@ import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.blob.JdbcBlobStore;
 import io.signalbox.runtime.catalog.Catalog;
-import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionPermissions;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.dryrun.DryRunExecutor;
@@ -229,7 +228,11 @@ public final class RuntimeModule {
             "access"),
         new JdbcAuditArchive(
             database, settings.audit(), keys, new ContentEraser(system, database, keys)::erase),
-        tenant -> catalog.tenantRules().load(tenant).thenApply(TenantRules::forModelCalls));
+        tenant ->
+            catalog
+                .tenantRules()
+                .load(tenant)
+                .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))));
   }
 
   /** Starts the background work of nodes that host runs. */

@@ -1,6 +1,7 @@
 package io.signalbox.runtime;
 
 import com.typesafe.config.Config;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.runtime.access.ConsoleSessionSettings;
 import io.signalbox.runtime.audit.AuditSettings;
 import io.signalbox.runtime.blob.BlobSettings;
@@ -23,6 +24,7 @@ import io.signalbox.runtime.run.interpreter.RunLimits;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
+import java.util.List;
 
 /** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(
@@ -45,7 +47,16 @@ public record RuntimeSettings(
     AuditSettings audit,
     TokenSettings tokens,
     ConsoleSessionSettings sessions,
-    MemorySettings memories) {
+    MemorySettings memories,
+    List<String> metadataOnlyTenants) {
+  public RuntimeSettings {
+    metadataOnlyTenants = List.copyOf(metadataOnlyTenants);
+  }
+
+  /** Returns whether the tenant stores only the metadata of its model calls. */
+  public boolean isMetadataOnly(String tenant) {
+    return metadataOnlyTenants.stream().anyMatch(it -> GlobPattern.matches(it, tenant));
+  }
 
   /** Reads {@code signalbox.runtime}. */
   public static RuntimeSettings from(Config runtime) {
@@ -95,7 +106,8 @@ public record RuntimeSettings(
         AuditSettings.from(runtime.getConfig("audit")),
         TokenSettings.from(runtime.getConfig("tokens")),
         ConsoleSessionSettings.from(runtime.getConfig("sessions")),
-        MemorySettings.from(runtime.getConfig("memories")));
+        MemorySettings.from(runtime.getConfig("memories")),
+        runtime.getStringList("metadata-only-tenants"));
   }
 
   private static DslExtensionLimits beyond(Config beyond) {

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param betweenTokens the timeout between two tokens
  * @param cache how long an identical request of the same tenant gets the cached response
  * @param live whether tokens are streamed to the caller while a fallback is still possible
+ * @param content what is stored of the route's calls; if absent, their content is kept
  */
 public record ModelRoute(
     String name,
@@ -22,7 +23,8 @@ public record ModelRoute(
     Optional<Duration> betweenTokens,
     CircuitBreakerConfig circuit,
     Optional<Duration> cache,
-    boolean live) {
+    boolean live,
+    Optional<ContentRetention> content) {
   /** The resource kind of routes in the catalog. */
   public static final String KIND = "model-route";
 
@@ -44,7 +46,13 @@ public record ModelRoute(
         Optional.empty(),
         CircuitBreakerConfig.DEFAULT,
         Optional.empty(),
-        true);
+        true,
+        Optional.empty());
+  }
+
+  /** Returns whether the prompts and responses of the route's calls may be stored. */
+  public boolean keepsContent() {
+    return content.orElse(ContentRetention.KEEP) == ContentRetention.KEEP;
   }
 
   /**

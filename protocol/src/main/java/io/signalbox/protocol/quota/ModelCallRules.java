@@ -2,16 +2,41 @@ package io.signalbox.protocol.quota;
 
 import io.signalbox.protocol.model.ModelRoute;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The limits and the model routes that apply to a tenant's model calls, from one catalog revision.
  *
  * @param routes the model routes by name
+ * @param metadataOnly whether the tenant stores the content of none of its model calls
  */
-public record ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes) {
+public record ModelCallRules(
+    TenantLimits limits, Map<String, ModelRoute> routes, boolean metadataOnly) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {
     routes = Map.copyOf(routes);
+  }
+
+  /** Creates the rules of a tenant that keeps content unless a route says otherwise. */
+  public ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes) {
+    this(limits, routes, false);
+  }
+
+  /** Returns the route that a caller named as {@code NAME} or {@code route/NAME}, if it exists. */
+  public Optional<ModelRoute> findRoute(String requestedModel) {
+    return Optional.ofNullable(
+        routes.get(
+            requestedModel.startsWith(ModelRoute.PREFIX)
+                ? requestedModel.substring(ModelRoute.PREFIX.length())
+                : requestedModel));
+  }
+
+  /**
+   * Returns whether the prompt and the response of a call may be stored. Either the tenant or the
+   * route can forbid it.
+   */
+  public boolean keepsContent(String requestedModel) {
+    return !metadataOnly && findRoute(requestedModel).map(ModelRoute::keepsContent).orElse(true);
   }
 }

@@ -44,8 +44,8 @@ public record TenantRules(
   }
 
   /** Returns the rules that apply to model calls. */
-  public ModelCallRules forModelCalls() {
-    return new ModelCallRules(limits, modelRoutes);
+  public ModelCallRules forModelCalls(boolean metadataOnly) {
+    return new ModelCallRules(limits, modelRoutes, metadataOnly);
   }
 
   /** Creates rules without guardrails and model routes. */

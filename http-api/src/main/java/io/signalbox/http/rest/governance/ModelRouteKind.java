@@ -3,6 +3,7 @@ package io.signalbox.http.rest.governance;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.model.ContentRetention;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
@@ -65,7 +66,12 @@ public record ModelRouteKind() implements ResourceKind<ModelRoute> {
                             .orElse(defaults.resetAfter())))
             .orElse(defaults),
         optionalDuration(fields, "cache", Duration.ofDays(1)),
-        fields.flag("live", false));
+        fields.flag("live", false),
+        fields
+            .any("content")
+            .map(
+                _ ->
+                    ContentRetention.parse(fields.choice("content", List.of("keep", "metadata")))));
   }
 
   /** Models that have a weight but no order share the first position. */
