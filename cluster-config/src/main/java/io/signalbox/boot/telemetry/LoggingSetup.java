@@ -48,6 +48,8 @@ public final class LoggingSetup {
     // build checks the versions.
     context.getLogger("org.apache.pekko.util.ManifestInfo").setLevel(Level.ERROR);
     context.getLogger("kamon").setLevel(Level.WARN);
+    // At debug level this library logs whole requests, with their keys and prompts.
+    context.getLogger("org.apache.hc").setLevel(Level.WARN);
     return file;
   }
 

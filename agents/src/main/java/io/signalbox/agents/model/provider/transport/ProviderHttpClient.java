@@ -1,0 +1,195 @@
+package io.signalbox.agents.model.provider.transport;
+
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import java.io.IOException;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.config.TlsConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.core5.http.EndpointDetails;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.io.SocketConfig;
+import org.apache.hc.core5.net.URIAuthority;
+import org.apache.hc.core5.util.TimeValue;
+import org.apache.hc.core5.util.Timeout;
+
+/**
+ * Sends requests to providers on the calling thread, over pooled connections. It follows no
+ * redirects, so that no API key is forwarded, and it keeps no cookies. It uses the JVM's proxy and
+ * trust settings. Interrupting the thread closes the connection and throws {@link
+ * CancellationException}.
+ */
+public final class ProviderHttpClient {
+  private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(10);
+  private static final int BUFFER_SIZE = 4_096;
+  private static final int MAX_TEXT_BYTES = 16 << 20;
+
+  /** A connection that fails later than this was open when the request arrived. */
+  private static final long STALE_WITHIN_NANOS = Duration.ofMillis(500).toNanos();
+
+  private final EgressGuard egress;
+  private final PoolingHttpClientConnectionManager pool = newPool();
+  private final ExchangeWatchdog watchdog = new ExchangeWatchdog(pool);
+  private final CloseableHttpClient http;
+
+  /** A complete response. */
+  public record TextResponse(int status, String body) {
+    /** Omits the body, which may hold a token. */
+    @Override
+    public String toString() {
+      return "TextResponse[" + status + "]";
+    }
+  }
+
+  public ProviderHttpClient(EgressGuard egress) {
+    this.egress = egress;
+    this.http =
+        HttpClients.custom()
+            .setConnectionManager(pool)
+            .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+            .setDefaultRequestConfig(
+                RequestConfig.custom()
+                    .setAuthenticationEnabled(false)
+                    .setProtocolUpgradeEnabled(false)
+                    .setConnectionKeepAlive(ExchangeWatchdog.MAX_IDLE)
+                    .build())
+            .setUserAgent("Signalbox")
+            .disableAuthCaching()
+            .disableAutomaticRetries()
+            .disableConnectionState()
+            .disableContentCompression()
+            .disableCookieManagement()
+            .disableRedirectHandling()
+            .build();
+  }
+
+  /** The pool has no limit of its own, because its callers limit the calls in flight. */
+  private static PoolingHttpClientConnectionManager newPool() {
+    return PoolingHttpClientConnectionManagerBuilder.create()
+        .setMaxConnTotal(Integer.MAX_VALUE)
+        .setMaxConnPerRoute(Integer.MAX_VALUE)
+        .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
+        .setDefaultTlsConfig(TlsConfig.custom().setHandshakeTimeout(CONNECT_TIMEOUT).build())
+        .setDefaultConnectionConfig(
+            ConnectionConfig.custom()
+                .setConnectTimeout(CONNECT_TIMEOUT)
+                .setSocketTimeout(Timeout.DISABLED)
+                .setValidateAfterInactivity(TimeValue.ofSeconds(1))
+                .build())
+        // Probes keep a firewall from dropping the connection while a model thinks in silence.
+        .setDefaultSocketConfig(
+            SocketConfig.custom()
+                .setSoTimeout(Timeout.DISABLED)
+                .setTcpNoDelay(true)
+                .setSoKeepAlive(true)
+                .setTcpKeepIdle(60)
+                .build())
+        .setConnectionFactory(
+            ManagedHttpClientConnectionFactory.builder()
+                .http1Config(
+                    Http1Config.custom()
+                        .setBufferSize(BUFFER_SIZE)
+                        .setChunkSizeHint(BUFFER_SIZE)
+                        .setMaxLineLength(65_536)
+                        .setMaxHeaderCount(256)
+                        .build())
+                .build())
+        .build();
+  }
+
+  /**
+   * Posts JSON and returns when the response headers have arrived. The caller closes the exchange.
+   *
+   * @param until the value of {@link System#nanoTime} by which the headers must arrive
+   * @throws CallException if the egress rules refuse the address
+   */
+  public ProviderExchange open(URI target, Map<String, String> headers, byte[] json, long until)
+      throws IOException, CallException {
+    return open("POST", target, headers, json, until);
+  }
+
+  /** Sends a request and reads its whole response within the timeout. A GET has no body. */
+  public TextResponse send(
+      String method, URI target, Map<String, String> headers, String body, Duration timeout)
+      throws IOException, CallException {
+    long until = System.nanoTime() + timeout.toNanos();
+    try (ProviderExchange exchange =
+        open(method, target, headers, body.getBytes(StandardCharsets.UTF_8), until)) {
+      byte[] bytes = exchange.readAll(new byte[0], MAX_TEXT_BYTES, () -> until);
+      return new TextResponse(exchange.status(), new String(bytes, StandardCharsets.UTF_8));
+    }
+  }
+
+  private ProviderExchange open(
+      String method, URI target, Map<String, String> headers, byte[] body, long until)
+      throws IOException, CallException {
+    HttpHost host = new HttpHost(target.getScheme(), target.getHost(), target.getPort());
+    try (EgressGuard.Permit _ = egress.permit(target)) {
+      for (boolean first = true; ; first = false) {
+        HttpUriRequestBase request = newRequest(method, target, headers);
+        ProviderExchange exchange = new ProviderExchange(request, body, until, watchdog);
+        HttpClientContext context = HttpClientContext.create();
+        long startedAt = System.nanoTime();
+        watchdog.watch(exchange);
+        try {
+          exchange.accept(http.executeOpen(host, request, context));
+          return exchange;
+        } catch (IOException | IllegalStateException e) {
+          // The library throws IllegalStateException if it is aborted while it connects.
+          exchange.close();
+          if (EgressGuard.isDenial(e)) {
+            throw CallException.failed("authorization", 403, String.valueOf(e.getMessage()))
+                .withCode(ErrorCode.EGRESS_DENIED);
+          }
+          if (!first || exchange.isAborted() || !wasStale(context, startedAt)) {
+            throw exchange.explain(e instanceof IOException it ? it : new IOException(e));
+          }
+          // The other idle connections have probably been closed as well.
+          pool.closeIdle(TimeValue.ZERO_MILLISECONDS);
+        } catch (RuntimeException e) {
+          exchange.close();
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static HttpUriRequestBase newRequest(
+      String method, URI target, Map<String, String> headers) {
+    HttpUriRequestBase request = new HttpUriRequestBase(method, target);
+    if (target.getRawUserInfo() != null) {
+      request.setAuthority(new URIAuthority(target.getHost(), target.getPort()));
+    }
+    request.addHeader("Accept", "application/json");
+    if (!method.equals("GET")) {
+      request.addHeader("Content-Type", "application/json");
+    }
+    headers.forEach(request::setHeader);
+    return request;
+  }
+
+  /** Returns whether a connection from the pool failed at once, because its peer had closed it. */
+  private static boolean wasStale(HttpClientContext context, long startedAt) {
+    EndpointDetails connection = context.getEndpointDetails();
+    return connection != null
+        && connection.getResponseCount() > 0
+        && System.nanoTime() - startedAt < STALE_WITHIN_NANOS;
+  }
+}
