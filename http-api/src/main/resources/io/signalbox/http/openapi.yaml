@@ -2939,6 +2939,16 @@ components:
         planning: {type: boolean}
         stream: {type: boolean}
         stopLoops: {type: boolean}
+        modelOptions:
+          type: object
+          description: The options of the agent's model calls. An absent option leaves the provider's default in force.
+          additionalProperties: false
+          properties:
+            reasoningEffort: {enum: [none, minimal, low, medium, high, xhigh, max]}
+            reasoningTokens: {type: integer, minimum: 0, maximum: 1000000}
+            temperature: {type: number, minimum: 0, maximum: 2}
+            topP: {type: number, minimum: 0, maximum: 1}
+            promptCaching: {type: boolean, default: true}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     AgentPage:
       type: object

@@ -295,6 +295,10 @@ public enum ErrorCode {
       "Read the detail. Retry, or add a fallback model."),
   MODEL_REFUSED(
       Category.CALLS, "The model declined to answer.", "Change the prompt, or use another model."),
+  PROVIDER_QUOTA_EXHAUSTED(
+      Category.CALLS,
+      "The account at the model provider has no credit or quota left.",
+      "Add credit at the provider, or use another model."),
   STREAM_INTERRUPTED(
       Category.CALLS,
       "The model's response stream broke off after part of it was sent.",

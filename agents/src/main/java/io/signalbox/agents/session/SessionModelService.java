@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
@@ -93,9 +94,12 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
           .withCode(
               refusal.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));
     }
+    // The provider may bill a call that timed out, so it counts as a call and is not retried.
     return cause instanceof TimeoutException
         ? new ModelAnswer.Failed(
-                504, "There was no answer from the model within " + settings.modelTimeout() + ".")
+                504,
+                "There was no answer from the model within " + settings.modelTimeout() + ".",
+                new Usage(1, 0, 0, 0))
             .withCode(ErrorCode.TIMEOUT)
         : new ModelAnswer.Failed(500, "The model call failed unexpectedly: " + cause)
             .withCode(ErrorCode.INTERNAL_ERROR);

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param planning whether it writes a plan before it starts work
  * @param stream whether its model streams responses
  * @param stopLoops whether repeated calls that yield nothing new are also refused outside crews
+ * @param modelOptions the options of its model calls, such as the reasoning effort
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AgentCapabilities(
@@ -36,7 +37,8 @@ public record AgentCapabilities(
     Optional<String> whenBusy,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean planning,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
+    Optional<AgentModelOptions> modelOptions) {
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
   public static final AgentCapabilities NONE =
       new AgentCapabilities(
@@ -52,7 +54,8 @@ public record AgentCapabilities(
           Optional.empty(),
           false,
           false,
-          false);
+          false,
+          Optional.empty());
 
   public AgentCapabilities {
     fallbacks = List.copyOf(fallbacks);

@@ -138,7 +138,13 @@ public sealed interface ModelAnswer extends Sent {
 
     /** Returns whether a retry may succeed. A call that was already billed is never retried. */
     public boolean retryable() {
-      return drew.isEmpty() && (status == 408 || status == 429 || status >= 500);
+      return drew.isEmpty() && mayPass();
+    }
+
+    /** Returns whether the cause of the failure may pass by itself. */
+    public boolean mayPass() {
+      return (status == 408 || status == 429 || status >= 500)
+          && !code.equals(ErrorCode.PROVIDER_QUOTA_EXHAUSTED.asField());
     }
 
     @Override

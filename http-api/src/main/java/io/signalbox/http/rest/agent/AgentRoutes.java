@@ -19,6 +19,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
+import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -181,7 +182,21 @@ public final class AgentRoutes {
         fields.any("whenBusy").map(_ -> fields.choice("whenBusy", AgentCapabilities.WHEN_BUSY)),
         fields.flag("planning", false),
         fields.flag("stream", false),
-        fields.flag("stopLoops", false));
+        fields.flag("stopLoops", false),
+        fields
+            .object("modelOptions")
+            .map(_ -> parseModelOptions(fields.nestedObject("modelOptions"))));
+  }
+
+  private static AgentModelOptions parseModelOptions(JsonFieldReader options) {
+    return new AgentModelOptions(
+        options
+            .any("reasoningEffort")
+            .map(_ -> options.choice("reasoningEffort", AgentModelOptions.EFFORTS)),
+        optionalInteger(options, "reasoningTokens", 0, 1_000_000),
+        options.number("temperature", 0, 2),
+        options.number("topP", 0, 1),
+        options.any("promptCaching").map(_ -> options.flag("promptCaching", true)));
   }
 
   private static List<String> validatedList(
