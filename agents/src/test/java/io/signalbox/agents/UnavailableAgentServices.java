@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
 
 /** Reports conversations and memory as unavailable, for tests without a database. */
@@ -17,7 +18,8 @@ public final class UnavailableAgentServices {
           away(SessionJournalReader.class),
           away(MemoryService.class),
           away(KnowledgeService.class),
-          away(A2aPushConfigStore.class));
+          away(A2aPushConfigStore.class),
+          away(ThreadStore.class));
 
   private UnavailableAgentServices() {}
 

@@ -13,6 +13,7 @@ import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
 import java.net.URI;
 import java.time.Duration;
@@ -25,8 +26,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Starts the services that agents and people share: conversations, memory and knowledge. They need
- * only the database, so they start before the agents module.
+ * Starts the services that agents and people share: conversations, memory, knowledge and threads.
+ * They need only the database, so they start before the agents module.
  */
 public final class SharedServicesModule {
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(2);
@@ -52,6 +53,8 @@ public final class SharedServicesModule {
     PostgresMemoryStore memories = new PostgresMemoryStore(database, keys, embeddings, settings);
     KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);
     JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher);
+    PostgresThreadStore threads = new PostgresThreadStore(database, keys);
+    scheduleMaintenance(system, "threads", threads::runMaintenance);
     scheduleMaintenance(system, "memories", memories::runMaintenance);
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
       scheduleMaintenance(system, "pushes", pushes::sendDue);
@@ -65,7 +68,8 @@ public final class SharedServicesModule {
         new JdbcSessionJournals(database, keys),
         memories,
         libraries,
-        pushes);
+        pushes,
+        threads);
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

@@ -4,6 +4,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.thread.ThreadStore;
 
 /** The services that hold the data which agents and people share across messages. */
 public record SharedAgentServices(
@@ -11,4 +12,5 @@ public record SharedAgentServices(
     SessionJournalReader journals,
     MemoryService memories,
     KnowledgeService knowledge,
-    A2aPushConfigStore pushes) {}
+    A2aPushConfigStore pushes,
+    ThreadStore threads) {}

@@ -1,0 +1,5 @@
+/** Tests of the thread store against PostgreSQL. */
+@NullMarked
+package io.signalbox.boot.thread;
+
+import org.jspecify.annotations.NullMarked;

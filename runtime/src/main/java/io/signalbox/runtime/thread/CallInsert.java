@@ -1,0 +1,159 @@
+package io.signalbox.runtime.thread;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The statement that adds calls to the log and to the usage totals. Only rows that are new to the
+ * log are counted. It rejects a call whose response was encoded for an outdated thread, and drops
+ * the body of a response whose request has been removed.
+ */
+final class CallInsert {
+  private static final int SHARD = ThreadLocalRandom.current().nextInt(64);
+  private static final String COPIED =
+      """
+      started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
+      output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
+      request, response_key, id, tenant, run, caller, namespace, agent, api, requested_model, model,
+      error_code, tags, client_keys
+      """;
+  private static final ColumnArrays.Layout CALLS =
+      ColumnArrays.Layout.of(
+          """
+          n integer, started_at timestamptz, cost_micros bigint, input_tokens integer,
+          cached_tokens integer, cache_write_tokens integer, long_write_tokens integer,
+          output_tokens integer, reasoning_tokens integer, latency_ms integer,
+          first_token_ms integer, status smallint, passthrough boolean, thread uuid, request uuid,
+          response_key uuid, id text, tenant text, run text, caller text, namespace text,
+          agent text, api text, requested_model text, model text, error_code text, tags jsonb,
+          client_keys uuid[], generation bigint, response bytea
+          """);
+
+  static final String SQL =
+      """
+      with accepted as materialized (
+          select * from (%1$s) c
+          where c.generation is null or (select true from model_thread t
+            where t.id = c.thread and t.generation = c.generation for share skip locked)),
+        logged as (insert into model_call (%2$s, response)
+          select %2$s, case when response is not null and (select true from model_request r
+            where r.thread = c.thread and r.digest = c.request limit 1) then response end
+          from accepted c on conflict do nothing
+          returning tenant, started_at, caller, namespace, agent, model, tags, cost_micros,
+            input_tokens, cached_tokens, cache_write_tokens, output_tokens, reasoning_tokens),
+        counted as (insert into model_usage as u
+          select tenant, cast(started_at at time zone 'UTC' as date),
+            cast(encode(substr(sha256(convert_to(
+              cast(row(caller, namespace, agent, model, tags) as text), 'UTF8')), 1, 16), 'hex') as uuid),
+            %3$d, caller, namespace, agent, model, tags, count(*),
+            count(*) filter (where cost_micros is null and input_tokens + output_tokens > 0),
+            sum(input_tokens), sum(cached_tokens), sum(cache_write_tokens), sum(output_tokens),
+            sum(reasoning_tokens), coalesce(sum(cost_micros), 0)
+          from logged group by 1, 2, caller, namespace, agent, model, tags order by 1, 2, 3
+          on conflict (tenant, day, dimensions, shard) do update set calls = u.calls + excluded.calls,
+            unpriced_calls = u.unpriced_calls + excluded.unpriced_calls,
+            input_tokens = u.input_tokens + excluded.input_tokens,
+            cached_tokens = u.cached_tokens + excluded.cached_tokens,
+            cache_write_tokens = u.cache_write_tokens + excluded.cache_write_tokens,
+            output_tokens = u.output_tokens + excluded.output_tokens,
+            reasoning_tokens = u.reasoning_tokens + excluded.reasoning_tokens,
+            cost_micros = u.cost_micros + excluded.cost_micros)
+      select n from accepted
+      """
+          .formatted(CALLS.query(), COPIED, SHARD);
+
+  private final ColumnArrays calls = new ColumnArrays(CALLS);
+
+  static UUID responseKey(String tenant, String thread, String responseId) {
+    return ThreadDigests.of(tenant, thread, responseId);
+  }
+
+  static UUID clientKey(String tenant, String caller, String clientId) {
+    return ThreadDigests.of(tenant, caller, clientId);
+  }
+
+  void add(int number, ThreadWrite.CallRows rows) {
+    for (int i = 0; i < rows.attempts().size(); i++) {
+      boolean isLast = i == rows.attempts().size() - 1;
+      add(
+          number,
+          rows.attempts().get(i),
+          rows.response().filter(_ -> isLast),
+          rows.body().map(it -> it.thread().generation()),
+          rows.body().filter(_ -> isLast).map(ThreadWrite.EncodedBody::content));
+    }
+  }
+
+  private void add(
+      int number,
+      ModelCallRecord call,
+      Optional<ThreadStore.Response> response,
+      Optional<Long> generation,
+      Optional<byte[]> body) {
+    ModelCallRecord.Origin origin = call.origin();
+    TokenUsage usage = call.usage();
+    Optional<UUID> thread = call.request().flatMap(it -> ThreadDigests.parse(it.thread()));
+    ObjectNode tags = Json.object();
+    origin
+        .tags()
+        .forEach(
+            (name, value) -> tags.put(ColumnArrays.storable(name), ColumnArrays.storable(value)));
+    calls.add(
+        number,
+        call.result().startedAt(),
+        call.costMicros(),
+        usage.input(),
+        usage.cachedInput(),
+        usage.cacheWrite(),
+        usage.cacheWriteLong(),
+        usage.output(),
+        usage.reasoning(),
+        millis(call.result().latency()),
+        call.result().firstToken().map(CallInsert::millis),
+        Math.clamp(call.result().status(), 0, 999),
+        call.result().passthrough(),
+        thread,
+        call.request().flatMap(it -> ThreadDigests.parse(it.digest())),
+        response.flatMap(
+            it -> call.request().map(to -> responseKey(origin.tenant(), to.thread(), it.id()))),
+        call.id(),
+        origin.tenant(),
+        origin.run(),
+        origin.caller(),
+        origin.namespace(),
+        origin.agent(),
+        call.api().id(),
+        origin.requestedModel(),
+        call.model(),
+        call.result().errorCode(),
+        tags.isEmpty() ? "{}" : tags,
+        response
+            .map(ThreadStore.Response::clientIds)
+            .filter(ids -> !ids.isEmpty())
+            .map(ids -> ids.stream().map(id -> clientKey(origin.tenant(), origin.caller(), id)))
+            .map(ColumnArrays::literal),
+        generation.filter(_ -> thread.isPresent()),
+        body);
+  }
+
+  private static int millis(Duration duration) {
+    return Math.clamp(duration.toMillis(), 0, Integer.MAX_VALUE);
+  }
+
+  boolean isEmpty() {
+    return calls.isEmpty();
+  }
+
+  int bind(PreparedStatement statement, int first) throws SQLException {
+    return calls.bind(statement, first);
+  }
+}

@@ -1,0 +1,62 @@
+package io.signalbox.runtime.thread;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * A request with the digest of each block. A block's digest covers its thread, its part and all
+ * blocks before it.
+ *
+ * @param kept false if only fingerprints are stored; such a request shares no block with others
+ * @param digest covers the whole request
+ */
+record ChainedRequest(
+    SplitRequest request, boolean kept, Map<RequestPart, List<UUID>> chains, UUID digest) {
+
+  static ChainedRequest of(UUID thread, SplitRequest request, boolean kept) {
+    MessageDigest hash = ThreadDigests.sha256();
+    Map<RequestPart, List<UUID>> chains = new EnumMap<>(RequestPart.class);
+    ByteArrayOutputStream ends = new ByteArrayOutputStream();
+    for (RequestPart part : RequestPart.values()) {
+      byte[] previous =
+          ByteBuffer.allocate(hash.getDigestLength())
+              .put(ThreadDigests.concatenate(List.of(thread)))
+              .put((byte) part.index())
+              .put((byte) (kept ? 1 : 0))
+              .array();
+      List<UUID> chain = new ArrayList<>();
+      for (RequestBlock block : request.blocks(part)) {
+        hash.update(previous);
+        hash.update(block.source(), block.start(), block.length());
+        previous = hash.digest();
+        chain.add(ThreadDigests.read(previous, 0));
+      }
+      chains.put(part, chain);
+      ends.writeBytes(previous);
+    }
+    hash.update(ends.toByteArray());
+    return new ChainedRequest(request, kept, chains, ThreadDigests.finish(hash));
+  }
+
+  List<UUID> chain(RequestPart part) {
+    return chains.getOrDefault(part, List.of());
+  }
+
+  /** Returns what is stored of a part's blocks from an index on. */
+  List<RequestBlock> storedBlocks(RequestPart part, int from) {
+    List<RequestBlock> blocks = request.blocks(part).subList(from, chain(part).size());
+    if (kept) {
+      return blocks;
+    }
+    return blocks.stream()
+        .map(it -> part == RequestPart.ENVELOPE ? digest : BlockFingerprint.of(it))
+        .map(it -> RequestBlock.of(ThreadDigests.concatenate(List.of(it))))
+        .toList();
+  }
+}

@@ -1,0 +1,298 @@
+package io.signalbox.runtime.thread;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores threads in PostgreSQL. A write is planned from this node's cache and checked by the
+ * statement that commits it. If the cache was incomplete or out of date, the write is planned again
+ * from the database. A request therefore never refers to content that another node has removed.
+ */
+public final class PostgresThreadStore implements ThreadStore {
+  private static final Logger log = LoggerFactory.getLogger(PostgresThreadStore.class);
+
+  /** A write is rejected only when another write or a removal in its thread has succeeded. */
+  private static final int MAX_ATTEMPTS = 64;
+
+  private final Database database;
+  private final ContentKeyStore keys;
+  private final ThreadWriter writer;
+  private final ThreadCache cache = new ThreadCache();
+
+  public PostgresThreadStore(Database database, ContentKeyStore keys) {
+    this.database = database;
+    this.keys = keys;
+    this.writer = new ThreadWriter(database, keys);
+  }
+
+  /** Forgets the keys of idle threads. */
+  public void runMaintenance() {
+    cache.expire();
+  }
+
+  @Override
+  public Receipt store(Submission submission) {
+    SplitRequest split = SplitRequest.of(submission.request());
+    ThreadIdentity identity = identify(submission, split);
+    ChainedRequest request = ChainedRequest.of(identity.id(), split, submission.keepContent());
+    RunId run = submission.run();
+    Optional<ThreadWrite> planned =
+        cache
+            .find(identity.id())
+            .<ThreadWrite>map(
+                thread ->
+                    ThreadWrite.RequestRows.plan(
+                        identity,
+                        thread,
+                        false,
+                        run,
+                        request,
+                        part -> cache.findPrefix(thread, request.chain(part))))
+            .or(
+                () ->
+                    identity.isOpening()
+                        ? Optional.of(planNewThread(identity, run, request))
+                        : Optional.empty());
+    return new Receipt(
+        new StoredRequest(
+            ThreadDigests.format(identity.id()), ThreadDigests.format(request.digest())),
+        commit(planned, connection -> planFromDatabase(connection, identity, run, request)));
+  }
+
+  private ThreadIdentity identify(Submission submission, SplitRequest split) {
+    String tenant = submission.run().tenant();
+    String caller = submission.caller();
+    if (submission.threadName().isPresent()) {
+      return ThreadIdentity.named(tenant, caller, submission.threadName().get());
+    }
+    JsonNode previous = submission.request().body().field("previous_response_id");
+    return Optional.ofNullable(previous.textValue())
+        .flatMap(id -> database.callOrRefuse(it -> findCall(it, tenant, caller, id)))
+        .flatMap(ModelCallRecord::request)
+        .flatMap(it -> ThreadDigests.parse(it.thread()))
+        .map(id -> new ThreadIdentity(id, tenant, caller, Optional.empty(), false))
+        .orElseGet(() -> ThreadIdentity.unnamed(tenant, caller, split));
+  }
+
+  private ThreadWrite planNewThread(ThreadIdentity identity, RunId run, ChainedRequest request) {
+    ThreadVersion thread = ThreadVersion.create(identity.id(), keys);
+    return ThreadWrite.RequestRows.plan(
+        identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
+  }
+
+  /** Looks up what is stored. The content is encoded later, when no connection is held. */
+  private Supplier<ThreadWrite> planFromDatabase(
+      Connection connection, ThreadIdentity identity, RunId run, ChainedRequest request)
+      throws SQLException {
+    Sql.forceCustomPlans(connection);
+    Optional<ThreadVersion> thread = ThreadVersion.load(connection, keys, identity.id());
+    if (thread.isEmpty()) {
+      return () -> planNewThread(identity, run, request);
+    }
+    ThreadContentReader reader = new ThreadContentReader(connection, thread.get());
+    List<ThreadCache.StoredPrefix> stored = new ArrayList<>();
+    for (RequestPart part : RequestPart.values()) {
+      stored.add(reader.findPrefix(request.chain(part), cache));
+    }
+    return () ->
+        ThreadWrite.RequestRows.plan(
+            identity, thread.get(), false, run, request, part -> stored.get(part.index()));
+  }
+
+  @Override
+  public CompletionStage<?> record(List<ModelCallRecord> attempts, Optional<Response> response) {
+    if (attempts.isEmpty()) {
+      return CompletableFuture.completedStage(true);
+    }
+    Optional<byte[]> body = response.flatMap(Response::body);
+    Optional<UUID> thread =
+        body.flatMap(_ -> attempts.getLast().request())
+            .flatMap(it -> ThreadDigests.parse(it.thread()));
+    Function<Optional<ThreadVersion>, ThreadWrite> plan =
+        version ->
+            new ThreadWrite.CallRows(
+                attempts, response, version.map(it -> encode(it, body.orElseThrow())));
+    if (thread.isEmpty()) {
+      ThreadWrite write = plan.apply(Optional.empty());
+      return commit(Optional.of(write), _ -> () -> write);
+    }
+    return commit(
+        cache.find(thread.get()).map(it -> plan.apply(Optional.of(it))),
+        connection -> {
+          Optional<ThreadVersion> version = ThreadVersion.load(connection, keys, thread.get());
+          return () -> plan.apply(version);
+        });
+  }
+
+  private static ThreadWrite.EncodedBody encode(ThreadVersion thread, byte[] body) {
+    return new ThreadWrite.EncodedBody(
+        thread, SegmentCodec.encode(List.of(RequestBlock.of(body)), thread.cipher()));
+  }
+
+  /** Commits a write, which is planned from the database if there is no plan or it is rejected. */
+  private CompletionStage<Boolean> commit(
+      Optional<ThreadWrite> planned, Database.Work<Supplier<ThreadWrite>> planner) {
+    return planned
+        .map(this::submit)
+        .orElseGet(() -> CompletableFuture.completedStage(false))
+        .thenCompose(accepted -> retryUnless(accepted, planner, 1))
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(refusal(failure)));
+  }
+
+  private CompletionStage<Boolean> retryUnless(
+      boolean accepted, Database.Work<Supplier<ThreadWrite>> planner, int attempt) {
+    if (accepted) {
+      return CompletableFuture.completedStage(true);
+    }
+    if (attempt > MAX_ATTEMPTS) {
+      throw new RejectedExecutionException("Too many calls are changing this thread at once.");
+    }
+    return database
+        .call(planner)
+        .thenComposeAsync(plan -> submit(plan.get()), database.threads())
+        .thenCompose(result -> retryUnless(result, planner, attempt + 1));
+  }
+
+  private CompletionStage<Boolean> submit(ThreadWrite write) {
+    return writer
+        .submit(write)
+        .thenApply(
+            accepted -> {
+              if (accepted && write instanceof ThreadWrite.RequestRows rows) {
+                rows.segments()
+                    .forEach(it -> cache.putSegment(rows.thread(), it.id(), it.digests()));
+                cache.put(rows.thread());
+              }
+              return accepted;
+            });
+  }
+
+  private static Throwable refusal(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof RejectedExecutionException) {
+      return RefusalException.busy(cause.getMessage() + " Retry later.");
+    }
+    if (cause instanceof SQLException) {
+      log.warn("A model call could not be stored: {}", cause.toString());
+      return RefusalException.busy("The database is unreachable. Retry later.")
+          .withCode(ErrorCode.DATABASE_UNAVAILABLE);
+    }
+    return cause;
+  }
+
+  @Override
+  public Optional<ClientRequest> loadRequest(
+      String tenant, String caller, StoredRequest reference) {
+    return database.callOrRefuse(connection -> loadRequest(connection, tenant, caller, reference));
+  }
+
+  private Optional<ClientRequest> loadRequest(
+      Connection connection, String tenant, String caller, StoredRequest reference)
+      throws SQLException {
+    Optional<UUID> thread = ThreadDigests.parse(reference.thread());
+    Optional<UUID> digest = ThreadDigests.parse(reference.digest());
+    if (thread.isEmpty()
+        || digest.isEmpty()
+        || Sql.query(
+                connection,
+                "select 1 from model_thread where id = ? and tenant = ? and caller = ?",
+                _ -> true,
+                thread.get(),
+                tenant,
+                ColumnArrays.storable(caller))
+            .isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ThreadContentReader> reader = ThreadContentReader.open(connection, keys, thread.get());
+    return reader.isEmpty() ? Optional.empty() : reader.get().loadRequest(digest.get());
+  }
+
+  @Override
+  public Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
+    return database.callOrRefuse(
+        connection -> {
+          Sql.forceCustomPlans(connection);
+          List<ModelCallRecord> calls =
+              Sql.query(
+                  connection,
+                  "select %s from model_call where response_key = ? order by started_at desc limit 1"
+                      .formatted(ModelCallRows.COLUMNS),
+                  ModelCallRows::read,
+                  CallInsert.responseKey(tenant, thread, responseId));
+          return calls.isEmpty() ? Optional.empty() : loadResponse(connection, calls.getFirst());
+        });
+  }
+
+  private Optional<JsonNode> loadResponse(Connection connection, ModelCallRecord call)
+      throws SQLException {
+    Optional<UUID> thread = call.request().flatMap(it -> ThreadDigests.parse(it.thread()));
+    Optional<ThreadContentReader> reader =
+        thread.isEmpty()
+            ? Optional.empty()
+            : ThreadContentReader.open(connection, keys, thread.get());
+    return reader.isEmpty()
+        ? Optional.empty()
+        : ModelCallRows.loadResponse(connection, call).flatMap(reader.get()::decodeResponse);
+  }
+
+  @Override
+  public Optional<PastCall> findByClientId(String tenant, String caller, String clientId) {
+    return database.callOrRefuse(
+        connection -> {
+          Optional<ModelCallRecord> call = findCall(connection, tenant, caller, clientId);
+          if (call.isEmpty()) {
+            return Optional.empty();
+          }
+          Optional<StoredRequest> request = call.get().request();
+          return Optional.of(
+              new PastCall(
+                  call.get(),
+                  request.isEmpty()
+                      ? Optional.empty()
+                      : loadRequest(connection, tenant, caller, request.get()),
+                  loadResponse(connection, call.get())));
+        });
+  }
+
+  private static Optional<ModelCallRecord> findCall(
+      Connection connection, String tenant, String caller, String clientId) throws SQLException {
+    Sql.forceCustomPlans(connection);
+    return Sql.query(
+            connection,
+            """
+            select %s from model_call where client_keys @> array[cast(? as uuid)]
+            order by started_at desc limit 1
+            """
+                .formatted(ModelCallRows.COLUMNS),
+            ModelCallRows::read,
+            CallInsert.clientKey(tenant, caller, clientId))
+        .stream()
+        .findFirst();
+  }
+}

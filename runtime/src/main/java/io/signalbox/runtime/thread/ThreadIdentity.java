@@ -1,0 +1,48 @@
+package io.signalbox.runtime.thread;
+
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Identifies the thread of a request. Every node derives the same id without a lookup: from the
+ * thread's name, or else from the messages before the model's first turn, which every later request
+ * of the conversation repeats. The system prompt and the tools may change within a thread.
+ *
+ * @param isOpening true if the request continues nothing, so that its thread is probably new
+ */
+record ThreadIdentity(
+    UUID id, String tenant, String caller, Optional<String> name, boolean isOpening) {
+
+  static ThreadIdentity named(String tenant, String caller, String name) {
+    UUID id = ThreadDigests.of("named", tenant, caller, name);
+    return new ThreadIdentity(id, tenant, caller, Optional.of(name), false);
+  }
+
+  static ThreadIdentity unnamed(String tenant, String caller, SplitRequest request) {
+    MessageDigest hash = ThreadDigests.sha256();
+    List.of("unnamed", tenant, caller).forEach(it -> ThreadDigests.add(hash, it));
+    List<RequestBlock> messages = request.blocks(RequestPart.MESSAGES);
+    if (messages.isEmpty()) {
+      RequestBlock envelope = request.blocks(RequestPart.ENVELOPE).getFirst();
+      hash.update(envelope.source(), envelope.start(), envelope.length());
+    }
+    boolean userSpoke = false;
+    boolean isOpening = true;
+    for (RequestBlock message : messages) {
+      String role = message.role();
+      if (SplitRequest.isSystemRole(role)) {
+        continue;
+      }
+      if (userSpoke && !role.equals("user")) {
+        isOpening = false;
+        break;
+      }
+      userSpoke = role.equals("user");
+      hash.update(ThreadDigests.concatenate(List.of(BlockFingerprint.of(message))));
+    }
+    return new ThreadIdentity(
+        ThreadDigests.finish(hash), tenant, caller, Optional.empty(), isOpening);
+  }
+}

@@ -1,0 +1,92 @@
+package io.signalbox.runtime.thread;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Rows that are committed together or not at all. They are ready to send. */
+@SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
+sealed interface ThreadWrite {
+  /** Returns the size of the content. */
+  long bytes();
+
+  /** A row of {@code model_segment}. */
+  record NewSegment(UUID id, Optional<UUID> parent, int position, byte[] digests, byte[] content) {}
+
+  /**
+   * A request with the segments that its thread lacks.
+   *
+   * @param isNew whether the thread is to be created
+   */
+  record RequestRows(
+      ThreadIdentity identity,
+      ThreadVersion thread,
+      boolean isNew,
+      RunId run,
+      RequestHeads request,
+      List<NewSegment> segments)
+      implements ThreadWrite {
+    @Override
+    public long bytes() {
+      return segments.stream().mapToLong(it -> it.content().length).sum();
+    }
+
+    /** Plans the rows that continue the stored prefix of each part. */
+    static RequestRows plan(
+        ThreadIdentity identity,
+        ThreadVersion thread,
+        boolean isNew,
+        RunId run,
+        ChainedRequest request,
+        Function<RequestPart, ThreadCache.StoredPrefix> stored) {
+      List<NewSegment> segments = new ArrayList<>();
+      Map<RequestPart, RequestHeads.Head> heads = new EnumMap<>(RequestPart.class);
+      for (RequestPart part : RequestPart.values()) {
+        List<UUID> chain = request.chain(part);
+        ThreadCache.StoredPrefix prefix = stored.apply(part);
+        int from = prefix.length();
+        Optional<UUID> head = prefix.segment();
+        if (from < chain.size()) {
+          segments.add(
+              new NewSegment(
+                  chain.get(from),
+                  head,
+                  from,
+                  ThreadDigests.concatenate(chain.subList(from + 1, chain.size())),
+                  SegmentCodec.encode(request.storedBlocks(part, from), thread.cipher())));
+          head = Optional.of(chain.get(from));
+        }
+        head.ifPresent(it -> heads.put(part, new RequestHeads.Head(it, chain.size())));
+      }
+      return new RequestRows(
+          identity,
+          thread,
+          isNew,
+          run,
+          new RequestHeads(request.digest(), request.kept(), heads),
+          segments);
+    }
+  }
+
+  /** A response body that is encoded for one version of its thread. */
+  record EncodedBody(ThreadVersion thread, byte[] content) {}
+
+  /** The attempts of one call, the last of which has the response. */
+  record CallRows(
+      List<ModelCallRecord> attempts,
+      Optional<ThreadStore.Response> response,
+      Optional<EncodedBody> body)
+      implements ThreadWrite {
+    @Override
+    public long bytes() {
+      return body.map(it -> it.content().length).orElse(0);
+    }
+  }
+}

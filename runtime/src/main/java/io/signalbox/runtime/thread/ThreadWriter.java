@@ -1,0 +1,107 @@
+package io.signalbox.runtime.thread;
+
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.StatementBatcher;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Commits all waiting writes in one round trip and one transaction (group commit). A large write
+ * uses a connection of its own, so that small ones do not wait for it.
+ */
+final class ThreadWriter {
+  private static final StatementBatcher.Limits LIMITS = new StatementBatcher.Limits(1, 128, 20_000);
+  private static final int LARGE_BYTES = 256 << 10;
+  private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  /** A unique violation and a deadlock both mean that another node wrote the same rows. */
+  private static final Set<String> RACE_STATES = Set.of("23505", "40P01");
+
+  /** Each statement is planned once, and its plan must stay good while the tables grow. */
+  private static final String PLAN_WITH_INDEXES =
+      "select set_config('enable_seqscan', 'off', true),"
+          + " set_config('plan_cache_mode', 'force_generic_plan', true);";
+
+  private static final String REQUESTS = PLAN_WITH_INDEXES + RequestInsert.SQL;
+  private static final String CALLS = PLAN_WITH_INDEXES + CallInsert.SQL;
+  private static final String BOTH = REQUESTS + ";" + CallInsert.SQL;
+
+  private final Database database;
+  private final ContentKeyStore keys;
+  private final StatementBatcher<ThreadWrite, Boolean> batcher;
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  ThreadWriter(Database database, ContentKeyStore keys) {
+    this.database = database;
+    this.keys = keys;
+    this.batcher =
+        new StatementBatcher<>(
+            database.pool()::getConnection,
+            StatementBatcher.threads("threads", LIMITS.lanes()),
+            LIMITS,
+            this::execute);
+  }
+
+  /** Returns true after the commit, or false if the write was based on an outdated view. */
+  CompletionStage<Boolean> submit(ThreadWrite write) {
+    long bytes = write.bytes();
+    if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES) {
+      waitingBytes.addAndGet(-bytes);
+      return CompletableFuture.failedStage(
+          new RejectedExecutionException(
+              "More than " + MAX_WAITING_BYTES + " bytes are waiting for the database."));
+    }
+    CompletionStage<Boolean> accepted =
+        bytes < LARGE_BYTES
+            ? batcher.submit(write)
+            : database.call(connection -> execute(connection, List.of(write)).getFirst());
+    return accepted.whenComplete((_, _) -> waitingBytes.addAndGet(-bytes));
+  }
+
+  private List<Boolean> execute(Connection connection, List<ThreadWrite> writes)
+      throws SQLException {
+    RequestInsert requests = new RequestInsert(keys);
+    CallInsert calls = new CallInsert();
+    for (int i = 0; i < writes.size(); i++) {
+      switch (writes.get(i)) {
+        case ThreadWrite.RequestRows rows -> requests.add(i, rows);
+        case ThreadWrite.CallRows rows -> calls.add(i, rows);
+      }
+    }
+    List<Boolean> accepted = new ArrayList<>(Collections.nCopies(writes.size(), false));
+    String sql = requests.isEmpty() ? CALLS : calls.isEmpty() ? REQUESTS : BOTH;
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      int next = requests.isEmpty() ? 1 : requests.bind(statement, 1);
+      if (!calls.isEmpty()) {
+        calls.bind(statement, next);
+      }
+      statement.execute();
+      while (statement.getMoreResults()) {
+        try (ResultSet rows = statement.getResultSet()) {
+          while (rows.next()) {
+            accepted.set(rows.getInt(1), true);
+          }
+        }
+      }
+    } catch (SQLException e) {
+      if (!RACE_STATES.contains(String.valueOf(e.getSQLState()))) {
+        throw e;
+      }
+      if (!connection.getAutoCommit()) {
+        connection.rollback();
+      }
+    }
+    return accepted;
+  }
+}
