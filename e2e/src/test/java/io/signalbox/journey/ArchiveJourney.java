@@ -14,6 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +159,35 @@ class ArchiveJourney {
     finish("waits");
     assertThat(places("waits")).containsOnlyKeys("event_journal_live");
     assertThat(verdict().path("valid").asBoolean()).as(verdict().toString()).isTrue();
+  }
+
+  /** The runs of this gateway are passivated much sooner than a slow journal answers. */
+  @Test
+  void aRunIsNotPassivatedWhileItReadsAJournalForAForkOrAMigration() throws Exception {
+    client.start("slow", "id: source\ninput: {name: source}");
+    client.waiting("source", "approval");
+    AtomicBoolean slow = new AtomicBoolean(true);
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> locking = executor.submit(() -> delayJournalQueries(slow));
+      try {
+        client.post("/v1/runs/source/fork", "{atSeq: 1}").expect(201);
+        client.post("/v1/runs/source/migrate", "{workflowVersion: '1.0.0'}").expect(200);
+      } finally {
+        slow.set(false);
+      }
+      locking.get();
+    }
+  }
+
+  /** Locks the journal again and again, so that each query waits for up to 200 ms. */
+  private static boolean delayJournalQueries(AtomicBoolean enabled) throws SQLException {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database());
+        Statement statement = connection.createStatement()) {
+      while (enabled.get()) {
+        statement.execute("begin; lock table only event_journal; select pg_sleep(0.2); commit");
+      }
+    }
+    return true;
   }
 
   @Test

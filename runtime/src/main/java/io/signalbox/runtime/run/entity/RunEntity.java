@@ -548,9 +548,12 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onStop(RunState state) {
-    if ((queue.hasWaitingCallers() || phase.hasPendingReplies()) && passivation.tryPostponeStop()) {
+    boolean owesReplies =
+        queue.hasWaitingCallers() || phase.hasPendingReplies() || responder.isReadInProgress();
+    if (owesReplies && passivation.tryPostponeStop()) {
       return Effect().noReply();
     }
+    responder.abandonReads();
     List<RunCommand.Performed> remaining = unjournalled.close();
     if (!passivation.wasRequested()
         && isActive(state)
@@ -829,9 +832,11 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> migrate(
       PersistedRun persisted, RunCommand.Migrate request, RunMigrator.Step step) {
+    responder.onReadEnded(request.replyTo());
     return switch (step) {
       case RunMigrator.Step.Refuse(Refusal refusal) -> refuse(request.replyTo(), refusal);
       case RunMigrator.Step.Await await -> {
+        responder.onReadStarted(request.replyTo());
         context.pipeToSelf(
             await.check(),
             (checked, failure) ->
@@ -866,12 +871,14 @@ public final class RunEntity
   /** Takes the next step of a fork. Another request can take the run's id between any two steps. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> fork(
       PersistedRun persisted, RunCommand.Fork request, Supplier<RunForker.Step> nextStep) {
+    responder.onReadEnded(request.replyTo());
     if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
       return refuse(request.replyTo(), RunForker.idConflict());
     }
     return switch (nextStep.get()) {
       case RunForker.Step.Refuse(Refusal refusal) -> refuse(request.replyTo(), refusal);
       case RunForker.Step.Await await -> {
+        responder.onReadStarted(request.replyTo());
         context.pipeToSelf(
             await.result(),
             (result, failure) ->
@@ -913,6 +920,7 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onReadFailed(
       ActorRef<RunReply> replyTo, Throwable reason) {
+    responder.onReadEnded(replyTo);
     context.getLog().warn("Run {} could not read a journal or a definition.", run, reason);
     return refuse(
         replyTo,
@@ -983,7 +991,7 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onIdle(RunState state) {
     boolean quiet = passivation.isQuiet();
     passivation.startIdleTimer();
-    if (!quiet || phase.isBatchInProgress()) {
+    if (!quiet || phase.isBatchInProgress() || responder.isReadInProgress()) {
       return Effect().noReply();
     }
     blobCache.clear();
@@ -1006,8 +1014,8 @@ public final class RunEntity
       if (RunMemoryMonitor.canFault(state)) {
         queue.add(reason);
       }
-    } else if (phase.isBatchInProgress() || !queue.isEmpty()) {
-      // The batch in progress determines which case applies.
+    } else if (phase.isBatchInProgress() || !queue.isEmpty() || responder.isReadInProgress()) {
+      // The work in progress determines which case applies.
       timers.startSingleTimer(
           EVICT_TIMER, new InternalRunCommand.Evicted(reason), EVICT_RETRY_INTERVAL);
     } else {

@@ -13,9 +13,12 @@ import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Sends the replies of a run's entity, and holds the callers that wait for the run to settle. */
@@ -25,6 +28,7 @@ final class RunResponder {
   private final int maxWaiters;
   private final int listed;
   private final List<ActorRef<RunReply>> waiters = new ArrayList<>();
+  private final Set<ActorRef<RunReply>> awaitingRead = new HashSet<>();
   private Optional<ActorRef<RunReply>> deferredStarter = Optional.empty();
 
   RunResponder(RunId run, EffectDispatcher dispatcher, int maxWaiters, int listed) {
@@ -140,6 +144,32 @@ final class RunResponder {
       waiters.forEach(waiter -> waiter.tell(viewReply(state)));
       waiters.clear();
     }
+  }
+
+  /** Records that a caller's fork or migration waits for a read outside the actor. */
+  void onReadStarted(ActorRef<RunReply> caller) {
+    awaitingRead.add(caller);
+  }
+
+  void onReadEnded(ActorRef<RunReply> caller) {
+    awaitingRead.remove(caller);
+  }
+
+  /** Returns whether a fork or a migration would be lost if the entity stopped now. */
+  boolean isReadInProgress() {
+    return !awaitingRead.isEmpty();
+  }
+
+  /** Refuses the forks and migrations that a stopping entity cannot finish. None was journalled. */
+  void abandonReads() {
+    RunReply refusal =
+        new RunReply.Refused(
+            new Refusal.TooBusy(
+                "Run %s is being moved or unloaded, so the request had no effect. Retry shortly."
+                    .formatted(run.id()),
+                Duration.ofSeconds(1)));
+    awaitingRead.forEach(caller -> caller.tell(refusal));
+    awaitingRead.clear();
   }
 
   private static boolean hasHeldCall(RunState state) {
