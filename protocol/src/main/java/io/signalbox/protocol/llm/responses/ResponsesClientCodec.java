@@ -1,0 +1,144 @@
+package io.signalbox.protocol.llm.responses;
+
+import static io.signalbox.protocol.llm.responses.ResponsesJson.objects;
+import static io.signalbox.protocol.llm.responses.ResponsesJson.shallowCopy;
+import static io.signalbox.protocol.llm.responses.ResponsesJson.string;
+import static io.signalbox.protocol.llm.responses.ResponsesJson.typed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.wire.ClientCodec;
+import io.signalbox.protocol.llm.wire.ClientTranslation;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Speaks OpenAI's Responses API towards clients. References to earlier responses must have been
+ * replaced by {@link ResponsesHistory#expand} before a request is translated. The validation error
+ * of a refusal points to the top-level field that caused it.
+ */
+public final class ResponsesClientCodec implements ClientCodec {
+  /**
+   * Codex counts only events as activity, not comments. OpenAI's SDKs accept this event anywhere
+   * after the first one, whereas {@code response.in_progress} would reset the output in Node.
+   */
+  private static final String KEEP_ALIVE =
+      ServerSentEvents.typed(typed("keepalive").put("sequence_number", 0));
+
+  private static final ResponseIdentity UNKNOWN_RESPONSE =
+      new ResponseIdentity("pending", "", Instant.EPOCH);
+
+  /** Creates the codec, which has no state. */
+  public ResponsesClientCodec() {}
+
+  @Override
+  public Optional<Integer> maxOutputTokens(RawJson request) {
+    return ResponsesOptions.maxOutputTokens(request.field(ResponsesOptions.MAX_OUTPUT_TOKENS));
+  }
+
+  @Override
+  public RawJson withMaxOutputTokens(RawJson request, int limit) {
+    return request.with(ResponsesOptions.MAX_OUTPUT_TOKENS, IntNode.valueOf(limit));
+  }
+
+  /** A stored prompt can carry tools, so it counts as the hosted tool {@code prompt}. */
+  @Override
+  public Set<String> hostedTools(RawJson request) {
+    return ResponsesHostedTools.find(request);
+  }
+
+  @Override
+  public void removeForeignReasoning(ObjectNode request) {
+    if (request.path("input") instanceof ArrayNode input) {
+      input.removeIf(ResponsesReasoning::isForeign);
+    }
+  }
+
+  @Override
+  public ClientTranslation translate(JsonNode request, TranslationLosses losses) {
+    return translate(request, Optional.empty(), losses);
+  }
+
+  /**
+   * Begins the translation of an expanded request.
+   *
+   * @param previousResponseId the id that the expansion removed, which the response repeats
+   */
+  public ClientTranslation translate(
+      JsonNode request, Optional<String> previousResponseId, TranslationLosses losses) {
+    ResponsesToolset toolset = new ResponsesToolset(losses);
+    ObjectNode echoes = ResponsesEnvelope.echoes(request);
+    previousResponseId.ifPresent(it -> echoes.put("previous_response_id", it));
+    return new ResponsesTranslation(
+        ResponsesInputReader.read(request, toolset, losses), echoes, toolset, losses);
+  }
+
+  @Override
+  public String toEventStream(JsonNode response, RawJson request) {
+    JsonNode complete = withEcho(response, request);
+    ObjectNode empty =
+        shallowCopy(complete)
+            .put("status", "in_progress")
+            .putNull("error")
+            .putNull("incomplete_details")
+            .putNull("usage");
+    empty.putArray("output");
+    ResponsesEventWriter events = new ResponsesEventWriter(true);
+    events.open(empty);
+    int index = 0;
+    for (ObjectNode item : objects(complete, "output")) {
+      events.item(index++, item);
+    }
+    events.lifecycle(
+        switch (string(complete, "status")) {
+          case "completed", "" -> "completed";
+          case "failed" -> "failed";
+          default -> "incomplete";
+        },
+        complete);
+    return events.take();
+  }
+
+  /** OpenAI's SDKs require that a stream begins with {@code response.created}. */
+  @Override
+  public String keepAlive(boolean first) {
+    if (!first) {
+      return KEEP_ALIVE;
+    }
+    ResponsesEventWriter events = new ResponsesEventWriter(true);
+    events.lifecycle("created", ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object()));
+    return events.take();
+  }
+
+  /** The SDKs raise the first event as an exception, and Codex reads the second. */
+  @Override
+  public String errorEvents(JsonNode errorBody) {
+    JsonNode error = errorBody.path("error").isObject() ? errorBody.path("error") : errorBody;
+    ObjectNode failed =
+        ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object())
+            .put("status", "failed")
+            .set("error", error);
+    return ServerSentEvents.typed(
+            shallowCopy(error).put("type", "error").put("sequence_number", 0).set("error", error))
+        + ServerSentEvents.typed(
+            typed("response.failed").put("sequence_number", 1).set("response", failed));
+  }
+
+  @Override
+  public JsonNode withoutEcho(JsonNode response) {
+    return ResponsesEnvelope.withoutEcho(response);
+  }
+
+  @Override
+  public JsonNode withEcho(JsonNode response, RawJson request) {
+    return ResponsesEnvelope.withEcho(response, request);
+  }
+}
