@@ -1,8 +1,9 @@
 package io.signalbox.architecture;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,14 +46,15 @@ final class CompiledClasses {
   }
 
   private static final class Production {
+    // An import takes many seconds, so these classes are selected from the one that has everything.
     static final JavaClasses CLASSES =
-        new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            // builds other than Maven's put tests into a folder of that name
-            .withImportOption(location -> !location.contains("/test/io/signalbox/"))
-            .withImportOption(location -> !location.contains("-tests.jar"))
-            .withImportOption(location -> !location.contains("/io/signalbox/bench/"))
-            .importPackages(ROOT);
+        everything().that(DescribedPredicate.describe("are shipped", Production::isShipped));
+
+    private static boolean isShipped(JavaClass type) {
+      String file = type.getSource().orElseThrow().getUri().toString();
+      return file.contains("/target/classes/io/signalbox/")
+          && !file.contains("/target/classes/io/signalbox/bench/");
+    }
   }
 
   private static final class Everything {
