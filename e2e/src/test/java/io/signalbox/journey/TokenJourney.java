@@ -235,10 +235,12 @@ class TokenJourney {
     Eventually.get(
         "the old key is forgotten", () -> as(before).get("/v1/runs"), it -> it.status() == 401);
     as(LocalIssuer.sign(claims, fresh)).get("/v1/runs").expect(200);
+    RSAKey stranger = LocalIssuer.key();
     int asked = SHARED.asked();
     Instant since = Instant.now();
     for (int i = 0; i < 40; i++) {
-      refused(LocalIssuer.sign(claims, LocalIssuer.key()), "");
+      RSAKey unknown = new RSAKey.Builder(stranger).keyID("unknown-" + i).build();
+      refused(LocalIssuer.sign(claims, unknown), "");
     }
     long windows = Duration.between(since, Instant.now()).toMillis() / 700 + 1;
     assertThat(SHARED.asked() - asked).isLessThanOrEqualTo((int) (2 * windows));
