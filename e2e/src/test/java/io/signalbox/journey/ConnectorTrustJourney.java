@@ -89,8 +89,7 @@ class ConnectorTrustJourney {
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
     refused("one who shows nothing", it -> it.toString().contains("must show its certificate"));
 
-    RevokingCertificateAuthority.Issued old =
-        BANK.authority().issue("ended", victim, "-startdate", "-3d");
+    RevokingCertificateAuthority.Issued old = BANK.authority().issueExpired("ended", victim);
     assertThatThrownBy(() -> BANK.call(old)).isInstanceOf(Exception.class);
     JsonNode ended = refused("one whose certificate has ended", subject("ended"));
     assertThat(ended.path("actor").asText()).isEqualTo("connector:victim");

@@ -13,12 +13,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes talk to each other, also while their authority is changed. */
-@Tag("slow")
 class NodeTlsTest {
   private static final String NODES = "dns:nodes.example";
 
@@ -73,9 +71,8 @@ class NodeTlsTest {
 
   @Test
   void aCertificateMayComeWithThoseBetweenItAndTheAuthority() throws Exception {
-    RevokingCertificateAuthority.Issued between =
-        old.issue("between", "dns:between", "-ext", "bc:c=ca:true");
-    RevokingCertificateAuthority.Issued last = old.issue("last", NODES, "-signer", "between");
+    RevokingCertificateAuthority between = old.intermediate("between");
+    RevokingCertificateAuthority.Issued last = between.issue("last", NODES);
     Path chain = join("chain.pem", last.certificate(), between.certificate());
     NodeTls node = node(ofOld, old.certificate());
     NodeTls far =

@@ -12,11 +12,9 @@ import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the current TLS files determine which certificates are accepted. */
-@Tag("slow")
 class TlsReloadTest {
   private static final String BRANCH = "uri:spiffe://bank.example/tenant/default/connector/branch";
 
@@ -63,8 +61,7 @@ class TlsReloadTest {
   @Test
   void anRsaKeyMayLackTheOuterWrapping() throws Exception {
     RevokingCertificateAuthority bank = RevokingCertificateAuthority.in(folder.resolve("bank"));
-    RevokingCertificateAuthority.Issued gateway =
-        bank.issue("gateway", "ip:127.0.0.1", "-keyalg", "RSA");
+    RevokingCertificateAuthority.Issued gateway = bank.issueWithRsaKey("gateway", "ip:127.0.0.1");
     String pem = Files.readString(gateway.key()).replaceAll("-----.*-----", "");
     byte[] wrapped = Base64.getMimeDecoder().decode(pem);
     // PKCS #8 is 26 bytes that say "RSA", and then the key as PKCS #1 has it
@@ -94,7 +91,7 @@ class TlsReloadTest {
     try (RecordingService lists =
         RecordingService.open().on("/list", _ -> RecordingService.Said.json(404, "{}"))) {
       RevokingCertificateAuthority.Issued branch =
-          partner.issue("branch", BRANCH, "-ext", "crl=uri:" + lists.url() + "/list");
+          partner.issueWithListAt("branch", BRANCH, lists.url() + "/list");
       ReloadingTlsContext tls =
           trusting(bank.issue("gateway", "ip:127.0.0.1"), both, bank.revoked());
       assertThat(objection(tls, branch)).isPresent();
