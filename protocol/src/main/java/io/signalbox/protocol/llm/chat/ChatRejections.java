@@ -1,0 +1,122 @@
+package io.signalbox.protocol.llm.chat;
+
+import static io.signalbox.protocol.llm.chat.ChatParts.elements;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.model.ChatFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Adjusts a request of which a server rejected only the form, so that it can be sent again. A
+ * rejected request is not charged. The methods leave their arguments unchanged.
+ */
+public final class ChatRejections {
+  private static final Set<String> STANDARD_FIELDS =
+      Set.of("role", "content", "tool_calls", "tool_call_id", "id", "type", "function", "custom");
+  private static final Pattern REJECTION =
+      Pattern.compile(
+          "(?i)unsupported|not support|unknown|unexpected|unrecognized|invalid|extra"
+              + "|not permitted|not allowed|not enabled|forbidden");
+  private static final Pattern THINKING_PARTS = Pattern.compile("(?i)reasoning input|ThinkChunk");
+
+  /** The options that a client of another API may set although the model does not have them. */
+  private static final List<String> DISPENSABLE_OPTIONS =
+      List.of(
+          "reasoning_effort",
+          "temperature",
+          "top_p",
+          "top_k",
+          "stop",
+          "seed",
+          "user",
+          "store",
+          "metadata",
+          "verbosity",
+          "service_tier",
+          "safety_identifier",
+          "prompt_cache_key",
+          "prompt_cache_retention",
+          "parallel_tool_calls",
+          ChatParts.CACHE_CONTROL);
+
+  private ChatRejections() {}
+
+  /**
+   * Returns the request without {@code stream_options}, with the other name for the output limit,
+   * or without the message fields that the error names, even if that server produced them.
+   */
+  public static Optional<ObjectNode> adjustRejectedRequest(
+      ObjectNode rejected, String errorText, TranslationLosses losses) {
+    ObjectNode adjusted = rejected.deepCopy();
+    if (errorText.contains("stream_options") && adjusted.remove("stream_options") != null) {
+      return Optional.of(adjusted);
+    }
+    Optional<Integer> limit = ChatFormat.maxOutputTokens(rejected);
+    if (errorText.contains(ChatOptionsReader.NEW_LIMIT) && limit.isPresent()) {
+      boolean usedOldName = rejected.hasNonNull(ChatOptionsReader.OLD_LIMIT);
+      return Optional.of(
+          adjusted
+              .remove(ChatOptionsReader.LIMITS)
+              .put(
+                  usedOldName ? ChatOptionsReader.NEW_LIMIT : ChatOptionsReader.OLD_LIMIT,
+                  limit.get()));
+    }
+    if (!REJECTION.matcher(errorText).find()) {
+      return Optional.empty();
+    }
+    for (JsonNode message : elements(adjusted.path("messages"))) {
+      removeNamed(message, errorText, losses);
+      elements(message.path("tool_calls")).forEach(it -> removeNamed(it, errorText, losses));
+      if (message.path("content") instanceof ArrayNode parts
+          && !ChatParts.thoughts(parts).isEmpty()
+          && THINKING_PARTS.matcher(errorText).find()) {
+        ((ObjectNode) message).put("content", ChatParts.text(parts));
+        losses.report("reasoning");
+      }
+    }
+    if (errorText.contains(ChatParts.CACHE_CONTROL)) {
+      ChatMessageAdapter.removeCacheMarkers(adjusted.path("messages"), losses);
+      ChatMessageAdapter.removeCacheMarkers(adjusted.path("tools"), losses);
+    }
+    return Optional.of(adjusted).filter(it -> !it.equals(rejected));
+  }
+
+  /**
+   * Adjusts a translated request. It also leaves out the options that the error names, such as a
+   * reasoning effort for a model that does not reason, because the client cannot know the model.
+   */
+  public static Optional<ObjectNode> adjustRejectedTranslation(
+      ObjectNode rejected, String errorText, TranslationLosses losses) {
+    ObjectNode adjusted =
+        adjustRejectedRequest(rejected, errorText, losses).orElseGet(rejected::deepCopy);
+    if (REJECTION.matcher(errorText).find()) {
+      DISPENSABLE_OPTIONS.stream()
+          .filter(it -> names(errorText, it))
+          .forEach(it -> ChatMessageAdapter.removeField(adjusted, it, losses));
+    }
+    return Optional.of(adjusted).filter(it -> !it.equals(rejected));
+  }
+
+  private static void removeNamed(JsonNode owner, String errorText, TranslationLosses losses) {
+    owner.properties().stream()
+        .map(Map.Entry::getKey)
+        .filter(it -> !STANDARD_FIELDS.contains(it) && names(errorText, it))
+        .toList()
+        .forEach(it -> ChatMessageAdapter.removeField(owner, it, losses));
+  }
+
+  /**
+   * Matches whole names, so that an error about {@code reasoning_effort} spares {@code reasoning}.
+   */
+  private static boolean names(String errorText, String field) {
+    return errorText.contains(field)
+        && Pattern.compile("(?<!\\w)" + Pattern.quote(field) + "(?!\\w)").matcher(errorText).find();
+  }
+}

@@ -1,0 +1,41 @@
+package io.signalbox.protocol.llm.chat;
+
+import static io.signalbox.protocol.llm.chat.ChatParts.string;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.Prompt;
+import io.signalbox.protocol.llm.wire.ClientTranslation;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.llm.wire.StreamEncoder;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The translation of one chat request and its reply.
+ *
+ * @param customTools the names of the functions that stand for custom tools
+ */
+record ChatTranslation(
+    Prompt prompt, Set<String> customTools, boolean usesLegacyFunctions, boolean includesUsage)
+    implements ClientTranslation {
+
+  @Override
+  public ObjectNode encodeReply(ResponseIdentity identity, ModelReply reply) {
+    ObjectNode message = ChatAssistantMessages.write(reply.blocks());
+    List<JsonNode> calls = ChatAssistantMessages.calls(message);
+    if (usesLegacyFunctions && calls.size() == 1) {
+      message.set("function_call", message.remove("tool_calls").path(0).path("function"));
+    }
+    calls.stream()
+        .filter(it -> customTools.contains(string(it.at("/function/name"))))
+        .forEach(it -> ChatToolCalls.toCustom((ObjectNode) it));
+    return ChatCompletions.of(identity, reply, message);
+  }
+
+  @Override
+  public StreamEncoder newStreamEncoder(ResponseIdentity identity) {
+    return new ChatStreamEncoder(this, identity);
+  }
+}
