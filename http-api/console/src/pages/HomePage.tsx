@@ -59,7 +59,7 @@ export default function HomePage() {
           <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
           {lines.length === 0 ? <p className={css.calm}>No active runs. <Link to="/workflows">Start a workflow</Link></p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
         </section>
-        {counts && <Spending spent={counts.spentToday} />}
+        {counts && <Spending spent={counts.spentToday} models={counts.modelsToday} />}
       </div>
     </Page>
   )
@@ -72,19 +72,22 @@ function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Sum
   return <>{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!lost && !failed && 'No runs need attention.'}</>
 }
 
-function Spending({ spent }: { spent: Summary['spentToday'] }) {
-  const sum = spent.reduce((sum, { money }) => sum + money, 0)
+function Spending({ spent, models }: { spent: Summary['spentToday']; models: Summary['modelsToday'] }) {
+  const total = (items: { money: number; calls: number }[], field: 'money' | 'calls') => items.reduce((sum, item) => sum + item[field], 0)
+  const agents = total(spent, 'money')
+  const sum = Math.max(agents, total(models, 'money'))
+  const lines = [...spent.slice(0, 6), ...(total(models, 'calls') > total(spent, 'calls') ? [{ agent: 'Other model calls', money: sum - agents }] : [])]
   const budget = spent.flatMap(({ budget }) => (budget?.limits.money ? [budget] : []))[0]
   const part = budget ? Math.min(1, budget.used.money / budget.limits.money!) : 0
   return (
     <section className={css.spent}>
-      <h2>Agent spend today</h2>
+      <h2>Model spend today</h2>
       <p className={css.sum}>{dollars(sum)}</p>
       {budget && <>
         <p className="quiet">{dollars(budget.used.money)} of {dollars(budget.limits.money!)} in budget “{budget.name}”</p>
         <div className={css.bar} role="img" aria-label={`${Math.round(part * 100)}% of the budget ${budget.name}`}><i style={{ width: `${part * 100}%` }} /></div>
       </>}
-      {spent.length === 0 ? <p className="quiet">No agent has called a model today.</p> : <dl>{spent.slice(0, 6).map(({ agent, money }) => <div key={agent}><dt>{agent}</dt><dd className="figures">{dollars(money)}</dd></div>)}</dl>}
+      {lines.length === 0 ? <p className="quiet">No model has been called today.</p> : <dl>{lines.map(({ agent, money }) => <div key={agent}><dt>{agent}</dt><dd className="figures">{dollars(money)}</dd></div>)}</dl>}
     </section>
   )
 }

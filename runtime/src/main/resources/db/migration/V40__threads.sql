@@ -20,7 +20,7 @@ create table model_segment (
   content  bytea   not null     -- compressed, then encrypted
 ) with (toast_tuple_target = 8160);
 alter table model_segment alter column content set storage external;
-create index model_segment_parent on model_segment (parent) where parent is not null;
+create index model_segment_parent on model_segment (parent, position) where parent is not null;
 
 -- A request that a run refers to. A segment is deleted when no request and no other segment refers to it.
 create table model_request (
@@ -90,6 +90,7 @@ create table model_usage (
   tags               jsonb   not null,
   calls              bigint  not null,
   unpriced_calls     bigint  not null,
+  failed_calls       bigint  not null,
   input_tokens       bigint  not null,
   cached_tokens      bigint  not null,
   cache_write_tokens bigint  not null,

@@ -2,6 +2,7 @@ package io.signalbox.agents;
 
 import io.signalbox.agents.builtin.SharedServiceExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.ModelCallExecutor;
 import io.signalbox.agents.model.provider.ModelDispatcher;
@@ -55,6 +56,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -160,6 +162,9 @@ public final class AgentsModule {
             settings.estimate(),
             settings.sessions().modelTimeout(),
             new ModelFallbackRouter(InstantSource.system()),
+            new AgentCallLogger(
+                call -> sharedServices.threads().record(List.of(call), Optional.empty()),
+                InstantSource.system()),
             InstantSource.system());
     RunCommandSender runs = BlobOffloadingRunClient.wrap(RunCommandSender.sharded(system), blobs);
     SessionDependencies dependencies =

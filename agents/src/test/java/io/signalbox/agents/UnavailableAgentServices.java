@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
 
@@ -19,7 +20,8 @@ public final class UnavailableAgentServices {
           away(MemoryService.class),
           away(KnowledgeService.class),
           away(A2aPushConfigStore.class),
-          away(ThreadStore.class));
+          away(ThreadStore.class),
+          away(CallLog.class));
 
   private UnavailableAgentServices() {}
 

@@ -126,6 +126,7 @@ final class NodeAssembly implements AutoCloseable {
             database,
             settings.runtime().memories(),
             settings.agents().embeddings(),
+            settings.agents().models().prices()::costMicros,
             AgentsModule.documentFetcher(settings.agents()),
             AgentsModule.pushNotifier(settings.agents()));
     AgentsModule.Services agents =

@@ -131,6 +131,16 @@ final class TenantSeedData {
     put(admin, "knowledge", "books", "{}");
     put(admin, "model-routes", "route", "models: [{model: nowhere/" + MARKER + "}]");
     admin.send("PUT", "/jobs/" + MARKER + "-job", "").expect(200);
+    // The route's provider does not exist, but the failed call is stored and logged.
+    admin.send(
+        "POST",
+        "/v1/chat/completions",
+        json("{model: " + MARKER + "-route, messages: [{role: user, content: " + MARKER + "}]}"),
+        "Content-Type",
+        "application/json",
+        "Signalbox-Thread",
+        MARKER + "-thread");
+    String thread = first(admin, "/v1/threads").orElseThrow();
     admin.send("PUT", "/v1/knowledge/" + MARKER + "-books/documents/own.txt", MARKER).expect(200);
     admin.post("/v1/memory/agent:" + MARKER + "-scope", "text: " + MARKER).expect(201);
     String freeze =
@@ -166,6 +176,7 @@ final class TenantSeedData {
             Map.entry("workflows/name", "asks"),
             Map.entry("workflows/version", "1.0.0"),
             Map.entry("runs/id", id),
+            Map.entry("threads/id", thread),
             Map.entry("approvals/id", approval),
             Map.entry("dead-letters/id", letter),
             Map.entry("blobs/digest", digest.group(1)),

@@ -35,6 +35,7 @@ tags:
   - {name: agents}
   - {name: crews}
   - {name: models, description: OpenAI-compatible model endpoints and model routes.}
+  - {name: usage, description: "Usage totals, the call log and the threads of model calls."}
   - {name: jobs, description: Durable jobs for agents that run outside the gateway.}
   - {name: a2a, description: "The Agent2Agent (A2A) protocol, versions 1.0 and 0.3."}
   - {name: memory}
@@ -621,6 +622,108 @@ paths:
           content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/usage:
+    get:
+      operationId: usage
+      summary: Get usage and cost totals
+      description: >-
+        Returns the totals of all model calls in the caller's namespaces, with one item for each group, in the order of the
+        groups. Totals are kept by UTC day, and they survive retention and erasure. A CSV report of more than 10,000 rows is
+        refused unless `limit` is set.
+      tags: [usage]
+      parameters:
+        - {name: by, in: query, description: "A comma-separated list of `key`, `model`, `day`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
+        - {name: from, in: query, description: "The first day, as a date or a time within it. The default period has 30 days.", schema: {type: string, examples: ["2026-01-01"]}}
+        - {name: to, in: query, description: "The last day as a date, or the time at which the period ends. The default is today.", schema: {type: string, examples: ["2026-01-31"]}}
+        - {name: format, in: query, description: "`Accept: text/csv` also selects CSV.", schema: {enum: [json, csv]}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: The totals.
+          headers:
+            Signalbox-Next-Cursor: {description: The cursor of the next page of a CSV report., schema: {type: string}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/UsageTotals"}}, nextCursor: {type: string}}
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/model-calls:
+    get:
+      operationId: listModelCalls
+      summary: List model calls
+      description: Lists the calls in the caller's namespaces without their content, newest first. Each attempt with a model is one item.
+      tags: [usage]
+      parameters:
+        - {name: caller, in: query, description: A principal., schema: {type: string}}
+        - {name: model, in: query, description: "`PROVIDER/MODEL`, or the name that the caller sent.", schema: {type: string}}
+        - {name: thread, in: query, description: The ID or name of a thread., schema: {type: string}}
+        - {name: run, in: query, schema: {type: string}}
+        - {name: status, in: query, schema: {type: integer, minimum: 100, maximum: 599}}
+        - {name: from, in: query, schema: {type: string, format: date-time}}
+        - {name: to, in: query, schema: {type: string, format: date-time}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: A page of calls.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelCall"}}, nextCursor: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/threads:
+    get:
+      operationId: listThreads
+      summary: List threads
+      description: Lists threads with their totals, newest first. Threads belong to the namespace `signalbox`.
+      tags: [usage]
+      parameters:
+        - {name: caller, in: query, description: A principal., schema: {type: string}}
+        - {name: name, in: query, description: The name that the client sent., schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: A page of threads.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/Thread"}}, nextCursor: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/threads/{id}:
+    parameters: [{name: id, in: path, required: true, description: "The thread's ID, or the name that the client sent.", schema: {type: string}}]
+    get:
+      operationId: getThread
+      summary: Get a thread's transcript
+      description: >-
+        Returns the thread's calls from oldest to newest, each with the messages that it added, its response and any miss of the
+        prompt cache. A page ends early after 8 MiB of content. If several callers use a name, it selects the caller's own
+        thread, and the request fails with 409 if there is none.
+      tags: [usage]
+      parameters:
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: The thread and a page of its calls.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/Thread"}
+                  - type: object
+                    required: [items]
+                    properties: {items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/audit:
     get:
       operationId: searchAudit
@@ -732,7 +835,8 @@ paths:
         Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that a guardrail detected in
         them. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
         request erases up to 100 runs. Repeat it while `more` is true. Sessions that belong only to an erased run are erased with
-        it. Named sessions are listed instead. Returns 409 if nothing could be erased.
+        it. Named sessions are listed instead. A thread is erased together with up to 100 of its runs.
+        Returns 409 if nothing could be erased.
       tags: [audit]
       requestBody:
         required: true
@@ -746,6 +850,7 @@ paths:
                 labels: {type: object, additionalProperties: {type: string}}
                 value: {type: string, example: ada@example.com}
                 session: {type: object, required: [agent, name], properties: {agent: {type: string}, name: {type: string}}}
+                thread: {type: string, description: "The ID of a thread, or a name that only one caller uses."}
                 reason: {type: string}
       responses:
         "200": {description: "The erased items, and the skipped items with the reason for each.", content: {application/json: {schema: {type: object}}}}
@@ -2125,9 +2230,97 @@ components:
           type: array
           description: The OpenID Connect issuers that users can sign in with.
           items: {type: object, required: [name, label, start], properties: {name: {type: string}, label: {type: string}, start: {type: string, description: The URL that starts the sign-in.}}}
+    UsageTotals:
+      type: object
+      description: The totals of one group. It has one field for each dimension in `by`, which is null for calls without a value.
+      required: [calls, inputTokens, cachedInputTokens, outputTokens, costMicros, cacheWriteTokens, reasoningTokens, unpricedCalls, failedCalls]
+      additionalProperties: true
+      properties:
+        key: {type: string, description: The principal that made the calls.}
+        model: {type: string}
+        day: {type: string, format: date}
+        provider: {type: [string, "null"]}
+        thread: {type: [string, "null"]}
+        agent: {type: [string, "null"]}
+        namespace: {type: string}
+        calls: {type: integer, description: The calls that were answered or that consumed tokens.}
+        inputTokens: {type: integer, description: "All input tokens, including those read from or written to the prompt cache."}
+        cachedInputTokens: {type: integer}
+        outputTokens: {type: integer, description: "All output tokens, including reasoning."}
+        costMicros: {type: integer, description: The cost in millionths of a US dollar.}
+        cacheWriteTokens: {type: integer}
+        reasoningTokens: {type: integer}
+        unpricedCalls: {type: integer, description: "The part of `calls` that is missing from the cost, because the model had no price."}
+        failedCalls: {type: integer, description: The calls that failed without consuming a token. They are not part of `calls`.}
+    ModelCall:
+      type: object
+      required: [id, startedAt, caller, namespace, requestedModel, model, status, latencyMs, inputTokens, cachedInputTokens, cacheWriteTokens, outputTokens, reasoningTokens, priced, tags]
+      properties:
+        id: {type: string}
+        startedAt: {type: string, format: date-time}
+        caller: {type: string}
+        namespace: {type: string}
+        run: {type: string}
+        thread: {type: string}
+        agent: {type: string}
+        api: {enum: [chat, responses, anthropic, gemini, embeddings], description: The API that the client spoke.}
+        passthrough: {type: boolean, description: Whether the provider spoke the same API.}
+        requestedModel: {type: string, description: The model or route as the caller named it.}
+        model: {type: string}
+        status: {type: integer, description: An HTTP status. 499 means that the client disconnected or the call was cancelled.}
+        errorCode: {type: string}
+        latencyMs: {type: integer}
+        firstTokenMs: {type: integer}
+        inputTokens: {type: integer}
+        cachedInputTokens: {type: integer}
+        cacheWriteTokens: {type: integer}
+        outputTokens: {type: integer}
+        reasoningTokens: {type: integer}
+        costMicros: {type: integer, description: The cost in millionths of a US dollar. Absent if the model has no price.}
+        priced: {type: boolean}
+        tags: {type: object, additionalProperties: {type: string}}
+    Thread:
+      type: object
+      description: A thread, with the totals of its entries in the call log.
+      required: [id, caller, createdAt, calls, inputTokens, cachedInputTokens, outputTokens, costMicros]
+      properties:
+        id: {type: string}
+        name: {type: string}
+        caller: {type: string}
+        createdAt: {type: string, format: date-time}
+        lastCallAt: {type: string, format: date-time}
+        calls: {type: integer}
+        inputTokens: {type: integer}
+        cachedInputTokens: {type: integer}
+        outputTokens: {type: integer}
+        costMicros: {type: integer}
+    TranscriptCall:
+      allOf:
+        - {$ref: "#/components/schemas/ModelCall"}
+        - type: object
+          required: [content]
+          properties:
+            content: {enum: [kept, metadata, erased], description: What is stored of this call.}
+            continues: {type: string, description: The ID of the call whose messages this one continues.}
+            sharedMessages: {type: integer, description: The number of leading messages that it shares with that call.}
+            addedMessages: {type: integer}
+            tools: {type: array, items: {}, description: "The tools, in the first call and whenever they change."}
+            system: {type: array, items: {}, description: "The parts of the system prompt, in the first call and whenever they change."}
+            messages: {type: array, items: {}, description: "The added messages, in the client's API."}
+            input: {description: The input of a call for embeddings.}
+            response: {type: object, description: "The response body, in the client's API."}
+            cacheMiss:
+              type: object
+              required: [cause, tokens, comparedWith]
+              properties:
+                cause: {enum: [model, tools, system, message, expired, uncached]}
+                message: {type: integer, description: "The number of the first changed message, counted from 1 after the system prompt."}
+                tokens: {type: integer, description: The tokens that an earlier call had sent and that were not read from the cache.}
+                costMicros: {type: integer, description: What the call cost beyond a cache hit. Absent if the model has no price.}
+                comparedWith: {type: string, description: The ID of that earlier call.}
     Summary:
       type: object
-      required: [at, approvals, unknownOutcomes, faulted, running, waiting, suspended, spentToday]
+      required: [at, approvals, unknownOutcomes, faulted, running, waiting, suspended, spentToday, modelsToday]
       properties:
         at: {type: string, format: date-time}
         approvals: {type: integer, description: "The number of approvals that the caller can decide now, capped at 500."}
@@ -2136,6 +2329,19 @@ components:
         running: {type: integer}
         waiting: {type: integer, description: "The number of waiting runs, capped at 200,000."}
         suspended: {type: integer}
+        modelsToday:
+          type: array
+          description: >-
+            Spending per model since midnight UTC, highest first. It counts every model call, including those of agents, in the
+            namespaces in which the caller has the `usage:read` permission.
+          items:
+            type: object
+            required: [model, calls, tokens, money]
+            properties:
+              model: {type: string}
+              calls: {type: integer}
+              tokens: {type: integer}
+              money: {type: number, description: An amount in US dollars.}
         spentToday:
           type: array
           description: Spending per agent since midnight UTC, highest first. Empty without the `agent:read` permission.

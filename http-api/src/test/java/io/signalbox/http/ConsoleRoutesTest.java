@@ -38,6 +38,7 @@ class ConsoleRoutesTest {
     assertThat(carol.at("/spentToday/0/agent").asText()).isEqualTo("ada");
     assertThat(carol.at("/spentToday/0/money").asDouble()).isEqualTo(1.25);
     assertThat(carol.at("/spentToday/0/tokens").asInt()).isEqualTo(50);
+    assertThat(carol.at("/modelsToday/0/money").asDouble()).isEqualTo(1.5);
   }
 
   @Test

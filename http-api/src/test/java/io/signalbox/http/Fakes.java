@@ -253,7 +253,10 @@ final class Fakes {
                         new ViewQuery.Reply.Summary(
                             2,
                             Map.of("running", Map.of("acme", 3L, "shop", 4L)),
-                            List.of(new ViewQuery.Spent("ada", new Usage(1, 20, 30, 1_250_000)))));
+                            List.of(new ViewQuery.Spent("ada", new Usage(1, 20, 30, 1_250_000))),
+                            List.of(
+                                new ViewQuery.ModelSpent(
+                                    "openai/m", new Usage(2, 40, 30, 1_500_000)))));
             case ViewQuery.ListSchedules it ->
                 it.replyTo()
                     .tell(

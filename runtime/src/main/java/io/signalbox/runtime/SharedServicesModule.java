@@ -4,6 +4,7 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -13,6 +14,7 @@ import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
 import java.net.URI;
@@ -43,6 +45,7 @@ public final class SharedServicesModule {
       Database database,
       MemorySettings settings,
       TextEmbeddingModel embeddings,
+      CallLog.Pricing pricing,
       Function<URI, byte[]> fetcher,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
@@ -69,7 +72,8 @@ public final class SharedServicesModule {
         memories,
         libraries,
         pushes,
-        threads);
+        threads,
+        new PostgresCallLog(database, keys, pricing));
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

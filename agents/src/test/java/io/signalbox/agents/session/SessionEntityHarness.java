@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.InMemoryBlobStore;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.UnavailableAgentServices;
+import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.TokenEstimateSettings;
 import io.signalbox.agents.model.provider.ModelClient;
@@ -65,6 +66,7 @@ final class SessionEntityHarness implements AutoCloseable {
           new TokenEstimateSettings(2, 8),
           Duration.ofSeconds(20),
           new ModelFallbackRouter(InstantSource.system()),
+          new AgentCallLogger(CompletableFuture::completedStage, InstantSource.system()),
           InstantSource.system());
 
   /** What the model was asked. */

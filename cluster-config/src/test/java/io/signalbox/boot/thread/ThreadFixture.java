@@ -5,17 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +41,7 @@ final class ThreadFixture {
   final Database database;
   final ContentKeyStore keys;
   final PostgresThreadStore store;
+  final CallLog log;
 
   /** A stored request and its run. */
   record StoredCall(RunId run, StoredRequest reference) {}
@@ -50,6 +54,16 @@ final class ThreadFixture {
         ContentKeyStore.of(
             ConfigFactory.parseMap(Map.of(EntityKeyExchange.KEY_FILE, file.toString())));
     this.store = anotherNode();
+    this.log =
+        new PostgresCallLog(
+            database,
+            keys,
+            (_, it) ->
+                Optional.of(10 * it.uncachedInput() + it.cachedInput() + 12 * it.cacheWrite()));
+  }
+
+  CallLog.Visibility all() {
+    return new CallLog.Visibility(tenant, Optional.empty());
   }
 
   PostgresThreadStore anotherNode() {
@@ -103,7 +117,7 @@ final class ThreadFixture {
             tenant,
             Optional.of(call.run().id()),
             CALLER,
-            "system",
+            MessageOrigin.SYSTEM_NAMESPACE,
             Optional.empty(),
             "m",
             Map.of("team", "search")),

@@ -39,6 +39,8 @@ import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.rest.support.RequestTimeouts;
+import io.signalbox.http.rest.usage.ThreadRoutes;
+import io.signalbox.http.rest.usage.UsageRoutes;
 import io.signalbox.http.rest.workflow.DeadLetterRoutes;
 import io.signalbox.http.rest.workflow.DryRunRoutes;
 import io.signalbox.http.rest.workflow.EventRoutes;
@@ -91,6 +93,8 @@ public record RestEndpoints(
     return Stream.of(
             new CurrentCallerRoutes().endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
+            new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
+            new ThreadRoutes(sharedServices.callLog()).endpoints(),
             new DryRunRoutes(modules, clock).endpoints(),
             new SavedSearchRoutes(modules).endpoints(),
             new ExpressionRoutes(modules, clock).endpoints(),

@@ -36,6 +36,10 @@ public final class NamespaceScopeGuard {
           "POST /v1/workflows/try",
           "GET /v1/approvals",
           "GET /v1/schedules",
+          "GET /v1/usage",
+          "GET /v1/model-calls",
+          "GET /v1/threads",
+          "GET /v1/threads/{id}",
           "GET /v1/dead-letters");
 
   /**

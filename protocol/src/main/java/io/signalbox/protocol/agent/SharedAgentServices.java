@@ -4,6 +4,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadStore;
 
 /** The services that hold the data which agents and people share across messages. */
@@ -13,4 +14,5 @@ public record SharedAgentServices(
     MemoryService memories,
     KnowledgeService knowledge,
     A2aPushConfigStore pushes,
-    ThreadStore threads) {}
+    ThreadStore threads,
+    CallLog callLog) {}

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param labels selects the runs that have all of these labels; an empty map selects none
  * @param value selects the runs in which a guardrail found this value
  * @param session the session to erase
+ * @param thread the id or name of a thread to erase together with its runs
  * @param by the responsible principal
  */
 public record ErasureRequest(
@@ -20,6 +21,7 @@ public record ErasureRequest(
     Map<String, String> labels,
     Optional<String> value,
     Optional<SessionId> session,
+    Optional<String> thread,
     String reason,
     String by) {
   public ErasureRequest {

@@ -134,11 +134,17 @@ public sealed interface ViewQuery {
      * @param approvals the number that the caller can decide, up to one page
      * @param runs counts by status and namespace; {@code faulted} covers the last day, and {@code
      *     unknownOutcomes} counts runs that wait for a person to resolve an outcome
-     * @param spent today's usage
+     * @param spent today's usage by agent
+     * @param models today's usage by model, of all calls whose usage the caller may read
      */
-    record Summary(int approvals, Map<String, Map<String, Long>> runs, List<Spent> spent)
+    record Summary(
+        int approvals,
+        Map<String, Map<String, Long>> runs,
+        List<Spent> spent,
+        List<ModelSpent> models)
         implements Reply {
       public Summary {
+        models = List.copyOf(models);
         runs = Map.copyOf(runs);
         spent = List.copyOf(spent);
       }
@@ -220,6 +226,9 @@ public sealed interface ViewQuery {
 
   /** The model usage of an agent. */
   record Spent(String agent, Usage usage) {}
+
+  /** The usage of a model. */
+  record ModelSpent(String model, Usage usage) {}
 
   /** A session and the time of its last activity. */
   record SessionRow(String session, Instant lastAt) {}

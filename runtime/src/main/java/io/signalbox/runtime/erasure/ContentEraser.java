@@ -7,6 +7,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -14,11 +16,13 @@ import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.ThreadErasure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,9 +31,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Asks runs and sessions, one at a time, to erase their content. Each records who requested the
- * erasure and why, and the journal reader then destroys its key. A request is idempotent, and
- * repeating it continues where it stopped.
+ * Asks runs and sessions, one at a time, to erase their content, and removes threads. Each records
+ * who requested the erasure and why, and the journal reader then destroys its key. A request is
+ * idempotent, and repeating it continues where it stopped.
  */
 public final class ContentEraser {
   private static final int MAX_RUNS = 100;
@@ -48,11 +52,13 @@ public final class ContentEraser {
   private final ClusterSharding sharding;
   private final Database database;
   private final ContentKeyStore keys;
+  private final AuditTrail auditTrail;
 
   public ContentEraser(ActorSystem<?> system, Database database, ContentKeyStore keys) {
     this.sharding = ClusterSharding.get(system);
     this.database = database;
     this.keys = keys;
+    this.auditTrail = AuditTrail.of(system);
   }
 
   /**
@@ -76,6 +82,11 @@ public final class ContentEraser {
                 forEachInSequence(
                     request.session().stream().iterator(),
                     session -> eraseSession(request, session, result)))
+        .thenCompose(
+            _ ->
+                forEachInSequence(
+                    request.thread().stream().iterator(),
+                    thread -> eraseThread(request, thread, result)))
         .thenApply(_ -> result);
   }
 
@@ -158,6 +169,64 @@ public final class ContentEraser {
             _ ->
                 forEachInSequence(
                     sessions.own().iterator(), session -> eraseSession(request, session, result)));
+  }
+
+  private CompletionStage<Done> eraseThread(
+      ErasureRequest request, String name, ObjectNode result) {
+    return database
+        .call(it -> new ThreadErasure(keys, it).find(request.tenant(), name, MAX_RUNS + 1))
+        .thenCompose(
+            found -> {
+              if (found.isEmpty()) {
+                return refuse(result, "thread", name, "There is no thread " + name + ".");
+              }
+              List<ThreadErasure.ThreadRun> runs = found.get().runs();
+              if (runs.size() > MAX_RUNS && runs.getLast().isIdle() && !runs.getLast().isHeld()) {
+                result.put("more", true);
+              }
+              List<ThreadErasure.ThreadRun> batch = runs.stream().limit(MAX_RUNS).toList();
+              return forEachInSequence(batch.iterator(), run -> eraseRun(request, run.id(), result))
+                  .thenCompose(_ -> removeThreadContent(request, found.get().id(), batch, result));
+            });
+  }
+
+  /**
+   * Removes the content of the runs that were just erased, and of ended runs that have no key to
+   * destroy. The audit entry is written first, because those runs record nothing themselves.
+   */
+  private CompletionStage<Done> removeThreadContent(
+      ErasureRequest request,
+      String thread,
+      List<ThreadErasure.ThreadRun> runs,
+      ObjectNode result) {
+    List<String> erased = result.path("erased").findValuesAsText("run");
+    List<String> removable =
+        runs.stream()
+            .filter(it -> erased.contains(it.id().id()) || (it.isIdle() && !it.isHeld()))
+            .map(it -> it.id().id())
+            .toList();
+    if (removable.isEmpty()) {
+      return DONE;
+    }
+    AuditNote note =
+        AuditNote.done(request.tenant(), request.by(), "thread.erase", thread)
+            .with("reason", request.reason())
+            .with("runs", Integer.toString(removable.size()));
+    return auditTrail
+        .recordAndConfirm(note, TIMEOUT)
+        .thenCompose(
+            _ ->
+                database.call(
+                    connection -> {
+                      ThreadErasure threads = new ThreadErasure(keys, connection);
+                      threads.removeContent(request.tenant(), removable);
+                      result
+                          .withArray("erased")
+                          .addObject()
+                          .put("thread", thread)
+                          .put("complete", threads.find(request.tenant(), thread, 1).isEmpty());
+                      return Done.getInstance();
+                    }));
   }
 
   private CompletionStage<Done> scrubIdempotentResponses(RunId run) {

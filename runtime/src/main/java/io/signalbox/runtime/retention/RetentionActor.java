@@ -7,6 +7,7 @@ import io.signalbox.runtime.blob.BlobGarbageCollector;
 import io.signalbox.runtime.blob.BlobSettings;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.ThreadCleaner;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,9 +22,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
  * Performs the periodic cleanup. It asks expired runs to delete themselves one at a time, purges
- * the journals of deleted runs, collects unreferenced blobs, archives old journals, prunes
- * checkpoints, and rewraps content keys after a master key change. Every node runs one, and all of
- * its work is idempotent.
+ * the journals of deleted runs, collects unreferenced blobs and model calls, archives old journals,
+ * prunes checkpoints, and rewraps content keys after a master key change. Every node runs one, and
+ * all of its work is idempotent.
  */
 public final class RetentionActor {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -50,6 +51,10 @@ public final class RetentionActor {
   private record Collect() implements Command {}
 
   private record Collected(int values) implements Command {}
+
+  private record CleanThreads() implements Command {}
+
+  private record ThreadsCleaned(boolean more) implements Command {}
 
   private record PruneCheckpoints() implements Command {}
 
@@ -88,6 +93,7 @@ public final class RetentionActor {
     schedule(new PruneCheckpoints(), PRUNE_INTERVAL);
     schedule(new Rewrap(), PURGE_INTERVAL); // The master key changes only with a restart.
     schedule(new PurgeBatch(), PURGE_INTERVAL);
+    schedule(new CleanThreads(), PURGE_INTERVAL);
     schedule(new Collect(), blobs.collectEvery());
     settings
         .archiveAfter()
@@ -155,6 +161,15 @@ public final class RetentionActor {
           schedule(
               new Collect(),
               collected.values() < blobs.batch() ? blobs.collectEvery() : Duration.ZERO);
+      case CleanThreads step ->
+          pipe(
+              step,
+              PURGE_INTERVAL,
+              connection ->
+                  new ThreadsCleaned(
+                      new ThreadCleaner(keys, settings.keepCompleted()).cleanBatch(connection)));
+      case ThreadsCleaned cleaned ->
+          schedule(new CleanThreads(), cleaned.more() ? Duration.ZERO : PURGE_INTERVAL);
       case PruneCheckpoints prune ->
           pipe(
               prune,

@@ -86,4 +86,12 @@ public record RetentionSettings(
         .flatMap(rule -> rule.namespace().stream())
         .toList();
   }
+
+  /** Returns how long completed runs are kept in a namespace without a rule of its own. */
+  Optional<Duration> keepCompleted() {
+    return rules.stream()
+        .filter(rule -> rule.namespace().isEmpty() && rule.status().equals("completed"))
+        .findFirst()
+        .flatMap(Rule::keep);
+  }
 }

@@ -48,28 +48,15 @@ final class CallInsert {
           select %2$s, case when response is not null and (select true from model_request r
             where r.thread = c.thread and r.digest = c.request limit 1) then response end
           from accepted c on conflict do nothing
-          returning tenant, started_at, caller, namespace, agent, model, tags, cost_micros,
-            input_tokens, cached_tokens, cache_write_tokens, output_tokens, reasoning_tokens),
-        counted as (insert into model_usage as u
-          select tenant, cast(started_at at time zone 'UTC' as date),
-            cast(encode(substr(sha256(convert_to(
-              cast(row(caller, namespace, agent, model, tags) as text), 'UTF8')), 1, 16), 'hex') as uuid),
-            %3$d, caller, namespace, agent, model, tags, count(*),
-            count(*) filter (where cost_micros is null and input_tokens + output_tokens > 0),
-            sum(input_tokens), sum(cached_tokens), sum(cache_write_tokens), sum(output_tokens),
-            sum(reasoning_tokens), coalesce(sum(cost_micros), 0)
-          from logged group by 1, 2, caller, namespace, agent, model, tags order by 1, 2, 3
-          on conflict (tenant, day, dimensions, shard) do update set calls = u.calls + excluded.calls,
-            unpriced_calls = u.unpriced_calls + excluded.unpriced_calls,
-            input_tokens = u.input_tokens + excluded.input_tokens,
-            cached_tokens = u.cached_tokens + excluded.cached_tokens,
-            cache_write_tokens = u.cache_write_tokens + excluded.cache_write_tokens,
-            output_tokens = u.output_tokens + excluded.output_tokens,
-            reasoning_tokens = u.reasoning_tokens + excluded.reasoning_tokens,
-            cost_micros = u.cost_micros + excluded.cost_micros)
+          returning %3$s),
+        counted as (%4$s)
       select n from accepted
       """
-          .formatted(CALLS.query(), COPIED, SHARD);
+          .formatted(
+              CALLS.query(),
+              COPIED,
+              UsageTotals.CALL_COLUMNS,
+              UsageTotals.addToShard("logged", SHARD));
 
   private final ColumnArrays calls = new ColumnArrays(CALLS);
 

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -11,14 +13,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** Reads rows of the table {@code model_call}. */
 final class ModelCallRows {
-  /** The columns that {@link #read} needs. They leave out the response. */
-  static final String COLUMNS =
+  private static final String COLUMNS =
       """
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
@@ -28,7 +31,35 @@ final class ModelCallRows {
 
   private ModelCallRows() {}
 
-  static ModelCallRecord read(ResultSet row) throws SQLException {
+  static List<ModelCallRecord> newest(Connection connection, SqlConditions where, int limit)
+      throws SQLException {
+    return select(connection, where, "started_at desc, id desc limit " + limit);
+  }
+
+  static List<ModelCallRecord> oldest(Connection connection, SqlConditions where, int limit)
+      throws SQLException {
+    return select(connection, where, "started_at, id limit " + limit);
+  }
+
+  /**
+   * Finds a call by a key that few calls have. The order keeps the index by time out of the plan.
+   */
+  static Optional<ModelCallRecord> findNewest(Connection connection, SqlConditions where)
+      throws SQLException {
+    Sql.forceCustomPlans(connection);
+    return select(connection, where, "extract(epoch from started_at) desc limit 1").stream()
+        .findFirst();
+  }
+
+  private static List<ModelCallRecord> select(
+      Connection connection, SqlConditions where, String order) throws SQLException {
+    return where.query(
+        connection,
+        "select " + COLUMNS + " from model_call where %s order by " + order,
+        ModelCallRows::read);
+  }
+
+  private static ModelCallRecord read(ResultSet row) throws SQLException {
     Map<String, String> tags = new HashMap<>();
     Sql.parseJson(row.getString("tags"), JsonNode.class)
         .forEachEntry((name, value) -> tags.put(name, value.asText()));
@@ -68,16 +99,37 @@ final class ModelCallRows {
         Optional.ofNullable(row.getObject("cost_micros", Long.class)));
   }
 
-  /** Loads the encoded response of a call, if it has one. */
-  static Optional<byte[]> loadResponse(Connection connection, ModelCallRecord call)
-      throws SQLException {
-    return Sql.query(
-            connection,
-            "select response from model_call where id = ? and tenant = ? and response is not null",
-            row -> row.getBytes(1),
-            call.id(),
-            call.origin().tenant())
-        .stream()
-        .findFirst();
+  /** Describes a call as the REST API does. */
+  static ObjectNode toJson(ModelCallRecord call) {
+    ModelCallRecord.Origin origin = call.origin();
+    ModelCallRecord.Result result = call.result();
+    ObjectNode json =
+        Json.object()
+            .put("id", call.id())
+            .put("startedAt", result.startedAt().toString())
+            .put("caller", origin.caller())
+            .put("namespace", origin.namespace());
+    origin.run().ifPresent(it -> json.put("run", it));
+    call.request().ifPresent(it -> json.put("thread", it.thread()));
+    origin
+        .agent()
+        .ifPresentOrElse(
+            it -> json.put("agent", it),
+            () -> json.put("api", call.api().id()).put("passthrough", result.passthrough()));
+    json.put("requestedModel", origin.requestedModel())
+        .put("model", call.model())
+        .put("status", result.status());
+    result.errorCode().ifPresent(it -> json.put("errorCode", it));
+    json.put("latencyMs", result.latency().toMillis());
+    result.firstToken().ifPresent(it -> json.put("firstTokenMs", it.toMillis()));
+    TokenUsage usage = call.usage();
+    json.put("inputTokens", usage.input())
+        .put("cachedInputTokens", usage.cachedInput())
+        .put("cacheWriteTokens", usage.cacheWrite())
+        .put("outputTokens", usage.output())
+        .put("reasoningTokens", usage.reasoning());
+    call.costMicros().ifPresent(it -> json.put("costMicros", it));
+    return json.put("priced", call.costMicros().isPresent())
+        .set("tags", Json.tree(new TreeMap<>(origin.tags())));
   }
 }

@@ -235,30 +235,10 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
-    return database.callOrRefuse(
-        connection -> {
-          Sql.forceCustomPlans(connection);
-          List<ModelCallRecord> calls =
-              Sql.query(
-                  connection,
-                  "select %s from model_call where response_key = ? order by started_at desc limit 1"
-                      .formatted(ModelCallRows.COLUMNS),
-                  ModelCallRows::read,
-                  CallInsert.responseKey(tenant, thread, responseId));
-          return calls.isEmpty() ? Optional.empty() : loadResponse(connection, calls.getFirst());
-        });
-  }
-
-  private Optional<JsonNode> loadResponse(Connection connection, ModelCallRecord call)
-      throws SQLException {
-    Optional<UUID> thread = call.request().flatMap(it -> ThreadDigests.parse(it.thread()));
-    Optional<ThreadContentReader> reader =
-        thread.isEmpty()
-            ? Optional.empty()
-            : ThreadContentReader.open(connection, keys, thread.get());
-    return reader.isEmpty()
-        ? Optional.empty()
-        : ModelCallRows.loadResponse(connection, call).flatMap(reader.get()::decodeResponse);
+    SqlConditions where =
+        new SqlConditions(tenant)
+            .and("response_key = ?", CallInsert.responseKey(tenant, thread, responseId));
+    return database.callOrRefuse(it -> ThreadContentReader.findResponse(it, keys, where));
   }
 
   @Override
@@ -276,23 +256,18 @@ public final class PostgresThreadStore implements ThreadStore {
                   request.isEmpty()
                       ? Optional.empty()
                       : loadRequest(connection, tenant, caller, request.get()),
-                  loadResponse(connection, call.get())));
+                  ThreadContentReader.findResponse(
+                      connection, keys, new SqlConditions(tenant).and("id = ?", call.get().id()))));
         });
   }
 
   private static Optional<ModelCallRecord> findCall(
       Connection connection, String tenant, String caller, String clientId) throws SQLException {
-    Sql.forceCustomPlans(connection);
-    return Sql.query(
-            connection,
-            """
-            select %s from model_call where client_keys @> array[cast(? as uuid)]
-            order by started_at desc limit 1
-            """
-                .formatted(ModelCallRows.COLUMNS),
-            ModelCallRows::read,
-            CallInsert.clientKey(tenant, caller, clientId))
-        .stream()
-        .findFirst();
+    return ModelCallRows.findNewest(
+        connection,
+        new SqlConditions(tenant)
+            .and(
+                "client_keys @> array[cast(? as uuid)]",
+                CallInsert.clientKey(tenant, caller, clientId)));
   }
 }

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.UUID;
 
 /**
  * The bytes of one message, tool or part of a system prompt. They include the comma and white space
@@ -67,5 +69,10 @@ record RequestBlock(byte[] source, int start, int end) {
       value++;
     }
     return PARSERS.createParser(source, value, end - value);
+  }
+
+  /** Reads a block that holds only a fingerprint. */
+  UUID asDigest() {
+    return ThreadDigests.read(Arrays.copyOfRange(source, start, end), 0);
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -129,8 +130,37 @@ final class ThreadContentReader {
     return Optional.of(List.copyOf(blocks));
   }
 
-  /** Decodes the column {@code response} of a call. */
-  Optional<JsonNode> decodeResponse(byte[] stored) {
-    return SegmentCodec.decode(stored, thread.cipher()).map(it -> it.getFirst().parse());
+  /** Loads all blocks of one segment, or nothing if their key has been destroyed. */
+  Optional<List<RequestBlock>> loadSegment(UUID id) throws SQLException {
+    return decodeFirst("select content from model_segment where id = ?", id);
+  }
+
+  /** Loads the response body of one of the thread's calls, if it has one. */
+  Optional<RequestBlock> loadResponse(ModelCallRecord call) throws SQLException {
+    return decodeFirst(
+            "select response from model_call where id = ? and tenant = ? and response is not null",
+            call.id(),
+            call.origin().tenant())
+        .map(List::getFirst);
+  }
+
+  private Optional<List<RequestBlock>> decodeFirst(String query, Object... parameters)
+      throws SQLException {
+    return Sql.query(connection, query, row -> row.getBytes(1), parameters).stream()
+        .findFirst()
+        .flatMap(it -> SegmentCodec.decode(it, thread.cipher()));
+  }
+
+  /** Loads the response body of the newest call that meets the conditions. */
+  static Optional<JsonNode> findResponse(
+      Connection connection, ContentKeyStore keys, SqlConditions where) throws SQLException {
+    Optional<ModelCallRecord> call = ModelCallRows.findNewest(connection, where);
+    Optional<UUID> thread =
+        call.flatMap(ModelCallRecord::request).flatMap(it -> ThreadDigests.parse(it.thread()));
+    Optional<ThreadContentReader> reader =
+        thread.isEmpty() ? Optional.empty() : open(connection, keys, thread.get());
+    return reader.isEmpty()
+        ? Optional.empty()
+        : reader.get().loadResponse(call.orElseThrow()).map(RequestBlock::parse);
   }
 }

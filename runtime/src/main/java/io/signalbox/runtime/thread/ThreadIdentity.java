@@ -15,9 +15,28 @@ import java.util.UUID;
 record ThreadIdentity(
     UUID id, String tenant, String caller, Optional<String> name, boolean isOpening) {
 
+  /**
+   * Identifies a thread by its name, or by its id if the client sends back one that it was given.
+   */
   static ThreadIdentity named(String tenant, String caller, String name) {
-    UUID id = ThreadDigests.of("named", tenant, caller, name);
-    return new ThreadIdentity(id, tenant, caller, Optional.of(name), false);
+    Optional<UUID> given =
+        ThreadDigests.parse(name).filter(it -> it.equals(scoped(tenant, caller, it)));
+    return new ThreadIdentity(
+        given.orElseGet(
+            () -> scoped(tenant, caller, ThreadDigests.of("named", tenant, caller, name))),
+        tenant,
+        caller,
+        Optional.of(name).filter(_ -> given.isEmpty()),
+        false);
+  }
+
+  /**
+   * The second half of an id depends on the first half and on the caller, to whom it thus belongs.
+   */
+  private static UUID scoped(String tenant, String caller, UUID digest) {
+    long first = digest.getMostSignificantBits();
+    return new UUID(
+        first, ThreadDigests.of(tenant, caller, Long.toString(first)).getMostSignificantBits());
   }
 
   static ThreadIdentity unnamed(String tenant, String caller, SplitRequest request) {
@@ -43,6 +62,10 @@ record ThreadIdentity(
       hash.update(ThreadDigests.concatenate(List.of(BlockFingerprint.of(message))));
     }
     return new ThreadIdentity(
-        ThreadDigests.finish(hash), tenant, caller, Optional.empty(), isOpening);
+        scoped(tenant, caller, ThreadDigests.finish(hash)),
+        tenant,
+        caller,
+        Optional.empty(),
+        isOpening);
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.thread.ThreadCleaner;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -17,7 +18,7 @@ final class ErasureProjection {
   private static final String ERASE =
       """
       with gone as (select id, split_part(id, '|', 2) as tenant, run, at
-          from %s as row (id, run, at)),
+          from %%s as row (id, run, at)),
         approvals as (delete from approval_view v using gone
           where v.tenant = gone.tenant and v.run = gone.run),
         listening as (delete from subscription s using gone
@@ -34,10 +35,12 @@ final class ErasureProjection {
           returning b.tenant, b.digest),
         large as (update blob b set erased = true from referred
           where (b.tenant, b.digest) = (referred.tenant, referred.digest)),
+        calls as (%s),
         kept as (delete from snapshot s using gone where s.persistence_id = gone.id)
       update content_key k set wrapped = null, erased_at = cast(gone.at as timestamptz)
       from gone where k.persistence_id = gone.id
-      """;
+      """
+          .formatted(ThreadCleaner.schedule("gone", "erased"));
 
   private final BulkRows rows = new BulkRows(3);
 

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.ListDecidable;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.Spent;
@@ -10,10 +12,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Computes a principal's overview from the views. Each count is bounded. */
 final class OverviewQuery {
@@ -52,6 +56,13 @@ final class OverviewQuery {
       where tenant = ? and day = ? order by cost_micros desc, calls desc, agent limit 100
       """;
 
+  private static final String SPENT_BY_MODEL =
+"""
+select namespace, model, sum(calls), sum(input_tokens), sum(output_tokens), sum(cost_micros)
+from model_usage where tenant = ? and day = ? and calls > 0
+group by namespace, model order by 6 desc, 3 desc limit 10000
+""";
+
   private OverviewQuery() {}
 
   static Reply of(Connection connection, Summarize query) throws SQLException {
@@ -74,7 +85,8 @@ final class OverviewQuery {
         DecidableApprovalQuery.page(connection, decidable) instanceof Reply.Approvals found
             ? found.items().size()
             : 0;
-    return new Reply.Summary(approvals, runs, usageToday(connection, query));
+    return new Reply.Summary(
+        approvals, runs, usageToday(connection, query), modelsToday(connection, query));
   }
 
   private static void count(
@@ -105,5 +117,30 @@ final class OverviewQuery {
             new Spent(
                 row.getString(1),
                 new Usage(row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5))));
+  }
+
+  private static List<ViewQuery.ModelSpent> modelsToday(Connection connection, Summarize query)
+      throws SQLException {
+    Permissions rights = query.by().rights();
+    Map<String, Usage> byModel = new TreeMap<>();
+    ViewRows.forEach(
+        connection,
+        SPENT_BY_MODEL,
+        statement -> {
+          statement.setString(1, query.by().tenant());
+          statement.setObject(2, LocalDate.ofInstant(query.now(), ZoneOffset.UTC));
+        },
+        row -> {
+          if (rights.allowsIn(row.getString(1), "usage:read")) {
+            byModel.merge(
+                row.getString(2),
+                new Usage(row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6)),
+                Usage::plus);
+          }
+        });
+    return byModel.entrySet().stream()
+        .map(it -> new ViewQuery.ModelSpent(it.getKey(), it.getValue()))
+        .sorted(Comparator.comparingLong(it -> -it.usage().costMicros()))
+        .toList();
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.thread.ThreadCleaner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -16,7 +17,7 @@ final class RunDeletionProjection {
   private static final String DELETE_RUNS =
       """
       with gone as (select tenant, run, id, status, turns, head, ended_at, at, deleted_by, reason
-          from %s as row (tenant, run, id, status, turns, head, ended_at, at, deleted_by, reason)),
+          from %%s as row (tenant, run, id, status, turns, head, ended_at, at, deleted_by, reason)),
         approvals as (delete from approval_view v using gone
           where v.tenant = gone.tenant and v.run = gone.run),
         listening as (delete from subscription s using gone
@@ -30,6 +31,7 @@ final class RunDeletionProjection {
         referred as (delete from blob_reference b using gone where b.persistence_id = gone.id),
         woken as (delete from wake w using gone
           where w.kind = 'run' and w.entity_id = gone.tenant || '|' || gone.run),
+        calls as (%s),
         shown as (delete from run_view v using gone
           where v.tenant = gone.tenant and v.id = gone.run)
       insert into tombstone
@@ -39,7 +41,8 @@ final class RunDeletionProjection {
         gone.reason
       from gone
       on conflict do nothing
-      """;
+      """
+          .formatted(ThreadCleaner.schedule("gone", "deleted"));
 
   private final BulkRows rows = new BulkRows(10);
 

@@ -47,13 +47,15 @@ public record ModelAccounting(
     TokenEstimateSettings estimate,
     Duration maxCallDuration,
     ModelFallbackRouter router,
+    AgentCallLogger callLogger,
     InstantSource clock) {
   private static final Duration FREEZE_RETRY_AFTER = Duration.ofMillis(500);
   private static final Duration LIMITS_TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns the model's answer, or a failure that states why the model was not called. */
   public ModelAnswer callWithinBudget(
-      String key, MessageReceived message, ModelRequest request, ModelClient model) {
+      String key, MessageReceived message, ModelRequest request, ModelClient client) {
+    ModelClient model = callLogger.logging(message, client);
     String tenant = message.run().tenant();
     ModelCallRules tenantRules;
     try {

@@ -151,15 +151,21 @@ public final class AuditRoutes {
         fields.object("session").isEmpty()
             ? Optional.empty()
             : Optional.of(session(call.tenant(), fields.nestedObject("session")));
-    if (runs.isEmpty() && labels.isEmpty() && value.isEmpty() && session.isEmpty()) {
-      fields.addError("runs", "at least one of runs, labels, value and session is required");
+    Optional<String> thread = fields.text("thread");
+    if (runs.isEmpty()
+        && labels.isEmpty()
+        && value.isEmpty()
+        && session.isEmpty()
+        && thread.isEmpty()) {
+      fields.addError(
+          "runs", "at least one of runs, labels, value, session and thread is required");
     }
     String reason = fields.requiredText("reason");
     fields.validate();
     return archive
         .erase(
             new ErasureRequest(
-                call.tenant(), runs, labels, value, session, reason, call.caller().id()))
+                call.tenant(), runs, labels, value, session, thread, reason, call.caller().id()))
         .thenApply(
             result -> {
               if (result.path("erased").isEmpty() && !result.path("refused").isEmpty()) {

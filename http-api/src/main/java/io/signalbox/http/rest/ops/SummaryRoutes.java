@@ -2,6 +2,7 @@ package io.signalbox.http.rest.ops;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -18,6 +19,7 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Spent;
 import java.time.Instant;
@@ -57,6 +59,11 @@ public final class SummaryRoutes {
         .thenCompose(
             it -> {
               ObjectNode body = counts(it, call.caller().rights()).put("at", now.toString());
+              ArrayNode models = body.putArray("modelsToday");
+              it.models()
+                  .forEach(
+                      spent ->
+                          putUsage(models.addObject().put("model", spent.model()), spent.usage()));
               List<Spent> spent =
                   call.caller().rights().allowsInAnyNamespace("agent:read")
                       ? it.spent()
@@ -83,16 +90,16 @@ public final class SummaryRoutes {
     return counts;
   }
 
-  private static com.fasterxml.jackson.databind.node.ArrayNode spendingToJson(
-      List<Spent> spent, Map<String, ObjectNode> budgets) {
+  private static ObjectNode putUsage(ObjectNode item, Usage usage) {
+    return item.put("calls", usage.calls())
+        .put("tokens", usage.inputTokens() + usage.outputTokens())
+        .put("money", BudgetJson.dollars(usage.costMicros()));
+  }
+
+  private static ArrayNode spendingToJson(List<Spent> spent, Map<String, ObjectNode> budgets) {
     var list = Json.MAPPER.createArrayNode();
     for (Spent it : spent) {
-      ObjectNode item =
-          list.addObject()
-              .put("agent", it.agent())
-              .put("calls", it.usage().calls())
-              .put("tokens", it.usage().inputTokens() + it.usage().outputTokens())
-              .put("money", BudgetJson.dollars(it.usage().costMicros()));
+      ObjectNode item = putUsage(list.addObject().put("agent", it.agent()), it.usage());
       Optional.ofNullable(budgets.get(it.agent()))
           .ifPresent(budgetJson -> item.set("budget", budgetJson));
     }

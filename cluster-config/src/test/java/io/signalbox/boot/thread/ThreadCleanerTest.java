@@ -1,0 +1,180 @@
+package io.signalbox.boot.thread;
+
+import static io.signalbox.boot.thread.ThreadFixture.chat;
+import static io.signalbox.boot.thread.ThreadFixture.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.boot.TestDatabase;
+import io.signalbox.boot.thread.ThreadFixture.StoredCall;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.protocol.thread.UsageQuery;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.PostgresThreadStore;
+import io.signalbox.runtime.thread.ThreadCleaner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+class ThreadCleanerTest {
+  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @TempDir static Path folder;
+
+  private final ThreadFixture threads;
+
+  ThreadCleanerTest() throws IOException {
+    threads = new ThreadFixture(DATABASE.database(), folder);
+    sql(
+        "truncate model_thread, model_segment, model_request, model_call, model_cleanup, content_key");
+    sql("update model_sweep set checked_until = '-infinity'");
+  }
+
+  private void sql(String statement, Object... parameters) {
+    threads.database.callOrRefuse(it -> Sql.update(it, statement, parameters));
+  }
+
+  private void clean() {
+    threads.database.callOrRefuse(
+        new ThreadCleaner(threads.keys, Optional.of(Duration.ofDays(1)))::cleanBatch);
+  }
+
+  private void remove(StoredCall call, String reason) {
+    String run = "(select cast(? as text) as tenant, cast(? as text) as run)";
+    sql(ThreadCleaner.schedule(run, reason), threads.tenant, call.run().id());
+    clean();
+  }
+
+  @Test
+  void exactlyTheMessagesOfTheRemainingRunsStay() {
+    Random random = new Random(34);
+    Map<StoredCall, List<String>> calls = new LinkedHashMap<>();
+    for (int step = 0; step < 80 || !calls.isEmpty(); step++) {
+      if (step < 80 && (calls.isEmpty() || random.nextInt(3) > 0)) {
+        List<String> texts = new ArrayList<>(List.of("start"));
+        random.ints(random.nextInt(6), 0, 2).forEach(it -> texts.add("text " + it));
+        calls.put(threads.store(chat(texts)), texts);
+        continue;
+      }
+      StoredCall removed = List.copyOf(calls.keySet()).get(random.nextInt(calls.size()));
+      assertThat(threads.load(removed))
+          .contains(text(chat(Objects.requireNonNull(calls.remove(removed)))));
+      remove(removed, "erased");
+      Set<List<String>> prefixes = new HashSet<>();
+      calls
+          .values()
+          .forEach(
+              texts ->
+                  IntStream.rangeClosed(1, texts.size())
+                      .forEach(n -> prefixes.add(texts.subList(0, n))));
+      int envelopes = calls.isEmpty() ? 0 : 1;
+      assertThat(threads.blocks()).isEqualTo(prefixes.size() + envelopes);
+    }
+    assertThat(threads.number("select count(*) from model_thread")).isZero();
+    assertThat(threads.number("select count(*) from content_key")).isZero();
+  }
+
+  @Test
+  void aSharedRowLosesTheMessageThatOnlyTheErasedRunSent() {
+    ThreadStore plain = new PostgresThreadStore(threads.database, ContentKeyStore.disabled());
+    StoredCall erased = threads.store(plain, Optional.empty(), chat("a", "b", "Zq7secret"), true);
+    threads.store(plain, Optional.empty(), chat("a", "b", "harmless"), true);
+    String find = "select count(*) from model_segment where position('Zq7secret' in content) > 0";
+    assertThat(threads.number(find)).isOne();
+    remove(erased, "erased");
+    assertThat(threads.number(find)).isZero();
+  }
+
+  @Test
+  void totalsSurviveErasureAndDeletion() {
+    StoredCall erased = threads.store(chat("a"));
+    StoredCall deleted = threads.store(chat("a", "b", "c"));
+    threads.answer(erased);
+    threads.answer(deleted);
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    CallLog.PageRequest page = new CallLog.PageRequest(10, Optional.empty());
+    Supplier<List<CallLog.Page>> totals =
+        () ->
+            Stream.of("key", "thread")
+                .map(by -> new UsageQuery(List.of(by), today.minusDays(1), today))
+                .map(query -> threads.log.usage(threads.all(), query, page))
+                .toList();
+    List<CallLog.Page> before = totals.get();
+    remove(erased, "erased");
+    assertThat(
+            threads
+                .log
+                .readThread(threads.all(), erased.reference().thread(), "", page)
+                .orElseThrow()
+                .calls()
+                .items())
+        .extracting(it -> it.get("content").asText() + " " + it.has("response"))
+        .containsExactly("erased false", "kept true");
+    remove(deleted, "deleted");
+    assertThat(threads.number("select count(*) from model_call")).isOne();
+    assertThat(totals.get()).isEqualTo(before).allMatch(it -> it.items().size() == 1);
+  }
+
+  @Test
+  void aResponseThatArrivesAfterTheErasureIsNotStored() {
+    StoredCall call = threads.store(chat("a"));
+    threads.store(chat("a", "b"));
+    remove(call, "erased");
+    threads.answer(call);
+    assertThat(threads.number("select count(*) from model_call where response is null")).isOne();
+  }
+
+  @Test
+  void aRequestWhoseRunNeverStartedIsRemovedUnlessItIsHeld() {
+    StoredCall unstarted = threads.store(chat("unstarted"));
+    StoredCall started = threads.store(chat("started"));
+    StoredCall held = threads.store(chat("held"));
+    sql(
+        "insert into entity_head (persistence_id, seq_nr, ordinal, digest) values (?, 1, 0, '')",
+        "run|" + started.run().text());
+    sql(
+        "insert into legal_hold (tenant, name, namespace, run, reason, placed_by)"
+            + " values (?, 'h', '', ?, '', '')",
+        threads.tenant,
+        held.run().id());
+    sql("update model_request set stored_at = now() - interval '2 hours'");
+    StoredCall recent = threads.store(chat("recent"));
+    clean();
+    assertThat(threads.load(unstarted)).isEmpty();
+    assertThat(List.of(started, held, recent)).allMatch(it -> threads.load(it).isPresent());
+
+    sql("delete from legal_hold");
+    sql("update model_cleanup set due = now()");
+    clean();
+    assertThat(threads.load(held)).isEmpty();
+  }
+
+  @Test
+  void callsWithoutARunLeaveTheLogWhenTheyExpire() {
+    threads.answer(threads.store(chat("a")));
+    ModelCallRecord old = threads.answer(threads.store(chat("b")));
+    sql("update model_call set run = null");
+    sql("update model_call set started_at = now() - interval '2 days' where id = ?", old.id());
+    clean();
+    assertThat(threads.number("select count(*) from model_call where id = ?", old.id())).isZero();
+    assertThat(threads.number("select count(*) from model_call")).isOne();
+  }
+}

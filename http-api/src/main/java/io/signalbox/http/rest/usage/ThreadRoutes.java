@@ -1,0 +1,74 @@
+package io.signalbox.http.rest.usage;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.thread.CallLog;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The routes for the call log and for threads. They show only the caller's namespaces. */
+public record ThreadRoutes(CallLog log) {
+  private static final Instant EARLIEST = Instant.EPOCH;
+  private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/model-calls", HttpEndpoint.blocking(this::listCalls)),
+        HttpEndpoint.get("/v1/threads", HttpEndpoint.blocking(this::listThreads)),
+        HttpEndpoint.get("/v1/threads/{id}", HttpEndpoint.blocking(this::transcript)));
+  }
+
+  static CallLog.Visibility visibility(ApiCall call) {
+    return CallLog.Visibility.of(call.caller(), call.endpoint().permission(call.path()));
+  }
+
+  private static CallLog.PageRequest page(ApiCall call) {
+    return new CallLog.PageRequest(QueryParameters.limit(call), QueryParameters.cursor(call));
+  }
+
+  private ApiResponse listCalls(ApiCall call) {
+    CallLog.CallFilter filter =
+        new CallLog.CallFilter(
+            call.query("caller"),
+            call.query("model"),
+            call.query("thread"),
+            call.query("run"),
+            call.query("status")
+                .map(_ -> (int) QueryParameters.number(call, "status", 200, 100, 599)),
+            time(call, "from"),
+            time(call, "to"));
+    CallLog.Page page = log.listCalls(visibility(call), filter, page(call));
+    return QueryParameters.pageResponse(page.items(), page.nextCursor());
+  }
+
+  /** Reads a time and limits it to the range that the database can compare. */
+  private static Optional<Instant> time(ApiCall call, String name) {
+    return QueryParameters.time(call, name)
+        .map(it -> it.isBefore(EARLIEST) ? EARLIEST : it.isAfter(LATEST) ? LATEST : it);
+  }
+
+  private ApiResponse listThreads(ApiCall call) {
+    CallLog.Page page =
+        log.listThreads(visibility(call), call.query("caller"), call.query("name"), page(call));
+    return QueryParameters.pageResponse(page.items(), page.nextCursor());
+  }
+
+  private ApiResponse transcript(ApiCall call) {
+    String id = call.path("id");
+    CallLog.Transcript transcript =
+        Optional.of(id)
+            .filter(it -> it.indexOf('\0') < 0)
+            .flatMap(_ -> log.readThread(visibility(call), id, call.caller().id(), page(call)))
+            .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
+    ObjectNode body = Json.object().setAll(transcript.thread());
+    body.putArray("items").addAll(transcript.calls().items());
+    transcript.calls().nextCursor().ifPresent(it -> body.put("nextCursor", it));
+    return new ApiResponse.JsonResponse(200, body);
+  }
+}

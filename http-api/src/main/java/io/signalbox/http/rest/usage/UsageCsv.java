@@ -1,0 +1,33 @@
+package io.signalbox.http.rest.usage;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.thread.UsageQuery;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes usage totals as CSV (RFC 4180) that a spreadsheet can open without running formulas. */
+final class UsageCsv {
+  private static final Pattern FORMULA = Pattern.compile("^(?:[\\t\\r\\n]|\\s*[=+@-])");
+  private static final Pattern PLAIN = Pattern.compile("[\\w:/.@-]*");
+
+  private UsageCsv() {}
+
+  static String write(List<String> dimensions, List<ObjectNode> items) {
+    List<String> columns = Stream.concat(dimensions.stream(), UsageQuery.TOTALS.stream()).toList();
+    StringBuilder csv = new StringBuilder(line(columns.stream()));
+    items.forEach(item -> csv.append(line(columns.stream().map(it -> item.path(it).asText("")))));
+    return csv.toString();
+  }
+
+  private static String line(Stream<String> cells) {
+    return cells.map(UsageCsv::cell).collect(Collectors.joining(",", "", "\r\n"));
+  }
+
+  /** Callers choose tags and model names, so a cell that looks like a formula is made a text. */
+  private static String cell(String value) {
+    String text = FORMULA.matcher(value).find() ? "'" + value : value;
+    return PLAIN.matcher(text).matches() ? text : '"' + text.replace("\"", "\"\"") + '"';
+  }
+}

@@ -1,0 +1,30 @@
+package io.signalbox.http.rest.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.thread.UsageQuery;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class UsageCsvTest {
+  @Test
+  void aCellIsQuotedAndNeverAFormula() {
+    List<ObjectNode> items =
+        Stream.of("openai/m", "a,\"b\"\nc", "=1+1", " @SUM(A1)", "-2", null)
+            .map(it -> Json.object().put("tag:t", it).put("calls", 3))
+            .toList();
+    assertThat(UsageCsv.write(List.of("tag:t"), items).split("\r\n"))
+        .extracting(line -> line.replaceAll(",+$", ""))
+        .containsExactly(
+            "tag:t," + String.join(",", UsageQuery.TOTALS),
+            "openai/m,3",
+            "\"a,\"\"b\"\"\nc\",3",
+            "\"'=1+1\",3",
+            "\"' @SUM(A1)\",3",
+            "\"'-2\",3",
+            ",3");
+  }
+}

@@ -1,0 +1,63 @@
+package io.signalbox.runtime.thread;
+
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Collects the conditions of a query on one tenant's rows, with their parameters. */
+final class SqlConditions {
+  private final List<String> conditions = new ArrayList<>();
+  private final List<Object> parameters = new ArrayList<>();
+
+  SqlConditions(String tenant) {
+    and("tenant = ?", tenant);
+  }
+
+  /** Returns the conditions for the rows of those namespaces that the reader may see. */
+  static SqlConditions visibleTo(Connection connection, CallLog.Visibility visibility)
+      throws SQLException {
+    SqlConditions where = new SqlConditions(visibility.tenant());
+    if (visibility.namespaces().isEmpty()) {
+      return where;
+    }
+    Object[] visible =
+        Sql.query(
+                connection,
+                "select distinct namespace from model_usage where tenant = ?",
+                row -> row.getString(1),
+                visibility.tenant())
+            .stream()
+            .filter(visibility.namespaces().get())
+            .toArray();
+    return where.and("namespace = any (?)", connection.createArrayOf("text", visible));
+  }
+
+  SqlConditions and(String condition, Object... values) {
+    conditions.add(condition);
+    for (Object value : values) {
+      parameters.add(value instanceof Instant it ? it.atOffset(ZoneOffset.UTC) : value);
+    }
+    return this;
+  }
+
+  SqlConditions andIf(String condition, Optional<?> value) {
+    return value.isPresent() ? and(condition, value.get()) : this;
+  }
+
+  /** Executes a query whose {@code %s} stands for the conditions, after the leading parameters. */
+  <T> List<T> query(Connection connection, String sql, Sql.RowMapper<T> mapper, Object... leading)
+      throws SQLException {
+    return Sql.query(
+        connection,
+        sql.replace("%s", String.join(" and ", conditions)),
+        mapper,
+        Stream.concat(Stream.of(leading), parameters.stream()).toArray());
+  }
+}

@@ -1,0 +1,160 @@
+package io.signalbox.runtime.thread;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.UsageQuery;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The SQL that adds calls to usage totals, and the query of those totals. */
+final class UsageTotals {
+  /** A call that failed without consuming a token counts only as a failed call. */
+  private static final String COUNTED = "(status = 200 or input_tokens + output_tokens > 0)";
+
+  /** The columns of the totals in the order of {@link UsageQuery#TOTALS}, with one call's share. */
+  private static final List<Map.Entry<String, String>> TOTALS =
+      List.of(
+          Map.entry("calls", "cast(" + COUNTED + " as integer)"),
+          Map.entry("input_tokens", "input_tokens"),
+          Map.entry("cached_tokens", "cached_tokens"),
+          Map.entry("output_tokens", "output_tokens"),
+          Map.entry("cost_micros", "coalesce(cost_micros, 0)"),
+          Map.entry("cache_write_tokens", "cache_write_tokens"),
+          Map.entry("reasoning_tokens", "reasoning_tokens"),
+          Map.entry("unpriced_calls", "cast(cost_micros is null and " + COUNTED + " as integer)"),
+          Map.entry("failed_calls", "cast(not " + COUNTED + " as integer)"));
+
+  private static final String GROUP = "caller, namespace, agent, model, tags";
+  private static final String DAY = "cast(started_at at time zone 'UTC' as date)";
+
+  /** The columns of {@code model_call} that {@link #addTo} reads. */
+  static final String CALL_COLUMNS =
+      "tenant, started_at, status, thread, cost_micros, input_tokens, cached_tokens,"
+          + " cache_write_tokens, output_tokens, reasoning_tokens, "
+          + GROUP;
+
+  /** Totals by thread would cost a row or an update per call, so they are read from the log. */
+  private static final String BY_THREAD =
+      """
+      (select tenant, day, thread, %1$s, %2$s from model_thread_usage
+        union all select tenant, %3$s, thread, %1$s, %4$s from model_call
+        where started_at >= ? and started_at < ?) u
+      """
+          .formatted(GROUP, eachTotal("%1$s"), DAY, eachTotal("%2$s"));
+
+  private UsageTotals() {}
+
+  private static String eachTotal(String format) {
+    return TOTALS.stream()
+        .map(it -> format.formatted(it.getKey(), it.getValue()))
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Returns the statement that adds the calls of a named query to a shard of the daily totals. */
+  static String addToShard(String calls, int shard) {
+    return addTo("model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard");
+  }
+
+  /** Returns the statement that keeps the totals by thread of calls that leave the log. */
+  static String addToThreads(String calls) {
+    return addTo("model_thread_usage", calls, "thread", "thread", GROUP + ", thread", "");
+  }
+
+  /** Rows are written in the order of their keys, so that two writers cannot deadlock. */
+  private static String addTo(
+      String table, String calls, String column, String value, String group, String moreKey) {
+    return """
+    insert into %s as u (tenant, day, dimensions, %s, %s, %s)
+    select tenant, %s,
+      cast(encode(substr(sha256(convert_to(cast(row(%s) as text), 'UTF8')), 1, 16), 'hex') as uuid),
+      %s, %s, %s
+    from %s group by 1, 2, %s order by 1, 2, 3
+    on conflict (tenant, day, dimensions%s) do update set %s
+    """
+        .formatted(
+            table,
+            column,
+            GROUP,
+            eachTotal("%1$s"),
+            DAY,
+            group,
+            value,
+            GROUP,
+            eachTotal("sum(%2$s)"),
+            calls,
+            group,
+            moreKey,
+            eachTotal("%1$s = u.%1$s + excluded.%1$s"));
+  }
+
+  static CallLog.Page query(
+      Connection connection,
+      CallLog.Visibility visibility,
+      UsageQuery query,
+      CallLog.PageRequest page)
+      throws SQLException {
+    if (page.cursor().filter(it -> !it.matches("\\d{1,9}")).isPresent()) {
+      throw CallLogCursor.invalid();
+    }
+    long offset = page.cursor().map(Long::parseLong).orElse(0L);
+    List<Object> parameters = new ArrayList<>();
+    query.by().stream()
+        .filter(it -> it.startsWith(UsageQuery.TAG))
+        .forEach(it -> parameters.add(it.substring(UsageQuery.TAG.length())));
+    boolean byThread = query.by().contains("thread");
+    if (byThread) {
+      parameters.add(query.firstDay().atStartOfDay().atOffset(ZoneOffset.UTC));
+      parameters.add(query.lastDay().plusDays(1).atStartOfDay().atOffset(ZoneOffset.UTC));
+    }
+    String positions =
+        IntStream.rangeClosed(1, query.by().size())
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(", "));
+    String sql =
+        "select "
+            + query.by().stream().map(it -> expression(it) + ", ").collect(Collectors.joining())
+            + eachTotal("coalesce(sum(%1$s), 0)")
+            + " from "
+            + (byThread ? BY_THREAD : "model_usage")
+            + " where %s"
+            + (positions.isEmpty() ? "" : " group by " + positions + " order by " + positions)
+            + " limit %d offset %d".formatted(page.limit() + 1, offset);
+    List<ObjectNode> rows =
+        SqlConditions.visibleTo(connection, visibility)
+            .and("day between ? and ?", query.firstDay(), query.lastDay())
+            .query(connection, sql, row -> toItem(query, row), parameters.toArray());
+    return new CallLog.Page(
+        rows.subList(0, Math.min(rows.size(), page.limit())),
+        Optional.of(Long.toString(offset + page.limit())).filter(_ -> rows.size() > page.limit()));
+  }
+
+  private static String expression(String dimension) {
+    return switch (dimension) {
+      case "key" -> "caller";
+      case "model", "agent", "namespace", "day" -> dimension;
+      case "provider" -> "substring(model from '^([^/]+)/')";
+      case "thread" -> "replace(cast(thread as text), '-', '')";
+      default -> "tags ->> cast(? as text)";
+    };
+  }
+
+  private static ObjectNode toItem(UsageQuery query, ResultSet row) throws SQLException {
+    ObjectNode item = Json.object();
+    for (String dimension : query.by()) {
+      item.put(dimension, row.getString(item.size() + 1));
+    }
+    for (String total : UsageQuery.TOTALS) {
+      item.put(total, row.getBigDecimal(item.size() + 1).toBigInteger());
+    }
+    return item;
+  }
+}
