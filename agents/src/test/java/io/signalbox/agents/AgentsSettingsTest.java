@@ -35,12 +35,12 @@ class AgentsSettingsTest {
                 Duration.ofMillis(500),
                 Duration.ofSeconds(30)));
     ModelsSettings models = settings.models();
-    assertThat(models.maxInFlight()).isEqualTo(64);
-    assertThat(models.maxAnswerBytes()).isEqualTo(8L * 1024 * 1024);
+    assertThat(models.maxInFlight()).isEqualTo(4096);
+    assertThat(models.maxAnswerBytes()).isEqualTo(192L << 20);
     assertThat(Objects.requireNonNull(models.providers().get("anthropic")).settings().keyVariable())
         .isEqualTo("ANTHROPIC_API_KEY");
     assertThat(Objects.requireNonNull(models.providers().get("ollama")).settings().timeout())
-        .isEqualTo(Duration.ofMinutes(5));
+        .isEqualTo(Duration.ofMinutes(10));
   }
 
   @Test

@@ -1,44 +1,48 @@
 package io.signalbox.agents.model.provider;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.model.ChatFormat;
-import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.llm.ModelApi;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 
 /**
  * Dispatches a call for {@code provider/model} to its provider, within this node's concurrency
- * limit.
+ * limit. Calls block, so they run on virtual threads. Interrupting the thread cancels the call and
+ * closes the provider's connection.
  */
 public final class ModelDispatcher implements ModelClient {
-  private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(30);
-
-  /** The maximum number of waiting calls per tenant. A waiting call holds only a virtual thread. */
-  private static final int MAX_WAITING = 10_000;
-
-  private final Map<String, ModelClient> providers;
+  private final Map<String, ModelClient> builtIn;
+  private final Map<String, ProviderEndpoint> providers;
   private final ModelPriceTable prices;
-  private final FairConcurrencyLimiter permits;
+  private final ModelCallLimiter limiter;
 
-  ModelDispatcher(Map<String, ModelClient> providers, ModelPriceTable prices, int maxInFlight) {
-    this.providers = new TreeMap<>(providers);
+  /**
+   * Creates the dispatcher.
+   *
+   * @param builtIn the models that only agents can use, by the provider's name
+   */
+  ModelDispatcher(
+      Map<String, ModelClient> builtIn,
+      Map<String, ProviderEndpoint> providers,
+      ModelPriceTable prices,
+      int maxInFlight) {
+    this.builtIn = Map.copyOf(builtIn);
+    this.providers = Map.copyOf(providers);
     this.prices = prices;
-    this.permits = new FairConcurrencyLimiter(maxInFlight, MAX_WAITING);
+    this.limiter = new ModelCallLimiter(maxInFlight);
   }
 
   /**
@@ -46,23 +50,89 @@ public final class ModelDispatcher implements ModelClient {
    * network. All other addresses are subject to the egress rules.
    */
   public static ModelDispatcher of(ModelsSettings settings, EgressSettings egressSettings) {
-    EgressGuard egress = new EgressGuard(settings.withTrustedProviders(egressSettings));
-    Map<String, ModelClient> clients =
-        new HashMap<>(Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()));
+    ProviderHttpClient transport =
+        new ProviderHttpClient(new EgressGuard(settings.withTrustedProviders(egressSettings)));
+    Map<String, ProviderEndpoint> providers = new HashMap<>();
     settings
         .providers()
         .forEach(
-            (name, it) ->
-                clients.put(
-                    name, new HttpModelProvider(name, it, settings.maxAnswerBytes(), egress)));
-    return new ModelDispatcher(clients, settings.prices(), settings.maxInFlight());
+            (name, config) ->
+                providers.put(
+                    name,
+                    new ProviderEndpoint(
+                        name, config, transport, settings.prices(), settings.maxAnswerBytes())));
+    return new ModelDispatcher(
+        Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()),
+        providers,
+        settings.prices(),
+        settings.maxInFlight());
+  }
+
+  /**
+   * Returns {@code provider/model} for a name that a client of this API wrote. A bare name belongs
+   * to the provider of its model family, or else to the provider of the API. Operators point {@code
+   * openai} at proxies that serve all families, so at OpenAI's endpoints it keeps a family whose
+   * own provider has no credentials.
+   */
+  public String qualify(ModelApi clientApi, String name) {
+    if (name.indexOf('/') >= 0) {
+      return name;
+    }
+    String ofApi =
+        switch (clientApi) {
+          case ANTHROPIC, GEMINI, BEDROCK, OLLAMA -> clientApi.id();
+          case CHAT, RESPONSES, EMBEDDINGS -> "openai";
+        };
+    String ofFamily =
+        name.startsWith("claude-") ? "anthropic" : name.startsWith("gemini-") ? "gemini" : ofApi;
+    ProviderEndpoint family = providers.get(ofFamily);
+    boolean isUsable =
+        !ofApi.equals("openai") || (family != null && family.config().hasCredentials());
+    return (isUsable ? ofFamily : ofApi) + "/" + name;
+  }
+
+  /** Has the model answer a client's request, in any API. It never throws. */
+  public ProviderResult forward(ProviderCall call) {
+    return dispatch(
+        call,
+        (provider, model) -> {
+          boolean isEmbeddings = call.request().api() == ModelApi.EMBEDDINGS;
+          long startedAt = System.nanoTime();
+          ProviderResult result =
+              withPermit(
+                  call,
+                  () ->
+                      isEmbeddings
+                          ? new EmbeddingsCall(provider, model, call).execute()
+                          : new ForwardedCall(provider, model, call).execute());
+          Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
+          ModelAnswer summary = summarize(result);
+          // Callers can send any model name, and each name would create a new time series.
+          ModelCallMetrics.recordCall(
+              provider.name(),
+              prices.byModel().containsKey(call.model()) ? model : "other",
+              duration,
+              summary);
+          ModelCallSpans.start(
+                  isEmbeddings ? "embeddings" : "chat", provider.name(), model, duration, summary)
+              .finish();
+          return result;
+        });
+  }
+
+  /**
+   * Answers Anthropic's {@code count_tokens} or Gemini's {@code countTokens}, which costs nothing.
+   * If the provider does not speak the client's API, the count is an estimate and has the header
+   * {@code Signalbox-Estimated}. It never throws.
+   */
+  public ProviderResult countTokens(ProviderCall call) {
+    return dispatch(
+        call,
+        (provider, model) -> withPermit(call, () -> TokenCountCall.execute(provider, model, call)));
   }
 
   /**
    * Calls {@code provider/model} with a chat completion or embeddings request in OpenAI's format.
-   * The request may be modified.
-   *
-   * @return a failure, or a text answer with the complete response attached in OpenAI's format
    */
   public ModelAnswer complete(
       String tenant,
@@ -70,112 +140,69 @@ public final class ModelDispatcher implements ModelClient {
       ObjectNode request,
       Optional<StreamedOutput> live,
       ModelTimeouts timeouts) {
-    String[] parts = name.split("/", 2);
-    if (parts.length < 2
-        || parts[1].isEmpty()
-        || !(providers.get(parts[0]) instanceof HttpModelProvider provider)) {
-      return new ModelAnswer.Failed(
-          404,
-          "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
-              .formatted(name, httpProviderNames()));
-    }
-    long startedAt = System.nanoTime();
-    ModelAnswer answer =
-        withPermit(
-            tenant,
-            () -> provider.executeOpenAiRequest(request.put("model", parts[1]), live, timeouts));
-    Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
-    // Callers can send any model name, and each name would create a new time series.
-    ModelCallMetrics.recordCall(
-        parts[0], prices.byModel().containsKey(name) ? parts[1] : "other", duration, answer);
-    ModelCallSpans.start(
-            ChatFormat.isEmbeddingRequest(request) ? "embeddings" : "chat",
-            parts[0],
-            parts[1],
-            duration,
-            answer)
-        .finish();
-    return answer.withUsage(prices.of(name).applyTo(answer.usage()));
+    return ChatCompletionBridge.complete(this, tenant, name, request, live, timeouts);
   }
 
-  private List<String> httpProviderNames() {
-    return providers.keySet().stream()
-        .filter(it -> providers.get(it) instanceof HttpModelProvider)
-        .sorted()
-        .toList();
+  private ProviderResult dispatch(
+      ProviderCall call, BiFunction<ProviderEndpoint, String, ProviderResult> action) {
+    String name = call.model();
+    ProviderEndpoint provider = providers.get(providerName(name));
+    if (provider == null) {
+      return unsent(
+          new ModelAnswer.Failed(
+              404,
+              "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
+                  .formatted(name, new TreeSet<>(providers.keySet()))));
+    }
+    return action.apply(provider, name.substring(provider.name().length() + 1));
+  }
+
+  private ProviderResult withPermit(ProviderCall call, Supplier<ProviderResult> action) {
+    try {
+      return limiter.run(call.tenant(), action, ModelDispatcher::unsent);
+    } catch (CancellationException _) {
+      return unsent(
+          new ModelAnswer.Failed(ProviderConnection.CANCELLED, "The model call was cancelled."));
+    }
+  }
+
+  private static ProviderResult unsent(ModelAnswer.Failed failure) {
+    return new ProviderResult.Failed(failure, Optional.empty(), Optional.empty(), Map.of());
+  }
+
+  private static ModelAnswer summarize(ProviderResult result) {
+    return switch (result) {
+      case ProviderResult.Answered it ->
+          new ModelAnswer.Text("", MissingNode.getInstance(), it.consumed().toUsage());
+      case ProviderResult.Failed it -> it.failure();
+    };
+  }
+
+  /** Returns the provider in {@code provider/model}, or an empty string if a part is missing. */
+  private static String providerName(String name) {
+    int slash = name.indexOf('/');
+    return slash < 0 || slash == name.length() - 1 ? "" : name.substring(0, slash);
   }
 
   @Override
   public ModelAnswer generate(ModelRequest request) {
     String name = request.agent().model();
-    int slash = name.indexOf('/');
-    Optional<ModelClient> provider =
-        Optional.ofNullable(providers.get(slash < 1 ? "" : name.substring(0, slash)));
-    if (provider.isEmpty() || slash == name.length() - 1) {
+    String providerName = providerName(name);
+    ProviderEndpoint provider = providers.get(providerName);
+    ModelClient client =
+        provider == null ? builtIn.get(providerName) : it -> new AgentCall(provider, it).execute();
+    if (client == null) {
       return new ModelAnswer.Failed(
               422,
               "'%s' names no model. Write provider/model, where the provider is one of %s."
-                  .formatted(name, providers.keySet()))
+                  .formatted(name, new TreeSet<>(Sets.union(builtIn.keySet(), providers.keySet()))))
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     long startedAt = System.nanoTime();
-    ModelAnswer answer = withPermit(request.tenant(), () -> provider.get().generate(request));
-    answer = answer.withUsage(prices.of(name).applyTo(answer.usage()));
+    ModelAnswer answer = limiter.run(request.tenant(), () -> client.generate(request), it -> it);
     Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
-    ModelCallMetrics.recordCall(name.substring(0, slash), request.model(), duration, answer);
-    ModelCallSpans.recordAgentCall(name.substring(0, slash), request, duration, answer);
+    ModelCallMetrics.recordCall(providerName, request.model(), duration, answer);
+    ModelCallSpans.recordAgentCall(providerName, request, duration, answer);
     return answer;
-  }
-
-  private ModelAnswer withPermit(String tenant, Supplier<ModelAnswer> call) {
-    if (!acquirePermit(tenant)) {
-      return new ModelAnswer.Failed(
-              429,
-              "This node has too many model calls in flight. Retry later or raise"
-                  + " signalbox.agents.models.max-in-flight.")
-          .withCode(ErrorCode.OVERLOADED);
-    }
-    try {
-      return call.get();
-    } finally {
-      releasePermit();
-    }
-  }
-
-  /** Returns whether the tenant obtained a permit within the timeout. */
-  private boolean acquirePermit(String tenant) {
-    CompletableFuture<Done> granted = new CompletableFuture<>();
-    Runnable grant =
-        () -> {
-          if (!granted.complete(Done.getInstance())) {
-            releasePermit(); // The caller has stopped waiting, so the permit is passed on.
-          }
-        };
-    return switch (permits.acquire(tenant, grant)) {
-      case GRANTED -> true;
-      case REJECTED -> false;
-      case QUEUED -> awaitPermit(granted);
-    };
-  }
-
-  private boolean awaitPermit(CompletableFuture<Done> granted) {
-    try {
-      granted.get(PERMIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return !granted.cancel(false); // The permit may have been granted at this very moment.
-    } catch (InterruptedException e) {
-      if (!granted.cancel(false)) {
-        releasePermit();
-      }
-      Thread.currentThread().interrupt();
-      throw new CancellationException("The model call was cancelled.");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e); // The future is never completed exceptionally.
-    }
-  }
-
-  private void releasePermit() {
-    permits.release().ifPresent(Runnable::run);
   }
 }

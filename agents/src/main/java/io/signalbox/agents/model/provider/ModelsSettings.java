@@ -2,6 +2,10 @@ package io.signalbox.agents.model.provider;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
+import io.signalbox.agents.model.provider.descriptor.ProviderDefaults;
+import io.signalbox.agents.model.provider.descriptor.ProviderDescriptor;
+import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +35,8 @@ public record ModelsSettings(
       throw new IllegalArgumentException(
           "max-answer-bytes must be at least 1024, not " + maxAnswerBytes);
     }
+    // A response is held in one array.
+    maxAnswerBytes = Math.min(maxAnswerBytes, 1L << 30);
   }
 
   private static final Set<String> RESERVED_NAMES = Set.of("scripted", "route", "a2a");

@@ -1,7 +1,9 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * The size of a request's input, and whether it has tools or images.
@@ -11,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 public record PromptProfile(long bytes, boolean tools, boolean images) {
   private static final int BYTES_PER_IMAGE = 8_000;
   private static final int BYTES_PER_TOKEN = 4;
+  private static final Pattern FILE_START =
+      Pattern.compile("data:[\\w/+.-]{1,100};base64,|(?=.{0,99}[A-Z])(?=.{0,99}\\d)[\\w+/-]{500}");
 
   /** Measures a request in OpenAI's format. */
   public static PromptProfile of(JsonNode request) {
@@ -20,7 +24,15 @@ public record PromptProfile(long bytes, boolean tools, boolean images) {
         request.path("messages").findValue("image_url") != null);
   }
 
+  /** Measures a request in any API. It builds a tree, so it is not meant for every call. */
+  static PromptProfile of(RawJson request) {
+    return of(request.tree());
+  }
+
   private static long size(JsonNode value) {
+    if (value.isTextual() && FILE_START.matcher(value.textValue()).lookingAt()) {
+      return Math.min(value.textValue().length(), BYTES_PER_IMAGE);
+    }
     if (value.isObject()) {
       return value.path("type").asText().equals("image_url")
           ? BYTES_PER_IMAGE

@@ -2,15 +2,23 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.signalbox.agents.model.provider.descriptor.OpenAiAdapter;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
+import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
+import io.signalbox.agents.model.provider.transport.ProviderJson;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -20,16 +28,19 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   private static final int BATCH_SIZE = 32;
   private final String model;
   private final ProviderSettings provider;
+  private final Map<String, String> headers;
   private final ProviderHttpClient transport;
 
   /** Creates the client from the {@code embeddings} section of the configuration. */
   public RemoteEmbedder(Config embeddings, EgressSettings egressSettings) {
     this.model = embeddings.getString("model");
     this.provider = ProviderSettings.from(embeddings, "OPENAI_API_KEY");
+    this.headers =
+        OpenAiAdapter.forHost(provider.baseUrl().getHost())
+            .headers(
+                ProviderOperation.generate(ModelApi.EMBEDDINGS, model, false), provider.apiKey());
     this.transport =
         new ProviderHttpClient(
-            provider.timeout(),
-            16L << 20,
             new EgressGuard(
                 new EgressSettings(
                     egressSettings.hosts(),
@@ -54,20 +65,25 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   private Stream<float[]> embedBatch(List<String> texts) {
     try {
       var response =
-          transport.post(
+          transport.send(
+              "POST",
               provider.resolve("/embeddings"),
-              OpenAiFormat.forHost(provider.baseUrl().getHost()).headers(provider.apiKey()),
-              Json.object().put("model", model).set("input", Json.tree(texts)).toString());
+              headers,
+              Json.object().put("model", model).set("input", Json.tree(texts)).toString(),
+              provider.timeout());
       JsonNode data =
-          response.statusCode() == 200
-              ? ProviderResponse.parseJson(response.body()).path("data")
+          response.status() == 200
+              ? ProviderJson.parse(response.body()).path("data")
               : Json.object();
       if (data.size() != texts.size()
           || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
         String reason =
             "The embedding server answered %d: %s"
-                .formatted(response.statusCode(), ProviderError.extractMessage(response.body()));
-        throw response.statusCode() == 429 || response.statusCode() >= 500
+                .formatted(
+                    response.status(),
+                    ProviderError.extractMessage(
+                        new ProviderFailures(model, headers).mask(response.body())));
+        throw response.status() == 429 || response.status() >= 500
             ? RefusalException.busy(reason)
             : RefusalException.conflict(reason);
       }

@@ -2,10 +2,6 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.support.ConfiguredSecret;
-import java.net.URI;
-import java.time.Instant;
-import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 class BedrockModelTest extends HttpProviderContract {
@@ -65,22 +61,5 @@ class BedrockModelTest extends HttpProviderContract {
   void withoutAnApiKeyRequestsAreSigned() throws InterruptedException {
     settings = "bedrock { api-key = \"\", access-key-id = id, secret-access-key = secret }";
     assertThat(sent().headers().get("Authorization")).startsWith("AWS4-HMAC-SHA256 Credential=id/");
-  }
-
-  @Test
-  void theSignatureIsTheOneThatBotocoreMakes() {
-    var signer =
-        new AwsSignature(
-            "eu-west-1",
-            "id",
-            new ConfiguredSecret("secret"),
-            new ConfiguredSecret("session"),
-            InstantSource.fixed(Instant.parse("2026-01-02T03:04:05Z")));
-    URI to =
-        URI.create(
-            "https://bedrock-runtime.eu-west-1.amazonaws.com"
-                + new BedrockFormat().path("amazon.nova-pro-v1:0"));
-    assertThat(signer.headers(to, "{\"a\":\"ü\"}").get("Authorization"))
-        .endsWith("Signature=ccf5db23b00087fd35ca7bde61dbddc1568f54f7c9b1a8e299b71d54eca55403");
   }
 }

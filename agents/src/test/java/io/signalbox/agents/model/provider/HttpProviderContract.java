@@ -3,11 +3,9 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
@@ -17,14 +15,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Contract tests for HTTP providers, run against a stub that uses the real wire format. */
 abstract class HttpProviderContract extends ModelContract {
-  private static final EgressSettings NOWHERE =
-      new EgressSettings(List.of(), List.of(), false, Set.of());
   final StubProviderServer server = new StubProviderServer();
 
   /** Besides address and key. */
@@ -54,19 +49,14 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   ModelDispatcher models(Duration timeout) {
-    return ModelDispatcher.of(
-        ModelsSettings.from(
-            ConfigFactory.parseString(
-                    """
-                    max-answer-bytes = 100000
-                    prices { "%1$s/some-model" { input = 2, output = 10 } }
-                    %1$s { base-url = "%2$s", api-key = the-key, timeout = %3$dms }
-                    %4$s
-                    """
-                        .formatted(provider(), server.at(path()), timeout.toMillis(), settings))
-                .resolve()
-                .withFallback(ConfigFactory.load().getConfig("signalbox.agents.models"))),
-        NOWHERE);
+    return ProviderCalls.dispatcher(
+        """
+        max-answer-bytes = 100000
+        prices { "%1$s/some-model" { input = 2, output = 10 } }
+        %1$s { base-url = "%2$s", api-key = the-key, timeout = %3$dms }
+        %4$s
+        """
+            .formatted(provider(), server.at(path()), timeout.toMillis(), settings));
   }
 
   ModelAnswer ask(Duration timeout, ModelRequest request) {
@@ -245,17 +235,13 @@ abstract class HttpProviderContract extends ModelContract {
     assertThat(said.toString()).contains(thought()).contains("m0001t001").contains("number");
   }
 
-  private JsonNode completed(String request) {
-    var answer =
-        models(Duration.ofSeconds(10))
-            .complete(
-                "t",
-                provider() + "/some-model",
-                (ObjectNode) ModelRequestFixtures.json(request),
-                Optional.empty(),
-                ModelTimeouts.NONE);
-    assertThat(answer.usage()).as(answer.toString()).isEqualTo(new Usage(1, 12, 3, 54));
-    return ((ModelAnswer.Text) answer).attached().orElseThrow();
+  JsonNode completed(String request) {
+    ProviderResult.Answered answer =
+        ProviderCalls.answered(
+            models(Duration.ofSeconds(10))
+                .forward(ProviderCalls.call(provider() + "/some-model", ModelApi.CHAT, request)));
+    assertThat(answer.consumed().toUsage()).isEqualTo(new Usage(1, 12, 3, 54));
+    return answer.body();
   }
 
   @Test

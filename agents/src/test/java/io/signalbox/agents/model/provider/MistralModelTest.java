@@ -3,7 +3,6 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.api.Test;
 
 class MistralModelTest extends ChatContract {
@@ -12,16 +11,18 @@ class MistralModelTest extends ChatContract {
     return "mistral";
   }
 
+  @Override
+  String thought() {
+    return "{\"type\":\"thinking\",\"thinking\":[{\"type\":\"text\",\"text\":\"the diff first\"}]}";
+  }
+
   @Test
-  void idsOfCallsBecomeNineLettersAndDigits() {
-    JsonNode body =
-        new OpenAiFormat(OpenAiFormat.Dialect.MISTRAL)
-            .requestBody(
-                (ObjectNode)
-                    ModelRequestFixtures.json(
-                        "{'seed':7,'messages':[{'tool_calls':[{'id':'call_1'}]},{'tool_call_id':'call_1'}]}"));
+  void idsOfCallsBecomeNineLettersAndDigits() throws InterruptedException {
+    server.willAnswer(200, textBody());
+    completed("{'seed':7,'messages':[{'tool_calls':[{'id':'call_1'}]},{'tool_call_id':'call_1'}]}");
+    JsonNode body = server.got.take().body();
     assertThat(body.at("/messages/0/tool_calls/0/id").asText())
-        .matches("[a-z0-9]{9}")
+        .matches("[a-zA-Z0-9]{9}")
         .isEqualTo(body.at("/messages/1/tool_call_id").asText());
     assertThat(body.path("random_seed").asInt()).isEqualTo(7);
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +68,9 @@ class ModelDispatcherTest {
   @ParameterizedTest
   @ValueSource(strings = {"gpt-5", "openai/", "grok/4", "scripted/x"})
   void aRequestForAnUnknownModelListsTheProvidersThatCanServeIt(String name) {
-    ModelTimeouts none = new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.empty());
-
     var failed =
-        (ModelAnswer.Failed) MODELS.complete("tenant", name, Json.object(), Optional.empty(), none);
-
+        ProviderCalls.failed(MODELS.forward(ProviderCalls.call(name, ModelApi.CHAT, "{}")))
+            .failure();
     assertThat(failed.status()).isEqualTo(404);
     assertThat(failed.detail())
         .contains("\"" + name + "\" was not found", "anthropic")
@@ -97,7 +95,7 @@ class ModelDispatcherTest {
           return new ModelAnswer.Failed(500, "over");
         };
     ModelDispatcher models =
-        new ModelDispatcher(Map.of("slow", slow), new ModelPriceTable(Map.of()), 2);
+        new ModelDispatcher(Map.of("slow", slow), Map.of(), new ModelPriceTable(Map.of()), 2);
     List<Thread> calls = new ArrayList<>();
     for (String tenant : List.of("many", "many", "many", "many", "many", "few")) {
       ModelRequest request =

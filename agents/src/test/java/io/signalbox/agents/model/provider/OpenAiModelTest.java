@@ -3,7 +3,11 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.descriptor.OpenAiAdapter;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.wire.ProviderTarget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -163,8 +167,12 @@ class OpenAiModelTest extends ChatContract {
     for (String host :
         new String[] {"api.openai.com", "eu.api.openai.com", "mine.openai.azure.com"}) {
       JsonNode body =
-          OpenAiFormat.forHost(host)
-              .requestBody(CanonicalChatFormat.toRequest(request(), ToolNameMapping.of(List.of())));
+          OpenAiAdapter.forHost(host)
+              .codec(ModelApi.CHAT, "m")
+              .encodeRequest(
+                  AgentPrompts.of(request(), ToolNameMapping.of(List.of()), false),
+                  new ProviderTarget("m", false, Optional.empty()),
+                  new TranslationLosses());
       assertThat(body.path("max_completion_tokens").asInt()).isEqualTo(777);
       assertThat(body.has("max_tokens")).isFalse();
     }

@@ -3,15 +3,18 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
+import io.signalbox.agents.model.provider.descriptor.ProviderAdapter;
+import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
+import io.signalbox.agents.model.provider.descriptor.ProviderDefaults;
+import io.signalbox.agents.model.provider.descriptor.ProviderDescriptor;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
+import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +27,7 @@ class ProviderRegistryTest {
   private static final ProviderRegistry REGISTRY =
       ProviderRegistry.BUILT_IN.with(new AcmeDescriptor());
 
-  /** A provider with its own request format, authentication header and stream format. */
+  /** A provider with an API per model, and its own paths, header and body. */
   private record AcmeDescriptor() implements ProviderDescriptor {
     @Override
     public String kind() {
@@ -39,64 +42,29 @@ class ProviderRegistryTest {
     @Override
     public Optional<ProviderConfig> configure(Config settings) {
       ProviderSettings endpoint = ProviderSettings.from(settings, "ACME_API_KEY");
-      return Optional.of(new ProviderConfig(endpoint, new AcmeFormat(), true, Optional.empty()));
+      return Optional.of(new ProviderConfig(endpoint, new AcmeAdapter(), true, Optional.empty()));
     }
   }
 
-  private record AcmeFormat() implements ProviderFormat {
+  private record AcmeAdapter() implements ProviderAdapter {
     @Override
-    public String path(String model) {
-      return "/generate/" + model;
+    public List<ModelApi> apis(String model) {
+      return List.of(model.equals("small") ? ModelApi.OLLAMA : ModelApi.CHAT);
     }
 
     @Override
-    public Map<String, String> headers(Optional<String> key) {
+    public URI address(ProviderSettings settings, ProviderOperation operation) {
+      return settings.resolve("/generate/" + operation.model());
+    }
+
+    @Override
+    public Map<String, String> headers(ProviderOperation operation, Optional<String> key) {
       return Map.of("x-acme-key", key.orElseThrow());
     }
 
     @Override
-    public ObjectNode requestBody(ObjectNode chat) {
-      return Json.object().put("prompt", chat.at("/messages/0/content").asText());
-    }
-
-    @Override
-    public ProviderResponse parseResponse(JsonNode body) {
-      return new ProviderResponse(
-          body.path("output").asText(),
-          Optional.empty(),
-          List.of(),
-          Optional.of(ProviderResponse.FinishReason.STOP),
-          new Usage(1, 2, 3, 0),
-          Optional.empty(),
-          body);
-    }
-
-    @Override
-    public StreamAssembler newStreamAssembler() {
-      return new AcmeAssembler();
-    }
-  }
-
-  private static final class AcmeAssembler implements StreamAssembler {
-    private final ObjectNode response = Json.object();
-    private boolean ended;
-
-    @Override
-    public boolean accept(ObjectNode chunk, StreamedOutput output) {
-      StreamAssembler.appendFields(response, chunk, "output");
-      output.add(chunk.path("output").asText(), "");
-      ended |= chunk.path("last").asBoolean();
-      return false;
-    }
-
-    @Override
-    public boolean isIncomplete() {
-      return !response.isEmpty() && !ended;
-    }
-
-    @Override
-    public ObjectNode response() {
-      return response;
+    public RawJson adapt(ProviderOperation operation, RawJson body) {
+      return body.without("model");
     }
   }
 
@@ -106,13 +74,7 @@ class ProviderRegistryTest {
   }
 
   private static ModelsSettings settings(String overrides, Map<String, String> environment) {
-    Config shipped =
-        ConfigFactory.defaultReferenceUnresolved()
-            .withOnlyPath("signalbox.agents.models")
-            .resolve(ConfigResolveOptions.noSystem())
-            .getConfig("signalbox.agents.models");
-    return ModelsSettings.from(
-        ConfigFactory.parseString(overrides).withFallback(shipped), REGISTRY, environment);
+    return ModelsSettings.from(ProviderCalls.settings(overrides), REGISTRY, environment);
   }
 
   private static Set<String> trusted(String overrides) {
@@ -120,35 +82,36 @@ class ProviderRegistryTest {
   }
 
   @Test
-  void aRegisteredProviderIsCalledInItsOwnFormatAndStreams() throws InterruptedException {
+  void aRegisteredProviderIsCalledAsItsAdapterSays() throws InterruptedException {
     try (StubProviderServer server = new StubProviderServer()) {
       server.willAnswer(
-          200, "data: {\"output\":\"Hel\"}\n\ndata: {\"output\":\"lo\",\"last\":true}\n\n");
+          200,
+          """
+          {"message":{"content":"Hel"}}
+          {"message":{"content":"lo"},"done":true,"done_reason":"stop"}
+          """);
       ModelDispatcher models =
           ModelDispatcher.of(
               settings("acme { base-url = \"%s\", api-key = k }".formatted(server.at("/v2"))),
               DENY_ALL);
-      ObjectNode request = Json.object();
-      request.putArray("messages").addObject().put("role", "user").put("content", "Hi");
-      StreamedOutput output = new StreamedOutput();
-      ModelTimeouts pace = new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.empty());
+      var client = new ProviderCalls.RecordingClient();
+      ProviderResult result =
+          models.forward(
+              ProviderCalls.call(
+                  "acme/small",
+                  ProviderCalls.request(
+                      ModelApi.CHAT, "{'stream':true,'messages':[{'role':'user','content':'Hi'}]}"),
+                  ModelTimeouts.NONE,
+                  Optional.of(client)));
 
-      ModelAnswer answer =
-          models.complete("tenant", "acme/small", request, Optional.of(output), pace);
-
-      assertThat(answer).isInstanceOf(ModelAnswer.Text.class);
-      assertThat(
-              ((ModelAnswer.Text) answer)
-                  .attached()
-                  .orElseThrow()
-                  .at("/choices/0/message/content")
-                  .asText())
+      assertThat(ProviderCalls.answered(result).body().at("/choices/0/message/content").asText())
           .isEqualTo("Hello");
-      assertThat(output.text()).isEqualTo("Hello");
+      assertThat(client.all()).contains("Hel");
       StubProviderServer.Got received = server.got.take();
       assertThat(received.path()).isEqualTo("/v2/generate/small");
       assertThat(received.headers()).containsEntry("x-acme-key", "k");
-      assertThat(received.body().path("prompt").asText()).isEqualTo("Hi");
+      assertThat(received.body().has("model")).isFalse();
+      assertThat(received.body().at("/messages/0/content").asText()).isEqualTo("Hi");
     }
   }
 
@@ -160,7 +123,7 @@ class ProviderRegistryTest {
 
     ProviderSettings acme = endpoint(configured, "acme");
     assertThat(acme.baseUrl()).hasHost("api.acme.example");
-    assertThat(acme.timeout()).hasMinutes(2);
+    assertThat(acme.timeout()).hasMinutes(10);
     assertThat(acme.apiKey()).contains("k");
     assertThat(endpoint(configured, "second").apiKey()).isEmpty();
     assertThat(endpoint(configured, "mistral").apiKey()).isEmpty();

@@ -38,7 +38,7 @@ public final class JsonFrameReader implements FrameReader {
         if (data.isMissingNode()) {
           throw new MalformedStreamException();
         }
-        receiver.accept(new StreamFrame("", data));
+        receiver.accept(new StreamFrame("", data, at + 1 - frame));
         frame = at + 1;
       }
     }

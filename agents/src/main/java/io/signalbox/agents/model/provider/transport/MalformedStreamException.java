@@ -2,9 +2,9 @@ package io.signalbox.agents.model.provider.transport;
 
 import java.io.IOException;
 
-/** Signals that an event of a provider's stream is damaged or cut off. */
+/** Signals that a provider's stream is damaged or ended before its response did. */
 public final class MalformedStreamException extends IOException {
-  MalformedStreamException() {
-    super("An event of the stream cannot be parsed.");
+  public MalformedStreamException() {
+    super("The stream is damaged or incomplete.");
   }
 }

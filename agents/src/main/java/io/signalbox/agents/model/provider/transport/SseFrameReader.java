@@ -128,7 +128,7 @@ public final class SseFrameReader implements FrameReader {
   }
 
   private void deliver(JsonNode data, ByteBuffer raw, Receiver receiver) throws IOException {
-    StreamFrame frame = new StreamFrame(type, data, raw);
+    StreamFrame frame = new StreamFrame(type, data, raw, raw.remaining());
     type = "";
     dataStart = -1;
     joinedData = null;

@@ -10,13 +10,14 @@ import java.nio.ByteBuffer;
  * @param data the event's JSON; a text node for other data, and a missing node if it has none
  * @param raw the bytes of a Server-Sent Event with its closing blank line, which are valid only
  *     until the next frame is read; empty in other framings
+ * @param size the number of bytes that the event took
  */
-public record StreamFrame(String type, JsonNode data, ByteBuffer raw) {
+public record StreamFrame(String type, JsonNode data, ByteBuffer raw, int size) {
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
   /** Creates a frame that is not a Server-Sent Event. */
-  public StreamFrame(String type, JsonNode data) {
-    this(type, data, NO_BYTES);
+  StreamFrame(String type, JsonNode data, int size) {
+    this(type, data, NO_BYTES, size);
   }
 
   /** Returns whether the provider sent the frame only to show that it is still working. */

@@ -1,0 +1,206 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.chat.ChatRejections;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
+
+/**
+ * Has a provider's model continue an agent's message. An instance serves one call on one thread.
+ */
+final class AgentCall implements ProviderRequester {
+  /** What an API cannot carry of a session's history, which an agent's author cannot change. */
+  private static final Set<String> EXPECTED_LOSSES =
+      Set.of("is_error", "reasoning", "reasoning.signature");
+
+  private final ProviderEndpoint provider;
+  private final ModelRequest request;
+  private final ToolNameMapping names;
+  private TranslationLosses losses = new TranslationLosses();
+  private long requestBytes;
+
+  AgentCall(ProviderEndpoint provider, ModelRequest request) {
+    this.provider = provider;
+    this.request = request;
+    this.names = ToolNameMapping.of(request.tools().stream().map(ToolDefinition::name).toList());
+  }
+
+  /**
+   * Returns the model's answer or the failure.
+   *
+   * @throws CancellationException if the thread is interrupted
+   */
+  ModelAnswer execute() {
+    ModelApi api = provider.config().apiForAgents(request.model());
+    boolean streams =
+        request.live().isPresent()
+            || request.timeouts().needsStream()
+            || ProviderInvocation.needsStream(
+                api, Optional.of(request.agent().limits().maxOutputTokens()));
+    try {
+      return toAnswer(
+          new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
+              .execute(ProviderOperation.generate(api, request.model(), streams)));
+    } catch (ProviderCallException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new CancellationException("The model call was cancelled.");
+      }
+      // A failure with usage is never retried, but a response that broke off is worth a retry.
+      return e.isBrokenOff()
+          ? e.failure()
+          : provider.toResult(request.model(), e, Map.of()).failure();
+    }
+  }
+
+  @Override
+  public RawJson body(ProviderOperation operation) {
+    losses = new TranslationLosses();
+    boolean cachesOnRequest =
+        operation.api() == ModelApi.ANTHROPIC || operation.api() == ModelApi.BEDROCK;
+    RawJson body =
+        provider.encode(AgentPrompts.of(request, names, cachesOnRequest), operation, losses);
+    requestBytes = body.bytes().length;
+    return body;
+  }
+
+  @Override
+  public Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText) {
+    return ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
+  }
+
+  @Override
+  public StreamRelay relay(ModelApi api) {
+    return request.live().<StreamRelay>map(OutputRelay::new).orElse(StreamRelay.NONE);
+  }
+
+  @Override
+  public long inputTokens() {
+    return PromptProfile.tokens(requestBytes);
+  }
+
+  /** A truncated or empty reply is a failure, but its usage is still charged. */
+  private ModelAnswer toAnswer(ReceivedResponse response) {
+    ModelReply reply = response.reply();
+    ProviderResult.Consumption consumed = provider.price(request.model(), reply.usage());
+    Usage usage = consumed.toUsage();
+    ObjectNode metadata = metadata(reply, consumed);
+    String refusal =
+        reply
+            .blocksOf(ContentBlock.Refusal.class)
+            .map(ContentBlock.Refusal::text)
+            .collect(Collectors.joining());
+    if (!refusal.isBlank() || reply.finish().reason() == ModelReply.FinishReason.REFUSAL) {
+      return new ModelAnswer.Text(
+          refusal.isBlank() ? reply.text() : refusal, metadata.put("declined", true), usage);
+    }
+    Optional<ModelAnswer.Failed> incomplete = incomplete(reply.finish(), usage);
+    if (incomplete.isPresent()) {
+      return incomplete.get();
+    }
+    List<ModelAnswer.Call> calls =
+        reply.toolCalls().stream()
+            .map(
+                it ->
+                    new ModelAnswer.Call(
+                        "",
+                        names.toolName(it.name()),
+                        ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
+            .toList();
+    if (!calls.isEmpty()) {
+      return new ModelAnswer.ToolCalls(
+          reply.text(), calls, metadata, usage, AgentAttachments.extract(response));
+    }
+    if (reply.text().isBlank()) {
+      return new ModelAnswer.Failed(
+          502, provider.name() + " responded with neither text nor tool calls", usage);
+    }
+    // A final reply is sent back to the model only if it must be repaired to match the schema.
+    return new ModelAnswer.Text(
+        reply.text(),
+        metadata,
+        usage,
+        request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)));
+  }
+
+  private Optional<ModelAnswer.Failed> incomplete(ModelReply.Finish finish, Usage usage) {
+    String name = provider.name();
+    return switch (finish.reason()) {
+      case STOP, TOOL_CALLS, REFUSAL -> Optional.empty();
+      case LENGTH, PAUSED ->
+          Optional.of(
+              new ModelAnswer.Failed(
+                  422,
+                  "%s was cut off before the end of its answer. It may write %d tokens (limits.maxOutputTokens of the agent)."
+                      .formatted(name, request.agent().limits().maxOutputTokens()),
+                  usage));
+      case CONTENT_FILTER ->
+          Optional.of(
+              new ModelAnswer.Failed(
+                  422, name + " withheld the answer because of its content filter.", usage));
+      case ERROR ->
+          Optional.of(
+              new ModelAnswer.Failed(
+                  502,
+                  "%s did not finish its answer. Its finish reason was \"%s\"."
+                      .formatted(name, ProviderError.extractMessage(finish.providerReason())),
+                  usage));
+    };
+  }
+
+  private ObjectNode metadata(ModelReply reply, ProviderResult.Consumption consumed) {
+    ObjectNode metadata =
+        Json.object()
+            .put("provider", provider.name())
+            .put("scripted", false)
+            .put("model", reply.model().isEmpty() ? request.model() : reply.model());
+    request
+        .live()
+        .map(StreamedOutput::reasoning)
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> metadata.put("thoughts", it));
+    ModelReply.FinishReason reason = reply.finish().reason();
+    // Stored answers and their readers know the reason for tool calls by this name.
+    metadata.put(
+        "finishReason",
+        reason == ModelReply.FinishReason.TOOL_CALLS ? "TOOL_EXECUTION" : reason.name());
+    if (!reply.id().isEmpty()) {
+      metadata.put("responseId", reply.id());
+    }
+    metadata.set("tokens", Json.tree(consumed.tokens()));
+    if (consumed.costMicros().isEmpty()) {
+      metadata.put("priced", false);
+    }
+    List<String> dropped =
+        losses.names().stream().filter(it -> !EXPECTED_LOSSES.contains(it)).toList();
+    return dropped.isEmpty() ? metadata : metadata.put("dropped", String.join(", ", dropped));
+  }
+
+  private record OutputRelay(StreamedOutput output) implements StreamRelay {
+    @Override
+    public void onText(String delta) {
+      output.add(delta, "");
+    }
+
+    @Override
+    public void onReasoning(String delta) {
+      output.add("", delta);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.signalbox.agents.model.provider;
+
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Decides how else a provider may be asked after it has refused a request without billing it. */
+final class ApiFallbacks {
+  private static final Set<Integer> NO_SUCH_ENDPOINT = Set.of(404, 405, 501);
+  private static final Set<Integer> REFUSED = Set.of(400, 403, 404, 422);
+  private static final Pattern NEEDS_RESPONSES =
+      Pattern.compile("(?i)(use|only supported in) (the )?/?v1/responses");
+  private static final Pattern LACKS_RESPONSES =
+      Pattern.compile(
+          "(?i)not supported (with|in|by) the responses api|responses api is (enabled only|not)"
+              + "|does not support (the )?responses|responses operation does not work");
+
+  private ApiFallbacks() {}
+
+  /** Returns the operation to try next, if there is one. */
+  static Optional<ProviderOperation> after(
+      ProviderOperation refused, ProviderCallException error, List<ModelApi> apis) {
+    Optional<ProviderOperation> next =
+        switch (refused.api()) {
+          case CHAT -> in(ModelApi.RESPONSES, refused).filter(_ -> says(error, NEEDS_RESPONSES));
+          case RESPONSES ->
+              in(ModelApi.CHAT, refused)
+                  .filter(_ -> error.isRejection(NO_SUCH_ENDPOINT) || says(error, LACKS_RESPONSES));
+          // Streaming needs an IAM permission of its own, and some models cannot stream with tools.
+          case BEDROCK ->
+              Optional.of(ProviderOperation.generate(refused.api(), refused.model(), false))
+                  .filter(_ -> refused.streams() && refusesStream(error));
+          case ANTHROPIC, GEMINI, OLLAMA, EMBEDDINGS -> Optional.empty();
+        };
+    return next.filter(it -> apis.contains(it.api()));
+  }
+
+  /** Returns whether the server does not have the endpoint that was called. */
+  static boolean lacksEndpoint(ProviderCallException error) {
+    return error.isRejection(NO_SUCH_ENDPOINT);
+  }
+
+  private static boolean refusesStream(ProviderCallException error) {
+    return lacksEndpoint(error)
+        || (error.isRejection(REFUSED)
+            && error.failure().detail().toLowerCase(Locale.ROOT).contains("stream"));
+  }
+
+  private static Optional<ProviderOperation> in(ModelApi api, ProviderOperation operation) {
+    return Optional.of(new ProviderOperation(api, operation.model(), operation.kind()));
+  }
+
+  private static boolean says(ProviderCallException error, Pattern words) {
+    return error.isRejection(REFUSED) && words.matcher(error.failure().detail()).find();
+  }
+}

@@ -1,0 +1,129 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.agents.model.provider.transport.ProviderExchange;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Forwards a request of OpenAI's Embeddings API. */
+final class EmbeddingsCall {
+  private static final String FORMAT = "encoding_format";
+
+  private final ProviderConnection connection;
+  private final ProviderEndpoint provider;
+  private final ProviderOperation operation;
+  private final RawJson request;
+
+  EmbeddingsCall(ProviderEndpoint provider, String model, ProviderCall call) {
+    this.connection = new ProviderConnection(provider, call.timeouts());
+    this.provider = provider;
+    this.operation = ProviderOperation.generate(ModelApi.EMBEDDINGS, model, false);
+    this.request = call.request().body();
+  }
+
+  ProviderResult execute() {
+    ProviderCallException failure;
+    try {
+      return toResult(receive());
+    } catch (ProviderCallException e) {
+      failure = e;
+    } catch (IOException | RuntimeException e) {
+      failure = connection.explain(e, this::estimate);
+    }
+    return provider.toResult(operation.model(), failure, connection.responseHeaders());
+  }
+
+  private byte[] receive() throws IOException, ProviderCallException {
+    if (!provider.config().adapter().hasEmbeddings()) {
+      throw RefusalException.invalid("it has no embeddings");
+    }
+    RawJson body = request.with("model", TextNode.valueOf(operation.model()));
+    try {
+      return receive(body);
+    } catch (ProviderCallException e) {
+      String detail = e.errorText();
+      if (e.isRejection(Set.of(400, 422))
+          && body.span(FORMAT).isPresent()
+          && (detail.contains(FORMAT) || detail.contains("base64"))) {
+        return receive(body.without(FORMAT));
+      }
+      throw e;
+    }
+  }
+
+  private byte[] receive(RawJson body) throws IOException, ProviderCallException {
+    try (ProviderExchange exchange = connection.open(operation, body, Map.of())) {
+      return exchange.readAll(new byte[0], provider.maxAnswerBytes(), connection.timer()::until);
+    }
+  }
+
+  private ProviderResult toResult(byte[] bytes) throws ProviderCallException {
+    EmbeddingsResponse response =
+        EmbeddingsResponse.parse(bytes)
+            .orElseThrow(
+                () ->
+                    new ProviderCallException(
+                        new ModelAnswer.Failed(
+                            502, provider.name() + " returned a response that cannot be parsed")));
+    ObjectNode envelope = response.envelope();
+    Optional<JsonNode> error = ProviderError.locate(envelope);
+    if (error.isPresent()) {
+      throw connection
+          .failures()
+          .ofEmbeddedError(
+              ModelApi.EMBEDDINGS, Json.object().set("error", error.get()), TokenUsage.NONE);
+    }
+    JsonNode usage = envelope.path("usage");
+    long reported =
+        Math.max(usage.path("prompt_tokens").asLong(), usage.path("total_tokens").asLong());
+    TokenUsage tokens = reported > 0 ? TokenUsage.of(reported, 0) : estimate();
+    String model = envelope.path("model").asText(operation.model());
+    envelope.put("object", "list").put("model", model);
+    (usage instanceof ObjectNode it ? it : envelope.putObject("usage"))
+        .put("prompt_tokens", (int) tokens.input())
+        .put("total_tokens", (int) tokens.input());
+    byte[] written =
+        response
+            .write(envelope, request.field(FORMAT).asText().equals("base64"))
+            .filter(_ -> response.count() == inputCount())
+            .orElseThrow(
+                () ->
+                    new ProviderCallException(
+                        new ModelAnswer.Failed(
+                            502, provider.name() + " did not return one embedding for each input"),
+                        tokens));
+    return new ProviderResult.Answered(
+        envelope,
+        new ModelReply(
+            "", model, List.of(), new ModelReply.Finish(ModelReply.FinishReason.STOP, ""), tokens),
+        Optional.of(written),
+        true,
+        provider.price(operation.model(), tokens),
+        connection.responseHeaders());
+  }
+
+  /** A list of numbers is one input that is given as tokens. */
+  private int inputCount() {
+    List<RawJson.Span> inputs = request.elements("input");
+    return inputs.isEmpty() || request.parse(inputs.getFirst()).isNumber() ? 1 : inputs.size();
+  }
+
+  private TokenUsage estimate() {
+    return TokenUsage.of(
+        PromptProfile.tokens(request.span("input").map(RawJson.Span::length).orElse(0)), 0);
+  }
+}

@@ -1,0 +1,198 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.chat.ChatCompletions;
+import io.signalbox.protocol.llm.chat.ChatDialect;
+import io.signalbox.protocol.llm.chat.ChatRejections;
+import io.signalbox.protocol.llm.chat.ChatStreamDecoder;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.ClientTranslation;
+import io.signalbox.protocol.llm.wire.ProviderCodec;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Forwards a client's request to a provider: unchanged if they speak the same API, and otherwise
+ * through the neutral model. An instance serves one call on one thread.
+ */
+final class ForwardedCall implements ProviderRequester {
+  private final ProviderEndpoint provider;
+  private final String model;
+  private final ProviderCall call;
+  private final ClientRequest request;
+  private final ProviderConnection connection;
+  private final Optional<LiveOutput> live;
+  private TranslationLosses losses = new TranslationLosses();
+  private Optional<ClientTranslation> translation = Optional.empty();
+  private Optional<ChatStreamDecoder> chatDecoder = Optional.empty();
+  private StreamRelay relay = StreamRelay.NONE;
+
+  ForwardedCall(ProviderEndpoint provider, String model, ProviderCall call) {
+    this.provider = provider;
+    this.model = model;
+    this.call = call;
+    this.request = call.request();
+    this.connection = new ProviderConnection(provider, call.timeouts());
+    this.live =
+        call.live()
+            .filter(_ -> request.stream())
+            .map(it -> new LiveOutput(it, this::responseHeaders));
+  }
+
+  ProviderResult execute() {
+    try {
+      ReceivedResponse response = new ProviderInvocation(connection, this).execute(operation());
+      TokenUsage tokens = UsageEstimator.ofReply(response.reply(), this::inputTokens);
+      try {
+        return toResult(response, tokens);
+      } catch (RuntimeException e) {
+        throw connection.explain(e, () -> tokens);
+      }
+    } catch (ProviderCallException e) {
+      return provider.toResult(model, e, responseHeaders());
+    } catch (RuntimeException e) {
+      return provider.toResult(
+          model, connection.explain(e, () -> TokenUsage.NONE), responseHeaders());
+    }
+  }
+
+  private ProviderOperation operation() {
+    ModelApi api = provider.config().apiFor(request.api(), model);
+    boolean streams =
+        request.stream()
+            || (call.timeouts().needsStream() && isAssemblable())
+            || (api != request.api()
+                && ProviderInvocation.needsStream(
+                    api, ClientCodecs.of(request.api()).maxOutputTokens(request.body())));
+    return ProviderOperation.generate(api, model, streams);
+  }
+
+  /** Many servers cannot stream several choices or log probabilities, or run a stream as a job. */
+  private boolean isAssemblable() {
+    RawJson body = request.body();
+    return body.field("n").asInt(1) <= 1
+        && !body.field("logprobs").asBoolean()
+        && !body.field("background").asBoolean();
+  }
+
+  @Override
+  public RawJson body(ProviderOperation operation) {
+    losses = new TranslationLosses();
+    if (operation.api() == request.api()) {
+      RawJson body = PassthroughBodies.of(request, operation);
+      if (request.api() != ModelApi.CHAT) {
+        return body;
+      }
+      ChatDialect dialect = provider.config().adapter().chatDialect(model);
+      return dialect.adapt(operation.streams() ? dialect.withStreaming(body) : body, losses);
+    }
+    if (request.api() == ModelApi.RESPONSES
+        && request.body().field("previous_response_id").isTextual()) {
+      throw RefusalException.invalid(
+          "'previous_response_id' names a response that only a provider of the Responses API can continue. Send the whole conversation in 'input'.");
+    }
+    translation =
+        Optional.of(ClientCodecs.of(request.api()).translate(request.body().tree(), losses));
+    return provider.encode(translation.get().prompt(), operation, losses);
+  }
+
+  @Override
+  public Map<String, String> headers(ProviderOperation operation) {
+    return operation.api() == request.api() ? request.headers() : Map.of();
+  }
+
+  @Override
+  public Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText) {
+    return request.api() == ModelApi.CHAT
+        ? ChatRejections.adjustRejectedRequest(rejected, errorText, losses)
+        : ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
+  }
+
+  @Override
+  public StreamDecoder decoder(ModelApi api, ProviderCodec codec) {
+    if (api != ModelApi.CHAT || request.api() != ModelApi.CHAT) {
+      return codec.newStreamDecoder();
+    }
+    chatDecoder = Optional.of(new ChatStreamDecoder(ChatCompletions.asksForUsage(request.body())));
+    return chatDecoder.get();
+  }
+
+  @Override
+  public StreamRelay relay(ModelApi api) {
+    if (!request.stream()) {
+      relay = StreamRelay.NONE;
+    } else if (api == request.api()) {
+      relay = new PassthroughRelay(live, api == ModelApi.CHAT, provider.maxAnswerBytes());
+    } else {
+      relay =
+          live.<StreamRelay>map(
+                  it -> new TranslatingRelay(it, translation().newStreamEncoder(call.identity())))
+              .orElse(StreamRelay.NONE);
+    }
+    return relay;
+  }
+
+  /** A request that passed unchanged is translated only if it is answered in another API. */
+  private ClientTranslation translation() {
+    if (translation.isEmpty()) {
+      translation =
+          Optional.of(
+              ClientCodecs.of(request.api())
+                  .translate(request.body().tree(), new TranslationLosses()));
+    }
+    return translation.get();
+  }
+
+  @Override
+  public long inputTokens() {
+    return PromptProfile.of(request.body()).tokens();
+  }
+
+  private ProviderResult toResult(ReceivedResponse response, TokenUsage tokens) {
+    ModelReply received = response.reply();
+    ModelReply reply =
+        new ModelReply(
+            received.id(), received.model(), received.blocks(), received.finish(), tokens);
+    boolean passthrough = response.api() == request.api();
+    boolean isChat = request.api() == ModelApi.CHAT;
+    ObjectNode body =
+        !passthrough
+            ? translation().encodeReply(call.identity(), reply)
+            : isChat
+                ? ChatCompletions.normalize(response.body(), call.identity(), tokens)
+                : response.body();
+    Optional<byte[]> remainder =
+        switch (relay) {
+          case PassthroughRelay it ->
+              it.remainder(
+                  chatDecoder
+                      .filter(ChatStreamDecoder::needsRepair)
+                      .map(decoder -> decoder.repairedEnd(body)));
+          case TranslatingRelay it -> Optional.of(it.finish(reply));
+          default -> response.bytes().filter(_ -> passthrough && !isChat && !request.stream());
+        };
+    return new ProviderResult.Answered(
+        body, reply, remainder, passthrough, provider.price(model, tokens), responseHeaders());
+  }
+
+  private Map<String, String> responseHeaders() {
+    List<String> dropped = losses.names();
+    if (dropped.isEmpty()) {
+      return connection.responseHeaders();
+    }
+    Map<String, String> headers = new HashMap<>(connection.responseHeaders());
+    headers.put("Signalbox-Dropped", String.join(", ", dropped));
+    return Map.copyOf(headers);
+  }
+}

@@ -1,0 +1,261 @@
+package io.signalbox.agents.model.provider;
+
+import io.signalbox.agents.model.provider.descriptor.ProviderAuthenticator;
+import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
+import io.signalbox.agents.model.provider.transport.MalformedStreamException;
+import io.signalbox.agents.model.provider.transport.ProviderExchange;
+import io.signalbox.agents.model.provider.transport.ProviderTimeoutException;
+import io.signalbox.agents.model.provider.transport.RequestNotSentException;
+import io.signalbox.agents.model.provider.transport.ResponseTooLargeException;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.run.Outcome;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the requests of one model call, authenticated and within the call's timeouts, and says why
+ * the call failed. An instance serves one call on one thread.
+ */
+final class ProviderConnection {
+  /** The status of a call whose thread was interrupted. */
+  static final int CANCELLED = 499;
+
+  private static final int MAX_ERROR_BYTES = 65_536;
+  private static final int MAX_PASSED_HEADERS = 32;
+
+  private final ProviderEndpoint provider;
+  private final CallTimer timer;
+  private ProviderFailures failures;
+  private Map<String, String> responseHeaders = Map.of();
+  private boolean billable;
+
+  ProviderConnection(ProviderEndpoint provider, ModelTimeouts timeouts) {
+    this.provider = provider;
+    this.timer = new CallTimer(provider.config().settings().timeout(), timeouts);
+    this.failures = new ProviderFailures(provider.name(), Map.of());
+  }
+
+  ProviderEndpoint provider() {
+    return provider;
+  }
+
+  CallTimer timer() {
+    return timer;
+  }
+
+  ProviderFailures failures() {
+    return failures;
+  }
+
+  /** Returns the headers of the latest response that the client gets. */
+  Map<String, String> responseHeaders() {
+    return responseHeaders;
+  }
+
+  /**
+   * Sends the request and returns its successful response, which the caller closes.
+   *
+   * @param clientHeaders the client's headers that the provider gets
+   * @throws ProviderCallException if the provider answers with an error status
+   */
+  ProviderExchange open(
+      ProviderOperation operation, RawJson body, Map<String, String> clientHeaders)
+      throws IOException, ProviderCallException {
+    requireKey();
+    return sendAuthenticated(
+        operation, provider.config().adapter().adapt(operation, body).bytes(), clientHeaders);
+  }
+
+  private void requireKey() throws ProviderCallException {
+    ProviderSettings settings = provider.config().settings();
+    if (provider.config().needsKey() && settings.apiKey().isEmpty()) {
+      throw new ProviderCallException(
+          new ModelAnswer.Failed(
+                  422,
+                  "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key."
+                      .formatted(provider.name(), settings.keyVariable(), provider.name()))
+              .withCode(ErrorCode.SECRET_MISSING));
+    }
+  }
+
+  private ProviderExchange sendAuthenticated(
+      ProviderOperation operation, byte[] body, Map<String, String> clientHeaders)
+      throws IOException, ProviderCallException {
+    ProviderConfig config = provider.config();
+    URI target = config.adapter().address(config.settings(), operation);
+    Map<String, String> headers =
+        new HashMap<>(
+            config
+                .adapter()
+                .headers(
+                    operation,
+                    config.settings().apiKey().filter(_ -> config.authenticator().isEmpty())));
+    headers.putAll(clientHeaders);
+    try {
+      if (config.authenticator().isEmpty()) {
+        return send(operation, target, headers, body);
+      }
+      ProviderAuthenticator authenticator = config.authenticator().get();
+      Map<String, String> credentials =
+          authenticator.headers(operation, target, body, provider.transport());
+      headers.putAll(credentials);
+      try {
+        return send(operation, target, headers, body);
+      } catch (ProviderCallException e) {
+        if (!e.isRejection(Set.of(401)) || !authenticator.invalidate(credentials)) {
+          throw e;
+        }
+        headers.putAll(authenticator.headers(operation, target, body, provider.transport()));
+        return send(operation, target, headers, body);
+      }
+    } catch (CallException e) {
+      billable = false;
+      throw new ProviderCallException(
+          e.outcome() instanceof Outcome.Failed it
+              ? new ModelAnswer.Failed(it.status(), provider.name() + ": " + it.detail())
+                  .withCode(it.errorCode())
+              : new ModelAnswer.Failed(503, provider.name() + ": " + e.getMessage()));
+    }
+  }
+
+  private ProviderExchange send(
+      ProviderOperation operation, URI target, Map<String, String> headers, byte[] body)
+      throws IOException, CallException, ProviderCallException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("The model call was cancelled.");
+    }
+    if (timer.isPastDeadline()) {
+      throw new ProviderCallException(
+          new ModelAnswer.Failed(
+              504,
+              provider.name() + " was not called, because the deadline of the call has passed."));
+    }
+    failures = new ProviderFailures(provider.name(), headers);
+    timer.start(operation.streams());
+    billable = true;
+    ProviderExchange exchange = provider.transport().open(target, headers, body, timer.until());
+    responseHeaders = passedHeaders(exchange.headers());
+    if (exchange.status() / 100 == 2) {
+      return exchange;
+    }
+    billable = false;
+    try (exchange) {
+      throw failures.ofResponse(
+          operation.api(), exchange.status(), exchange.headers(), readError(exchange));
+    }
+  }
+
+  /** Returns the start of an error's body. The status counts even if the body breaks off. */
+  private String readError(ProviderExchange exchange) {
+    byte[] bytes = new byte[MAX_ERROR_BYTES];
+    int length = 0;
+    try {
+      for (int count = 0; count >= 0 && length < bytes.length; ) {
+        count = exchange.read(bytes, length, bytes.length - length, timer.until());
+        length += Math.max(0, count);
+      }
+    } catch (IOException _) {
+      // The bytes so far are used.
+    }
+    return new String(bytes, 0, length, StandardCharsets.UTF_8);
+  }
+
+  private Map<String, String> passedHeaders(Map<String, String> all) {
+    Map<String, String> passed = new HashMap<>();
+    all.forEach(
+        (name, value) -> {
+          boolean wanted =
+              name.equals("x-request-id")
+                  || name.equals("request-id")
+                  || name.startsWith("x-ratelimit-")
+                  || name.startsWith("anthropic-ratelimit-");
+          if (wanted
+              && passed.size() < MAX_PASSED_HEADERS
+              && isPrintable(name, '!')
+              && isPrintable(value, ' ')) {
+            passed.put(name, value);
+          }
+        });
+    return Collections.unmodifiableMap(passed);
+  }
+
+  private static boolean isPrintable(String text, char lowest) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < lowest || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return text.length() <= 256;
+  }
+
+  /**
+   * Returns the failure for an exception that ended the call.
+   *
+   * @param consumed estimates the tokens so far, which count if the provider got the request
+   */
+  ProviderCallException explain(Exception cause, Supplier<TokenUsage> consumed) {
+    boolean billed = billable && !(cause instanceof RequestNotSentException);
+    Optional<TokenUsage> tokens = billed ? Optional.of(consumed.get()) : Optional.empty();
+    ModelAnswer.Failed failure = describe(cause);
+    return failure.status() == 502 || failure.status() == 503
+        ? ProviderCallException.brokenOff(failure, tokens)
+        : new ProviderCallException(failure, Optional.empty(), tokens);
+  }
+
+  private ModelAnswer.Failed describe(Exception cause) {
+    String name = provider.name();
+    return switch (cause) {
+      case CancellationException _ ->
+          new ModelAnswer.Failed(CANCELLED, "The model call was cancelled.");
+      case RefusalException _ ->
+          new ModelAnswer.Failed(
+              400, name + " does not support this request: " + cause.getMessage());
+      case RequestNotSentException _ ->
+          new ModelAnswer.Failed(
+                  503,
+                  "%s cannot be reached at %s: %s"
+                      .formatted(
+                          name, provider.config().settings().displayAddress(), cause.getMessage()))
+              .withCode(ErrorCode.SERVICE_UNREACHABLE);
+      case ProviderTimeoutException _ ->
+          new ModelAnswer.Failed(504, name + " " + timer.describeTimeout());
+      // Clients repeat a request after a status of 500 or more, and would pay for it again.
+      case ResponseTooLargeException _ ->
+          new ModelAnswer.Failed(
+                  422,
+                  "The response of %s is larger than %d bytes, which is the limit (signalbox.agents.models.max-answer-bytes). Ask for less or raise the limit."
+                      .formatted(name, provider.maxAnswerBytes()))
+              .withCode(ErrorCode.LIMIT_EXCEEDED);
+      case MalformedStreamException _ ->
+          new ModelAnswer.Failed(502, name + ": the stream ended before the answer did");
+      case IOException _ ->
+          new ModelAnswer.Failed(
+              503,
+              "The connection to %s was interrupted: %s"
+                  .formatted(name, failures.mask(cause.toString())));
+      default -> {
+        LoggerFactory.getLogger(ProviderConnection.class)
+            .error("A call to {} failed unexpectedly.", name, cause);
+        yield new ModelAnswer.Failed(
+                500, "The model call failed unexpectedly. See the gateway's log for the cause.")
+            .withCode(ErrorCode.INTERNAL_ERROR);
+      }
+    };
+  }
+}

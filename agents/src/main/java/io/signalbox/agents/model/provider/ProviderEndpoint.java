@@ -1,0 +1,63 @@
+package io.signalbox.agents.model.provider;
+
+import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.Prompt;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.wire.ProviderCodec;
+import io.signalbox.protocol.llm.wire.ProviderTarget;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A configured provider and the means to call it.
+ *
+ * @param name the provider's name in model names
+ */
+record ProviderEndpoint(
+    String name,
+    ProviderConfig config,
+    ProviderHttpClient transport,
+    ModelPriceTable prices,
+    long maxAnswerBytes) {
+
+  ProviderCodec codec(ModelApi api, String model) {
+    return config.adapter().codec(api, model);
+  }
+
+  /** Returns the request body for a prompt. */
+  RawJson encode(Prompt prompt, ProviderOperation operation, TranslationLosses losses) {
+    String model = operation.model();
+    ProviderTarget target =
+        new ProviderTarget(model, operation.streams(), prices.maxOutputTokens(name + "/" + model));
+    return RawJson.of(codec(operation.api(), model).encodeRequest(prompt, target, losses));
+  }
+
+  /** Returns the tokens with their cost. */
+  ProviderResult.Consumption price(String model, TokenUsage tokens) {
+    return new ProviderResult.Consumption(tokens, prices.costMicros(name + "/" + model, tokens));
+  }
+
+  /** Returns the result of a failed call, with the cost of what it consumed. */
+  ProviderResult.Failed toResult(
+      String model, ProviderCallException e, Map<String, String> headers) {
+    Optional<ProviderResult.Consumption> consumption = e.tokens().map(it -> price(model, it));
+    ModelAnswer.Failed failure = e.failure();
+    return new ProviderResult.Failed(
+        new ModelAnswer.Failed(
+            failure.status(),
+            failure.detail(),
+            failure.retryAfter(),
+            failure.limited(),
+            consumption.map(ProviderResult.Consumption::toUsage),
+            failure.code()),
+        e.details(),
+        consumption,
+        headers);
+  }
+}

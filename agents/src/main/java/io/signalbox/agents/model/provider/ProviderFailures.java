@@ -1,0 +1,117 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.agents.model.provider.transport.ProviderJson;
+import io.signalbox.agents.tool.http.RetryAfterHeader;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.ProviderFailure;
+import java.net.http.HttpHeaders;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns what a provider said about an error into a failure. Some providers repeat the credentials
+ * that they reject, so every text is masked.
+ *
+ * @param requestHeaders the headers that were sent, among which are the credentials
+ */
+record ProviderFailures(String provider, Map<String, String> requestHeaders) {
+  private static final int MAX_BODY_LENGTH = 16_384;
+
+  /** Masking a shorter key, such as a placeholder, would damage ordinary words. */
+  private static final int MIN_SECRET_LENGTH = 7;
+
+  /** Returns the failure for a response with an error status. */
+  ProviderCallException ofResponse(
+      ModelApi api, int status, Map<String, String> headers, String body) {
+    JsonNode parsed = ProviderJson.parse(body);
+    // Serializing again removes any escapes inside a repeated key.
+    String text = mask(parsed.isContainerNode() ? parsed.toString() : body);
+    String message = ProviderError.extractMessage(text);
+    Optional<Duration> retryAfter =
+        RetryAfterHeader.of(
+            HttpHeaders.of(
+                Stream.of("retry-after", "retry-after-ms")
+                    .filter(headers::containsKey)
+                    .collect(
+                        Collectors.toMap(it -> it, it -> List.of(headers.getOrDefault(it, "")))),
+                (_, _) -> true),
+            Instant.now());
+    return failure(
+        new ModelAnswer.Failed(
+            status, "%s answered %d: %s".formatted(provider, status, message), retryAfter),
+        api,
+        text,
+        Optional.empty());
+  }
+
+  /**
+   * Returns the failure for an error inside a response with status 200.
+   *
+   * @param error an object whose field {@code error} describes the error
+   * @param tokens the tokens that the call has consumed, as far as they are known
+   */
+  ProviderCallException ofEmbeddedError(ModelApi api, JsonNode error, TokenUsage tokens) {
+    String text = mask(error.toString());
+    ProviderError found =
+        ProviderError.findIn(ProviderJson.parse(text))
+            .orElseGet(() -> new ProviderError(502, ProviderError.extractMessage(text)));
+    return failure(
+        new ModelAnswer.Failed(
+            found.status(), provider + " failed while generating the response: " + found.message()),
+        api,
+        text,
+        Optional.of(tokens).filter(it -> found.generationStarted() || it.input() > 0));
+  }
+
+  private static ProviderCallException failure(
+      ModelAnswer.Failed general, ModelApi api, String text, Optional<TokenUsage> tokens) {
+    JsonNode parsed = ProviderJson.parse(text);
+    JsonNode body = parsed.isArray() ? parsed.path(0) : parsed;
+    JsonNode error = body.path("error").isObject() ? body.get("error") : body;
+    Optional<String> code = ProviderErrorCodes.of(general.status(), error, general.detail());
+    ModelAnswer.Failed failure =
+        new ModelAnswer.Failed(
+            general.status(),
+            general.detail(),
+            general.retryAfter().or(() -> ProviderErrorCodes.retryDelay(error)));
+    return new ProviderCallException(
+        code.equals(Optional.of(ProviderErrorCodes.NO_CREDIT))
+            ? failure.withCode(ErrorCode.PROVIDER_QUOTA_EXHAUSTED)
+            : failure,
+        Optional.of(
+            new ProviderFailure(
+                api,
+                general.status(),
+                code,
+                Optional.ofNullable(error.path("param").textValue())
+                    .filter(it -> it.length() < 200),
+                Optional.of(body).filter(it -> it.isObject() && text.length() <= MAX_BODY_LENGTH))),
+        tokens);
+  }
+
+  /** Replaces the credentials that were sent with asterisks. */
+  String mask(String text) {
+    String masked = text;
+    for (Map.Entry<String, String> header : requestHeaders.entrySet()) {
+      String name = header.getKey().toLowerCase(Locale.ROOT);
+      String value = header.getValue().strip();
+      String secret = value.startsWith("Bearer ") ? value.substring("Bearer ".length()) : value;
+      if (secret.length() >= MIN_SECRET_LENGTH
+          && Stream.of("authorization", "key", "token").anyMatch(name::contains)) {
+        masked = masked.replace(secret, "***");
+      }
+    }
+    return masked;
+  }
+}

@@ -1,0 +1,122 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.transport.ProviderExchange;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Has a model answer one request. If the provider refuses the API that was chosen, another of its
+ * APIs is tried once. An instance serves one call on one thread.
+ */
+final class ProviderInvocation {
+  private static final int MAX_ADJUSTMENTS = 3;
+  private static final Set<Integer> MALFORMED = Set.of(400, 422);
+
+  private final ProviderConnection connection;
+  private final ProviderRequester requester;
+  private Optional<ResponseReader> reader = Optional.empty();
+
+  private record Accepted(ProviderOperation operation, ProviderExchange exchange) {}
+
+  ProviderInvocation(ProviderConnection connection, ProviderRequester requester) {
+    this.connection = connection;
+    this.requester = requester;
+  }
+
+  /**
+   * Returns whether to stream a response that is needed only as a whole. Anthropic expects that for
+   * long answers, and its pings show that it is still working.
+   */
+  static boolean needsStream(ModelApi api, Optional<Integer> maxOutputTokens) {
+    return api == ModelApi.ANTHROPIC && maxOutputTokens.filter(it -> it <= 16_384).isEmpty();
+  }
+
+  /** Returns the complete response. Every failure becomes the declared exception. */
+  ReceivedResponse execute(ProviderOperation operation) throws ProviderCallException {
+    try {
+      Accepted accepted = openWithFallback(operation);
+      try (ProviderExchange exchange = accepted.exchange()) {
+        reader = Optional.of(new ResponseReader(connection, requester, accepted.operation()));
+        return reader.get().read(exchange);
+      }
+    } catch (IOException | RuntimeException e) {
+      throw connection.explain(
+          e,
+          () ->
+              reader
+                  .flatMap(ResponseReader::partialUsage)
+                  .orElseGet(() -> TokenUsage.of(requester.inputTokens(), 0)));
+    }
+  }
+
+  private Accepted openWithFallback(ProviderOperation operation)
+      throws IOException, ProviderCallException {
+    try {
+      return open(operation);
+    } catch (ProviderCallException refused) {
+      ProviderOperation next = fallback(operation, refused).orElseThrow(() -> refused);
+      try {
+        return open(next);
+      } catch (RefusalException untranslatable) {
+        // An error with a code, such as that of an unknown model, is the more likely cause.
+        if (refused.providerCode().isPresent()) {
+          throw refused;
+        }
+        throw new ProviderCallException(
+            new ModelAnswer.Failed(
+                400,
+                "%s. The request cannot be translated to its %s API: %s"
+                    .formatted(
+                        refused.failure().detail(), next.api().id(), untranslatable.getMessage())));
+      } catch (ProviderCallException second) {
+        // If neither endpoint knows the model, the first error is in the API that was asked for.
+        throw ApiFallbacks.lacksEndpoint(second) && refused.providerCode().isPresent()
+            ? refused
+            : second;
+      }
+    }
+  }
+
+  /** If a chat server rejects only the form of the request, which costs nothing, it is adjusted. */
+  private Accepted open(ProviderOperation operation) throws IOException, ProviderCallException {
+    RawJson body = requester.body(operation);
+    List<ObjectNode> rejected = new ArrayList<>();
+    List<ProviderCallException> errors = new ArrayList<>();
+    while (true) {
+      try {
+        return new Accepted(
+            operation, connection.open(operation, body, requester.headers(operation)));
+      } catch (ProviderCallException e) {
+        if (operation.api() != ModelApi.CHAT
+            || !e.isRejection(MALFORMED)
+            || errors.size() == MAX_ADJUSTMENTS
+            || fallback(operation, e).isPresent()) {
+          throw e;
+        }
+        rejected.add(body.tree());
+        errors.add(e);
+        ObjectNode adjusted =
+            requester.adjustChat(rejected.getLast(), e.errorText()).orElseThrow(() -> e);
+        if (rejected.contains(adjusted)) {
+          throw errors.get(rejected.indexOf(adjusted)); // The adjustment since then was a mistake.
+        }
+        body = RawJson.of(adjusted);
+      }
+    }
+  }
+
+  private Optional<ProviderOperation> fallback(
+      ProviderOperation refused, ProviderCallException error) {
+    return ApiFallbacks.after(refused, error, connection.provider().config().apis(refused.model()));
+  }
+}

@@ -1,0 +1,39 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ProviderCodec;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
+import java.util.Map;
+import java.util.Optional;
+
+/** The side of a call that asks: a client whose request is forwarded, or an agent. */
+interface ProviderRequester {
+  /**
+   * Returns the request body for the operation.
+   *
+   * @throws RefusalException if the request cannot be expressed in the operation's API
+   */
+  RawJson body(ProviderOperation operation);
+
+  /** Returns the client's headers that belong to the operation. */
+  default Map<String, String> headers(ProviderOperation operation) {
+    return Map.of();
+  }
+
+  /** Returns a variant of a chat request that the server may accept, given its error. */
+  Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText);
+
+  /** Returns the decoder of a stream in the codec's API. */
+  default StreamDecoder decoder(ModelApi api, ProviderCodec codec) {
+    return codec.newStreamDecoder();
+  }
+
+  /** Returns the receiver of a stream in this API. */
+  StreamRelay relay(ModelApi api);
+
+  /** Estimates the request's tokens, for a provider that reports none. */
+  long inputTokens();
+}

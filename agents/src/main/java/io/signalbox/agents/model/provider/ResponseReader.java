@@ -1,0 +1,217 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.agents.model.provider.transport.AwsFrameReader;
+import io.signalbox.agents.model.provider.transport.FrameReader;
+import io.signalbox.agents.model.provider.transport.JsonFrameReader;
+import io.signalbox.agents.model.provider.transport.MalformedStreamException;
+import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.agents.model.provider.transport.ProviderExchange;
+import io.signalbox.agents.model.provider.transport.ProviderJson;
+import io.signalbox.agents.model.provider.transport.ResponseTooLargeException;
+import io.signalbox.agents.model.provider.transport.SseFrameReader;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.chat.ChatCompletions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Reads a successful response on the calling thread. Servers do not always answer in the form or
+ * the API that was asked for, so the response is judged by its content.
+ */
+final class ResponseReader {
+  private static final int MIN_BUFFER = 2_048;
+
+  /** The buffer grows up to this size while the provider is faster than the gateway. */
+  private static final int MAX_IDLE_BUFFER = 16_384;
+
+  private final ProviderConnection connection;
+  private final ProviderRequester requester;
+  private final ProviderOperation operation;
+  private final ModelApi calledApi;
+  private byte[] buffer = new byte[MIN_BUFFER];
+  private int start;
+  private int end;
+  private Optional<StreamAssembler> stream = Optional.empty();
+
+  ResponseReader(
+      ProviderConnection connection, ProviderRequester requester, ProviderOperation operation) {
+    this.connection = connection;
+    this.requester = requester;
+    this.operation = operation;
+    this.calledApi = operation.api();
+  }
+
+  /** Returns the estimated usage of a stream that broke off. */
+  Optional<TokenUsage> partialUsage() {
+    return stream.map(it -> UsageEstimator.ofPartialReply(it.reply(), requester::inputTokens));
+  }
+
+  ReceivedResponse read(ProviderExchange exchange) throws IOException, ProviderCallException {
+    if (!skipBlanks(exchange)) {
+      throw unparsable("", false);
+    }
+    byte first = buffer[start];
+    if (first == '{' && calledApi != ModelApi.OLLAMA) {
+      return readWhole(exchange);
+    }
+    if (first == '{' || first == '[') {
+      return readStream(exchange, new JsonFrameReader());
+    }
+    // A message of AWS begins with its length, whose first byte is zero.
+    if (first == 0 && calledApi == ModelApi.BEDROCK) {
+      return readStream(exchange, new AwsFrameReader());
+    }
+    if (":deir".indexOf(first) < 0) {
+      throw unparsable(new String(buffer, start, end - start, StandardCharsets.UTF_8), false);
+    }
+    return readStream(exchange, new SseFrameReader());
+  }
+
+  /** Skips a byte order mark, and the blanks with which servers keep a connection open. */
+  private boolean skipBlanks(ProviderExchange exchange) throws IOException {
+    while (true) {
+      for (; start < end; start++) {
+        if (" \t\r\n\u00EF\u00BB\u00BF".indexOf(Byte.toUnsignedInt(buffer[start])) < 0) {
+          return true;
+        }
+      }
+      if (!fill(exchange, connection.timer().until())) {
+        return false;
+      }
+    }
+  }
+
+  private ReceivedResponse readWhole(ProviderExchange exchange)
+      throws IOException, ProviderCallException {
+    byte[] bytes =
+        exchange.readAll(
+            Arrays.copyOfRange(buffer, start, end),
+            connection.provider().maxAnswerBytes(),
+            connection.timer()::until);
+    if (!(ProviderJson.parse(bytes, 0, bytes.length) instanceof ObjectNode body)) {
+      throw unparsable(
+          new String(bytes, 0, Math.min(bytes.length, MIN_BUFFER), StandardCharsets.UTF_8), true);
+    }
+    ModelApi api = StreamAssembler.apiOf(body, calledApi);
+    ModelReply reply = connection.provider().codec(api, operation.model()).decodeReply(body);
+    Optional<JsonNode> error = ProviderError.locate(body);
+    if (error.isPresent()) {
+      throw connection.failures().ofEmbeddedError(api, wrap(error.get()), reply.usage());
+    }
+    return requireMessage(new ReceivedResponse(api, body, reply, Optional.of(bytes)));
+  }
+
+  private ReceivedResponse readStream(ProviderExchange exchange, FrameReader frames)
+      throws IOException, ProviderCallException {
+    StreamAssembler assembler = new StreamAssembler(connection.provider(), requester, operation);
+    stream = Optional.of(assembler);
+    for (boolean more = true; ; more = fillUnlessComplete(exchange, assembler)) {
+      start = frames.read(buffer, start, end, !more, assembler);
+      if (assembler.flush()) {
+        connection.timer().tokensArrived();
+      }
+      if (!more || assembler.error().isPresent()) {
+        break;
+      }
+    }
+    if (assembler.error().isPresent()) {
+      throw streamedError(assembler, assembler.error().get());
+    }
+    if (!assembler.isComplete()) {
+      throw new MalformedStreamException();
+    }
+    return requireMessage(assembler.finish());
+  }
+
+  private boolean fillUnlessComplete(ProviderExchange exchange, StreamAssembler assembler)
+      throws IOException {
+    if (!assembler.isComplete()) {
+      return fill(exchange, connection.timer().until());
+    }
+    try {
+      return fill(exchange, assembler.closesAt());
+    } catch (IOException _) {
+      start = end; // The answer is whole, however the connection ends.
+      return false;
+    }
+  }
+
+  /** Reads more bytes, and returns false at the end of the body. */
+  private boolean fill(ProviderExchange exchange, long until) throws IOException {
+    int kept = end - start;
+    long maxBytes = connection.provider().maxAnswerBytes();
+    if (kept > maxBytes) {
+      throw new ResponseTooLargeException(maxBytes);
+    }
+    int capacity = buffer.length;
+    if (end == capacity && (kept > capacity / 2 || capacity < MAX_IDLE_BUFFER)) {
+      capacity = (int) Math.min(2L * capacity, maxBytes + MAX_IDLE_BUFFER);
+    } else if (kept == 0 && capacity > MAX_IDLE_BUFFER) {
+      capacity = MIN_BUFFER;
+    }
+    if (start > 0 || capacity != buffer.length) {
+      byte[] next = capacity == buffer.length ? buffer : new byte[capacity];
+      System.arraycopy(buffer, start, next, 0, kept);
+      buffer = next;
+      start = 0;
+      end = kept;
+    }
+    int count = exchange.read(buffer, end, buffer.length - end, until);
+    end += Math.max(0, count);
+    return count >= 0;
+  }
+
+  private ProviderCallException streamedError(StreamAssembler assembler, JsonNode event) {
+    ModelReply reply = assembler.reply();
+    TokenUsage usage =
+        assembler.hasOutput()
+            ? UsageEstimator.ofPartialReply(reply, requester::inputTokens)
+            : reply.usage();
+    return connection
+        .failures()
+        .ofEmbeddedError(assembler.api(), wrap(ProviderError.locate(event).orElse(event)), usage);
+  }
+
+  /** Returns the body of an error response, without the output that surrounded the error. */
+  private JsonNode wrap(JsonNode error) {
+    ObjectNode body = Json.object();
+    return (calledApi == ModelApi.ANTHROPIC ? body.put("type", "error") : body).set("error", error);
+  }
+
+  private ReceivedResponse requireMessage(ReceivedResponse response) throws ProviderCallException {
+    ModelReply reply = response.reply();
+    boolean hasAnswer =
+        response.api() == ModelApi.CHAT
+            ? ChatCompletions.hasAnswer(response.body())
+            : !reply.blocks().isEmpty() || !reply.finish().providerReason().isEmpty();
+    if (!hasAnswer) {
+      throw new ProviderCallException(
+          new ModelAnswer.Failed(
+              502, connection.provider().name() + " responded without a message"),
+          reply.usage());
+    }
+    return response;
+  }
+
+  /** Reports a body that is no response. Only one that began as JSON may have been billed. */
+  private ProviderCallException unparsable(String text, boolean billed) {
+    ModelAnswer.Failed failure =
+        new ModelAnswer.Failed(
+            502,
+            connection.provider().name()
+                + " returned a response that cannot be parsed: "
+                + ProviderError.extractMessage(connection.failures().mask(text)));
+    return ProviderCallException.brokenOff(
+        failure,
+        billed ? Optional.of(TokenUsage.of(requester.inputTokens(), 0)) : Optional.empty());
+  }
+}

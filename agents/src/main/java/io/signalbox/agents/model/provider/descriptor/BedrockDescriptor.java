@@ -1,0 +1,55 @@
+package io.signalbox.agents.model.provider.descriptor;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.protocol.llm.ModelApi;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Amazon Bedrock's Converse API, authenticated with an API key or with signed requests. */
+record BedrockDescriptor() implements ProviderDescriptor {
+  private static final ProviderAdapter ADAPTER = _ -> List.of(ModelApi.BEDROCK);
+
+  @Override
+  public String kind() {
+    return "bedrock";
+  }
+
+  @Override
+  public Optional<ProviderConfig> configure(Config settings) {
+    String region = settings.getString("region");
+    String baseUrl =
+        settings.getString("base-url").isBlank()
+            ? "https://bedrock-runtime." + region + ".amazonaws.com"
+            : settings.getString("base-url");
+    ProviderSettings endpoint =
+        ProviderSettings.from(
+            settings.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl)),
+            "AWS_BEARER_TOKEN_BEDROCK");
+    if (endpoint.apiKey().isPresent() || settings.getString("access-key-id").isBlank()) {
+      return Optional.of(new ProviderConfig(endpoint, ADAPTER, true, Optional.empty()));
+    }
+    AwsSignature signer =
+        new AwsSignature(
+            region,
+            settings.getString("access-key-id"),
+            new ConfiguredSecret(settings.getString("secret-access-key")),
+            new ConfiguredSecret(settings.getString("session-token")),
+            InstantSource.system());
+    return Optional.of(new ProviderConfig(endpoint, ADAPTER, false, Optional.of(signer)));
+  }
+
+  @Override
+  public Set<String> credentialKeys() {
+    return Set.of("api-key", "access-key-id", "secret-access-key", "session-token");
+  }
+
+  /** The regional host is trusted because a VPC endpoint resolves it to a private address. */
+  @Override
+  public Set<String> publicHosts(Config settings) {
+    return Set.of();
+  }
+}

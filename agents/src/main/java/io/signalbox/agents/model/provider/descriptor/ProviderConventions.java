@@ -1,0 +1,43 @@
+package io.signalbox.agents.model.provider.descriptor;
+
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.anthropic.AnthropicProviderCodec;
+import io.signalbox.protocol.llm.bedrock.BedrockProviderCodec;
+import io.signalbox.protocol.llm.chat.ChatDialect;
+import io.signalbox.protocol.llm.chat.ChatProviderCodec;
+import io.signalbox.protocol.llm.gemini.GeminiProviderCodec;
+import io.signalbox.protocol.llm.ollama.OllamaProviderCodec;
+import io.signalbox.protocol.llm.responses.ResponsesProviderCodec;
+import io.signalbox.protocol.llm.wire.ProviderCodec;
+import java.util.Map;
+import java.util.Optional;
+
+/** The codec and the key header that belong to each API. */
+final class ProviderConventions {
+  private static final String ANTHROPIC_VERSION = "2023-06-01";
+
+  private ProviderConventions() {}
+
+  static ProviderCodec codec(ModelApi api, ChatDialect dialect) {
+    return switch (api) {
+      case CHAT -> new ChatProviderCodec(dialect);
+      case RESPONSES -> new ResponsesProviderCodec();
+      case ANTHROPIC -> new AnthropicProviderCodec();
+      case GEMINI -> new GeminiProviderCodec();
+      case BEDROCK -> new BedrockProviderCodec();
+      case OLLAMA -> new OllamaProviderCodec();
+      case EMBEDDINGS -> throw new IllegalArgumentException("Embeddings are never translated.");
+    };
+  }
+
+  static Map<String, String> headers(ModelApi api, Optional<String> key) {
+    return switch (api) {
+      case ANTHROPIC ->
+          key.map(it -> Map.of("anthropic-version", ANTHROPIC_VERSION, "x-api-key", it))
+              .orElse(Map.of("anthropic-version", ANTHROPIC_VERSION));
+      case GEMINI -> key.map(it -> Map.of("x-goog-api-key", it)).orElse(Map.of());
+      case CHAT, RESPONSES, EMBEDDINGS, BEDROCK, OLLAMA ->
+          key.map(it -> Map.of("authorization", "Bearer " + it)).orElse(Map.of());
+    };
+  }
+}

@@ -1,0 +1,109 @@
+package io.signalbox.agents.model.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Builds the dispatchers and the client requests of the provider tests. */
+final class ProviderCalls {
+  static final EgressSettings NOWHERE = new EgressSettings(List.of(), List.of(), false, Set.of());
+
+  private ProviderCalls() {}
+
+  /** Reads the settings without environment variables, which could name other addresses. */
+  static Config settings(String overrides) {
+    return ConfigFactory.parseString(overrides)
+        .resolve()
+        .withFallback(
+            ConfigFactory.defaultReferenceUnresolved()
+                .withOnlyPath("signalbox.agents.models")
+                .resolve(ConfigResolveOptions.noSystem())
+                .getConfig("signalbox.agents.models"));
+  }
+
+  static ModelDispatcher dispatcher(String overrides) {
+    return ModelDispatcher.of(ModelsSettings.from(settings(overrides)), NOWHERE);
+  }
+
+  /** Returns a client's request. The JSON may have single quotes. */
+  static ClientRequest request(ModelApi api, String json) {
+    RawJson body = RawJson.scan(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    return new ClientRequest(api, "alias", body.field("stream").asBoolean(), body, Map.of());
+  }
+
+  static ProviderCall call(String model, ModelApi api, String json) {
+    return call(model, request(api, json), ModelTimeouts.NONE, Optional.empty());
+  }
+
+  static ProviderCall call(
+      String model,
+      ClientRequest request,
+      ModelTimeouts timeouts,
+      Optional<ProviderCall.LiveReceiver> live) {
+    return new ProviderCall(
+        "tenant",
+        model,
+        request,
+        new ResponseIdentity("id1", "alias", Instant.EPOCH),
+        timeouts,
+        live);
+  }
+
+  static ProviderResult.Answered answered(ProviderResult result) {
+    assertThat(result).isInstanceOf(ProviderResult.Answered.class);
+    return (ProviderResult.Answered) result;
+  }
+
+  static ProviderResult.Failed failed(ProviderResult result) {
+    assertThat(result).isInstanceOf(ProviderResult.Failed.class);
+    return (ProviderResult.Failed) result;
+  }
+
+  static String remainder(ProviderResult result) {
+    return new String(answered(result).remainder().orElseThrow(), StandardCharsets.UTF_8);
+  }
+
+  /** A client that keeps what it is sent. */
+  static final class RecordingClient implements ProviderCall.LiveReceiver {
+    final List<Map<String, String>> opened = new CopyOnWriteArrayList<>();
+    final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
+
+    @Override
+    public void open(Map<String, String> headers) {
+      opened.add(headers);
+    }
+
+    @Override
+    public void send(byte[] events) {
+      assertThat(opened).hasSize(1);
+      sent.add(new String(events, StandardCharsets.UTF_8));
+    }
+
+    /** Waits for the next events. */
+    String next() throws InterruptedException {
+      return Objects.requireNonNull(sent.poll(20, TimeUnit.SECONDS), "Nothing was sent.");
+    }
+
+    String all() {
+      return String.join("", sent);
+    }
+  }
+}
