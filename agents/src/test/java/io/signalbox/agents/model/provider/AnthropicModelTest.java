@@ -3,9 +3,14 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AnthropicModelTest extends HttpProviderContract {
@@ -76,6 +81,51 @@ class AnthropicModelTest extends HttpProviderContract {
   String thought() {
     return "{\"type\":\"thinking\",\"thinking\":\"the diff first\",\"signature\":\"c2ln\"},"
         + "{\"type\":\"text\",\"text\":\"I look.\"},{\"type\":\"tool_use\",\"id\":\"m0001t001\"";
+  }
+
+  @Test
+  void thinkingThatAnEarlierVersionStoredGoesBackInItsPlaces() throws InterruptedException {
+    server.willAnswer(200, textBody());
+    JsonNode stored =
+        ModelRequestFixtures.json(
+            "[{'type':'thinking','thinking':'hm','signature':'c2ln'},{'type':'text','text':'I look.'},{'type':'tool_use'},{'type':'redacted_thinking','data':'ZA=='},{'type':'tool_use'}]");
+    List<ModelAnswer.Call> calls =
+        Stream.of("a", "b")
+            .map(it -> new ModelAnswer.Call(it, "github.get-diff", ModelRequestFixtures.json("{}")))
+            .toList();
+    ask(
+        Duration.ofSeconds(10),
+        ModelRequestFixtures.request(
+            request().agent(),
+            2,
+            List.of(
+                new PromptMessage.User("Go"),
+                new PromptMessage.Agent("I look.", calls, Optional.of(stored)),
+                new PromptMessage.Tool("a", "github.get-diff", "1", false),
+                new PromptMessage.Tool("b", "github.get-diff", "2", false))));
+    JsonNode content = server.got.take().body().at("/messages/1/content");
+    assertThat(content)
+        .map(it -> it.path("id").asText(it.toString()))
+        .containsExactly(
+            stored.get(0).toString(), stored.get(1).toString(), "a", stored.get(3).toString(), "b");
+  }
+
+  @Test
+  void anAgentAsksForCachingUnlessItsOptionsSayOtherwise() throws InterruptedException {
+    JsonNode cached = sent().body();
+    assertThat(cached.path("system").toString()).contains("cache_control");
+    assertThat(cached.findValues("cache_control")).hasSize(2);
+
+    server.willAnswer(200, textBody());
+    ObjectNode definition = (ObjectNode) Json.tree(request().agent());
+    definition.set(
+        "modelOptions",
+        ModelRequestFixtures.json("{'promptCaching':false,'reasoningEffort':'high'}"));
+    definition.withObjectProperty("limits").put("maxOutputTokens", 16_000);
+    ask(
+        Duration.ofSeconds(10),
+        ModelRequestFixtures.request(Json.MAPPER.convertValue(definition, AgentDefinition.class)));
+    assertThat(server.got.take().text()).contains("\"thinking\"").doesNotContain("cache_control");
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class OllamaModelTest extends HttpProviderContract {
@@ -71,6 +73,18 @@ class OllamaModelTest extends HttpProviderContract {
   @Override
   String thought() {
     return "\"thinking\":\"the diff first\"";
+  }
+
+  @Test
+  void thinkingThatAnEarlierVersionStoredGoesBack() throws InterruptedException {
+    server.willAnswer(200, textBody());
+    var said =
+        new PromptMessage.Agent("Hi", List.of(), Optional.of(TextNode.valueOf("the diff first")));
+    ask(
+        Duration.ofSeconds(10),
+        ModelRequestFixtures.request(
+            request().agent(), 2, List.of(new PromptMessage.User("Go"), said)));
+    assertThat(server.got.take().text()).contains(thought());
   }
 
   @Test

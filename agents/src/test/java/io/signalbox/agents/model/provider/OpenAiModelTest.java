@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.descriptor.OpenAiAdapter;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ProviderTarget;
 import java.time.Duration;
@@ -55,6 +57,30 @@ class OpenAiModelTest extends ChatContract {
     var failed = (ModelAnswer.Failed) answered("{\"content\":\"It is\"}", "content_filter");
     assertThat(failed.detail()).contains("content filter");
     assertThat(failed.retryable()).isFalse();
+  }
+
+  @Test
+  void halfAnAnswerIsNoneAndIsPaid() {
+    var failed = (ModelAnswer.Failed) answered("{\"content\":\"Transfer 12\"}", "error");
+    assertThat(failed.detail()).contains("did not finish", "\"error\"");
+    assertThat(failed.usage().outputTokens()).isEqualTo(3);
+  }
+
+  @Test
+  void theMetadataHasTheTokensAndSaysIfTheModelHasNoPrice() {
+    var priced = (ModelAnswer.Text) answered("{\"content\":\"fine\"}", "stop");
+    assertThat(Json.MAPPER.convertValue(priced.metadata().path("tokens"), TokenUsage.class))
+        .isEqualTo(TokenUsage.of(12, 3));
+    assertThat(priced.metadata().has("priced")).isFalse();
+
+    server.willAnswer(200, textBody());
+    var unpriced =
+        (ModelAnswer.Text)
+            ask(
+                Duration.ofSeconds(10),
+                ModelRequestFixtures.request(
+                    ModelRequestFixtures.agent("openai/other", Optional.empty())));
+    assertThat(unpriced.metadata().path("priced").asBoolean(true)).isFalse();
   }
 
   @Test

@@ -26,17 +26,17 @@ import java.util.concurrent.TimeUnit;
 final class ProviderCalls {
   static final EgressSettings NOWHERE = new EgressSettings(List.of(), List.of(), false, Set.of());
 
+  /** The settings without environment variables, which could name other addresses. */
+  private static final Config SHIPPED =
+      ConfigFactory.defaultReferenceUnresolved()
+          .withOnlyPath("signalbox.agents.models")
+          .resolve(ConfigResolveOptions.noSystem())
+          .getConfig("signalbox.agents.models");
+
   private ProviderCalls() {}
 
-  /** Reads the settings without environment variables, which could name other addresses. */
   static Config settings(String overrides) {
-    return ConfigFactory.parseString(overrides)
-        .resolve()
-        .withFallback(
-            ConfigFactory.defaultReferenceUnresolved()
-                .withOnlyPath("signalbox.agents.models")
-                .resolve(ConfigResolveOptions.noSystem())
-                .getConfig("signalbox.agents.models"));
+    return ConfigFactory.parseString(overrides).resolve().withFallback(SHIPPED);
   }
 
   static ModelDispatcher dispatcher(String overrides) {

@@ -29,7 +29,7 @@ final class StubProviderServer implements AutoCloseable {
   record Reply(int status, Map<String, String> headers, String body) {}
 
   /** What was received. */
-  record Got(String path, Map<String, String> headers, JsonNode body) {}
+  record Got(String path, Map<String, String> headers, JsonNode body, String text) {}
 
   StubProviderServer() {
     try {
@@ -64,7 +64,8 @@ final class StubProviderServer implements AutoCloseable {
           new Got(
               exchange.getRequestURI().toString(),
               headers,
-              ChatFormat.arguments(TextNode.valueOf(body))));
+              ChatFormat.arguments(TextNode.valueOf(body)),
+              body));
       Reply reply = replies.take();
       if (reply.status() == 0) {
         closing.await();
